@@ -136,7 +136,7 @@ export class HostedPartitions {
    * newer one must wait for this broker to catch up. (KIP-320)
    */
   #roleIn(partition: Partition, currentLeaderEpoch: LeaderEpoch): Exclude<PartitionRole, { kind: 'offline' }> | number {
-    // Take the role immediately, because a client that gets an error from the expected leader backs off for long.
+    // Take the role immediately, because an error from the expected leader causes a long client backoff.
     partition.takeRoleNow()
     const { role } = partition.state
     if (role.kind === 'offline') return ErrorCode.KAFKA_STORAGE_ERROR

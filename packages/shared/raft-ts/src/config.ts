@@ -12,7 +12,10 @@ export interface RaftConfig {
   readonly random: (below: number) => number
   /** The last index that the state machine had durably applied before a restart. Defaults to the snapshot's index. */
   readonly applied?: number
-  /** A follower campaigns after a random one to two times this many ticks without a leader. Default 10. */
+  /**
+   * A follower campaigns if it hears from no leader for a random time between one and two times this many ticks.
+   * Default 10.
+   */
   readonly electionTicks?: number
   /** Number of ticks between heartbeats. Must be less than electionTicks. Default 1. */
   readonly heartbeatTicks?: number

@@ -24,7 +24,9 @@ export interface LeaderState {
   readonly progress: Map<NodeId, Progress>
   /** Index of the empty entry that opened the term. */
   readonly termStart: number
-  /** No membership change is accepted until this index is applied, since any entry up to it may be one (R9). */
+  /**
+   * No membership change is accepted until this index is applied, because it or an earlier entry may be a change (R9).
+   */
   pendingConfIndex: number
   /** Proposals that are not committed yet. */
   readonly uncommitted: SizedQueue
@@ -89,7 +91,10 @@ export function send(core: Core, outgoing: Outgoing): void {
   else core.messagesAfterPersist.push(message)
 }
 
-/** No message may reveal a term or vote (R6), or ack an entry (R7), that a crash could undo. A preVote is exempt. */
+/**
+ * No message may reveal a term or vote (R6), or acknowledge an entry (R7), that a crash could undo. A preVote makes no
+ * commitment.
+ */
 function mayLeaveNow(core: Core, message: RaftMessage): boolean {
   if (message.type === 'preVote') return true
   if (core.durableVote.term !== core.term || core.durableVote.vote !== core.vote) return false

@@ -48,7 +48,10 @@ export class RaftNode {
     else tickFollower(this.core)
   }
 
-  /** Handles a message from another member. Messages that are stale or from an unknown sender are ignored. */
+  /**
+   * Handles a message from another member. Messages that do not apply (stale, from an unknown sender, or from another
+   * term) are ignored.
+   */
   step(message: RaftMessage): void {
     step(this.core, message)
   }

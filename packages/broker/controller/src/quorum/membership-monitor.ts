@@ -94,7 +94,10 @@ export class MembershipMonitor {
     if (this.#wantsVote()) void this.#askToVote()
   }
 
-  /** A directory that returns after the node ran with another one does not know that one's votes and acks. */
+  /**
+   * A directory that returns after the node has run with another one does not know the votes and acknowledgements made
+   * in between.
+   */
   #suspendWhileReplaced(): void {
     const { raft, image, nodeId } = this.#options
     raft.suspendVoting(raft.appliedIndex < this.#replacedAt || this.#isOtherDirectory(image.quorumMembers.get(nodeId)))

@@ -42,7 +42,10 @@ export interface QuorumMembershipOptions {
   readonly directoryId: string
   /** All of `controller.quorum.voters`, which may include this node. */
   readonly voters: readonly QuorumMember[]
-  /** True for the controller role, which may fill a vacancy and, without `voters`, use the bootstrap servers. */
+  /**
+   * True if this node has the controller role. It may then fill a vacancy and, without `voters`, bootstrap a quorum
+   * with the bootstrap servers.
+   */
   readonly mayBootstrap: boolean
   readonly address: () => { readonly host: string; readonly port: number }
   /** Set if the directories were migrated from Apache Kafka. */
@@ -309,7 +312,10 @@ export class QuorumMembership {
     this.#markLoaded()
   }
 
-  /** Joins with an empty log, continuing from the leader's term however this node voted with another directory. */
+  /**
+   * Joins with an empty log. It continues from the leader's term, regardless of how this node voted with another
+   * directory.
+   */
   async #join(): Promise<void> {
     const { logger, nodeId, directoryId } = this.#options
     logger.info({ nodeId, directoryId }, 'joining the quorum with an empty metadata log')

@@ -50,7 +50,7 @@ export interface RecoveryPlan {
 /** Several rounds are needed: each round tries one address per node, and responses may reveal more nodes. */
 const ROUNDS = 3
 
-/** Queries the other nodes and plans to make this node the only voter, without changing anything. */
+/** Plans to make this node the only voter, without changing anything. The error says why that is impossible. */
 export async function planRecovery(options: RecoveryOptions): Promise<Result<RecoveryPlan, string>> {
   const { nodeId, stored, address, logger } = options
   const { origin } = stored

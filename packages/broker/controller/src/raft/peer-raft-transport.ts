@@ -17,7 +17,7 @@ const redialMs = { least: 50, most: 500 }
 
 type RaftStream = PeerStream<RaftBatch, RaftBatch>
 
-/** Raft over peer streams. Each member sends on the streams that it opened, and receives on the others. */
+/** Raft over peer streams. Each member sends on streams that it opened, and receives on those its peers opened. */
 export function createPeerRaftTransport(options: PeerRaftTransportOptions): RaftTransport {
   return new PeerRaftTransport(options)
 }

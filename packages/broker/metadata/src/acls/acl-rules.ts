@@ -103,7 +103,7 @@ export class AclRules {
     return { allowed: true, rule: 'no ACL is about the resource' }
   }
 
-  /** Whether the actor may be allowed the action on at least one resource. Implied operations are ignored. */
+  /** Whether the actor may be able to perform the action on any resource. Implied operations are ignored. */
   allowsOnAny(actor: Actor, action: Action): boolean {
     const { superUsers, allowsWithoutAcl } = this.#defaults
     if (superUsers.has(actor.principal)) return true

@@ -17,7 +17,7 @@ export class SimilarPartitions {
   readonly #from: BrokerLoad
   /** Smallest first. */
   readonly #partitions: readonly BalancePartition[]
-  /** The search position for each target. A partition that cannot move to a target never can within the same plan. */
+  /** The search position for each target. A partition rejected for a target stays rejected within a plan. */
   readonly #found = new Map<BrokerLoad, number>()
   /** The first partition that can move to each site. */
   readonly #foundForSite = new Map<Site, number>()

@@ -18,7 +18,7 @@ interface Item {
 /** Waits that ended early are purged once there are this many and they make up more than half of the queue. */
 const SWEEP_MIN = 64
 
-/** The waits of one partition, ordered by offset so that an advance touches only those that it completes. */
+/** The waits of one partition, ordered by offset so that an advance touches only the waits that it completes. */
 export class OffsetWaits {
   #items: Item[] = []
   #head = 0

@@ -92,7 +92,7 @@ describe('the loss of a peer', () => {
     expect(failure).toMatchObject({ kind: 'deadline' })
   })
 
-  test('is assumed later for a new stream on an established connection, since the peer may just be busy', async () => {
+  test('is declared only after a longer timeout on an established connection, since the peer may be busy', async () => {
     const { handlers } = greeter()
     const { port } = await startNode({ nodeId: 1, limits: patient, handlers })
     const proxy = await startProxy(port)
@@ -116,7 +116,7 @@ describe('the loss of a peer', () => {
     expect(await ends[0]).toMatchObject({ kind: 'closed' })
   })
 
-  test('is reported with the reason if the peer sends an invalid message', async () => {
+  test('breaks the stream with the reason if the peer sent an invalid message', async () => {
     const { handlers, ends } = greeter()
     const { port } = await startNode({ nodeId: 1, handlers })
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure())

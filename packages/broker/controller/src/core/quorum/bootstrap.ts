@@ -15,7 +15,7 @@ export interface LogPosition {
 /** What a node reports about its copy of the metadata log. */
 export interface QuorumState {
   readonly nodeId: BrokerId
-  /** True if the directory has never been in a quorum. False if its metadata log was lost, although that is empty. */
+  /** True if the directory has never been in a quorum. False if its metadata log is empty because it was lost. */
   readonly empty: boolean
   readonly directoryId: string
   /** The initial voters of the quorum. Empty if the node joined later or has no log. */

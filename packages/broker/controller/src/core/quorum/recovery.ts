@@ -56,7 +56,10 @@ export function isNewer(one: LogPosition, other: LogPosition): boolean {
 export interface PartitionAtRisk {
   readonly topic: string
   readonly partition: number
-  /** Brokers with all records that did not respond. The partition is offline until one returns, even with no disk. */
+  /**
+   * Brokers that have all records but did not respond. The partition stays offline until one of them returns, with or
+   * without its disk.
+   */
   readonly waitsFor: readonly BrokerId[]
   /** Surviving brokers whose replica was out of sync. Empty if no surviving broker has a replica. */
   readonly outOfSyncOn: readonly BrokerId[]

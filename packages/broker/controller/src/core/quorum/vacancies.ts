@@ -26,7 +26,7 @@ export function vacancies(image: Image): BrokerId[] {
   return ids.filter((id) => !isVoter(image, id))
 }
 
-/** Opens a vacancy when a broker is unregistered. An even number of voters means it has already been replaced. */
+/** Opens a vacancy for an unregistered voter, unless the voter count is even: it was then already replaced. */
 export function openVacancy(image: Image, nodeId: BrokerId): ConfigRecord[] {
   if (!isVoter(image, nodeId)) return []
   const voters = [...image.quorumMembers.values()].filter(({ voter }) => voter)
