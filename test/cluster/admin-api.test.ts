@@ -178,6 +178,8 @@ describe('operations', () => {
     ['topics create', { topic: 'a b' }, 'INVALID_TOPIC_EXCEPTION'],
     ['topics list', { all: true }, '"all" is not a known field'],
     ['topics alter', { topic }, 'nothing to change'],
+    ['acls check', { ...acl, host: 'myhost' }, 'matches no client'],
+    ['groups reset-offsets', { group, target: 'earliest' }, '"target" must be an object.'],
     ['configs describe', { kind: 'user', name: 'a' }, '"kind" must be one of topic, broker, group.']
   ])('%s rejects %j with 400', async (name, input, message) => {
     expect(await call(name, input)).toMatchObject({ status: 400, json: { message: expect.stringContaining(message) } })
@@ -196,6 +198,24 @@ describe('operations', () => {
     const isLogged = (pattern: RegExp): boolean =>
       cluster.output.some(({ line }) => line.includes('User:admin') && pattern.test(line))
     await until('the changes are logged', () => isLogged(/from 2 to 3 partitions/) && isLogged(/had .*partitions\W+3/))
+  })
+
+  test('a rejected request applies none of its parts', async () => {
+    await run('acls add', { acls: [acl, { ...acl, deny: true, host: 'myhost' }] }, 400)
+    expect(await run('acls list')).toEqual({ authorizer: true, acls: [] })
+    const halves = { topic: 'secret-halves' }
+    await run('topics create', { ...halves, config: {} })
+    await run('topics alter', { ...halves, partitions: 1, config: { 'retention.ms': '1' }, deleteConfig: [] }, 400)
+    await run('topics alter', { ...halves, partitions: 4, config: { 'retention.ms': 'x' }, deleteConfig: [] }, 400)
+    expect(await run('topics describe', halves)).toMatchObject({ configs: [], partitions: [{}, {}] })
+    await run('topics delete', halves)
+  })
+
+  test('a conflict with the state of the cluster gets 409, and an unknown topic gets 404', async () => {
+    await run('reassignments cancel', {}, 409)
+    await run('quorum add-voter', {}, 409)
+    await run('brokers remove', {}, 409)
+    await run('tier describe', { topic: 'unknown' }, 404)
   })
 
   test('configs are set and described', async () => {

@@ -110,7 +110,7 @@ export function expectation(schema: Schema): string {
       if (minimum === undefined) return `a whole number${maximum === undefined ? '' : ` of at most ${maximum}`}`
       return `a whole number ${maximum === undefined ? `of at least ${minimum}` : `from ${minimum} to ${maximum}`}`
     case undefined:
-      return schema.anyOf?.map(expectation).join(' or ') ?? 'any value'
+      return [...new Set(schema.anyOf?.map(expectation))].join(' or ') || 'any value'
     default:
       return { number: 'a number', boolean: 'true or false', array: 'a list', object: 'an object', null: 'null' }[
         schema.type

@@ -25,10 +25,10 @@ export function byTopic<Item extends TopicPartition>(
 }
 
 /** Returns the partitions that are not in `others`. */
-export function without<Place extends TopicPartition>(
-  places: readonly Place[],
+export function without<Partition extends TopicPartition>(
+  places: readonly Partition[],
   others: readonly TopicPartition[]
-): Place[] {
+): Partition[] {
   const names = new Set(others.map(partitionText))
   return places.filter((place) => !names.has(partitionText(place)))
 }

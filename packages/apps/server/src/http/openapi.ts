@@ -7,8 +7,10 @@ export const errorStatuses = {
   401: 'The cluster requires a login.',
   403: 'The caller lacks a permission, the request comes from another site, or console.read.only is set.',
   404: 'The resource does not exist.',
+  405: 'The path does not support the method.',
   409: 'The current state of the cluster does not allow the operation.',
   415: 'The request is not sent as application/json.',
+  421: 'The Host header names a host that this broker does not serve (see console.hosts).',
   503: 'A broker is unavailable. The request may succeed later.'
 } as const
 

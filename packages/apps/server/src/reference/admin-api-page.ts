@@ -1,5 +1,6 @@
 import { expectation, type Operation, permissionText, routeOf } from '@gregor/admin'
 import type { Schema } from '@gregor/admin/schema'
+import { groupBy } from '@gregor/base'
 import { errorStatuses } from '../http/openapi.ts'
 import { table } from './table.ts'
 
@@ -50,8 +51,8 @@ const columnsOf = (schema: Schema): string[] => [valueText(schema), schema.descr
 function valueText(schema: Schema): string {
   const { items, additionalProperties, anyOf } = schema
   if (anyOf !== undefined) return [...new Set(anyOf.map(valueText))].join(' or ')
-  if (items !== undefined) return `a list, each ${valueText(items)}`
-  return additionalProperties === undefined ? expectation(schema) : `a map, each ${valueText(additionalProperties)}`
+  if (items !== undefined) return `a list (each ${valueText(items)})`
+  return additionalProperties === undefined ? expectation(schema) : `a map (each ${valueText(additionalProperties)})`
 }
 
 /** Lists all fields under `schema` by path, such as `topics[].name`. A field shared by alternatives appears once. */
@@ -61,5 +62,16 @@ function nestedFields({ properties = {}, items, anyOf = [] }: Schema, path: stri
     return [[name, field], ...nestedFields(field, name)]
   })
   const inItems = items === undefined ? [] : nestedFields(items, `${path}[]`)
-  return [...new Map([...fields, ...inItems, ...anyOf.flatMap((choice) => nestedFields(choice, path))])]
+  const all = [...fields, ...inItems, ...anyOf.flatMap((choice) => nestedFields(choice, path))]
+  return Array.from(
+    groupBy(all, ([name]) => name),
+    ([name, same]) => [name, merged(same.map(([, schema]) => schema))]
+  )
+}
+
+/** Combines the schemas that the alternatives of a union have for one field, such as `kind`. */
+function merged(schemas: readonly Schema[]): Schema {
+  const values = schemas.flatMap((schema) => schema.enum ?? [])
+  const description = [...new Set(schemas.flatMap((schema) => schema.description ?? []))].join(' ')
+  return { ...schemas.at(-1)!, description, ...(values.length > 0 && { enum: [...new Set(values)] }) }
 }

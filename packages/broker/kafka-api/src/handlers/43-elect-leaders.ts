@@ -50,7 +50,7 @@ export const electLeadersHandler = serve(ElectLeadersApi, (ports: Ports) => ({
   ]
 }))
 
-interface Place {
+interface ElectionTarget {
   readonly topic: string
   readonly partitionId: number
 }
@@ -61,7 +61,7 @@ async function elect(
   context: RequestContext
 ): Promise<ElectLeadersResponse> {
   const deadlineMs = ports.clock.monotonicMs() + forwardTimeoutMs(request.timeoutMs, ports.timeoutMsMax)
-  const isLed = (image: MetadataImage, { topic, partitionId }: Place): boolean => {
+  const isLed = (image: MetadataImage, { topic, partitionId }: ElectionTarget): boolean => {
     const partition = image.topicByName(topic)?.partitions[partitionId]
     if (partition === undefined) return true
     if (request.electionType === PREFERRED) return partition.leader === partition.replicas[0]
@@ -82,7 +82,10 @@ async function elect(
   return response
 }
 
-function requestedPartitions(image: MetadataImage, { topicPartitions }: ElectLeadersRequest): readonly Place[] {
+function requestedPartitions(
+  image: MetadataImage,
+  { topicPartitions }: ElectLeadersRequest
+): readonly ElectionTarget[] {
   if (topicPartitions !== null) {
     return topicPartitions.flatMap(({ topic, partitions }) => partitions.map((partitionId) => ({ topic, partitionId })))
   }
@@ -96,7 +99,7 @@ function requestedPartitions(image: MetadataImage, { topicPartitions }: ElectLea
  * election. Those that were `waiting` for one are treated as elected by this request. Without a topic list, the
  * controller's response omits them.
  */
-function afterEarlierAttempt(response: ElectLeadersResponse, waiting: readonly Place[]): ElectLeadersResponse {
+function afterEarlierAttempt(response: ElectLeadersResponse, waiting: readonly ElectionTarget[]): ElectLeadersResponse {
   const topics = new Map(
     response.replicaElectionResults.map(({ topic, partitionResult }) => [
       topic,

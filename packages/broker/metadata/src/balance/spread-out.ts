@@ -22,14 +22,14 @@ export function* spreadOut(load: ClusterLoad, plan: Plan): InSlices<void> {
   }
 }
 
-interface Place {
+interface CandidateMove {
   readonly from: BrokerLoad
   readonly to: BrokerLoad
   readonly reason: MoveReason
 }
 
 /** Picks the source where the replicas are closest together, and then the broker that gains most from the move. */
-function betterTarget(load: ClusterLoad, partition: BalancePartition): Place | undefined {
+function betterTarget(load: ClusterLoad, partition: BalancePartition): CandidateMove | undefined {
   const closeness = ({ id, site }: BrokerLoad): number => load.closeness(partition, id, site)
   const sources = partition.replicas
     .map((id) => load.broker(id))

@@ -1,5 +1,5 @@
 import { checked, ifAllowed, KafkaError } from '@gregor/client'
-import { aclText } from '@gregor/metadata/acls'
+import { aclText, hostProblem } from '@gregor/metadata/acls'
 import { ErrorCode } from '@gregor/protocol'
 import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'
 import { DeleteAclsApi } from '@gregor/protocol/messages/delete-acls'
@@ -8,6 +8,7 @@ import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { aclEntry, aclInput, aclOf, entryOf } from './entry.ts'
 import { anyAcl, readAcls, requestFilter, withoutAuthorizer } from './read.ts'
+import { aclSentence } from './words.ts'
 
 const input = s.object({ acls: s.array(aclInput, undefined, { min: 1 }) })
 
@@ -20,6 +21,9 @@ export const addAcls = operation({
   result: s.object({ acls: s.array(aclEntry, 'The ACLs that did not exist before. Removing them undoes the change.') }),
   async run(session, given) {
     const acls = given.acls.map(aclOf)
+    // CreateAcls is not atomic, and an Allow without the Deny next to it would grant too much.
+    const problem = acls.map(({ host }) => hostProblem(host)).find((each) => each !== undefined)
+    if (problem !== undefined) checked(ErrorCode.INVALID_REQUEST, 'the ACLs were not added', problem)
     const before = new Set((await ifAllowed(readAcls(session, anyAcl)))?.map(aclText))
     const connection = await session.cluster.any()
     const { results } = await connection.request(CreateAclsApi, {
@@ -29,7 +33,9 @@ export const addAcls = operation({
         permissionType
       }))
     })
-    for (const { errorCode, errorMessage } of results) checkChange(errorCode, 'the ACLs were not added', errorMessage)
+    const added = acls.filter((_, index) => results[index]?.errorCode === ErrorCode.NONE).map(aclSentence)
+    const outcome = added.length === 0 ? 'the ACLs were not added' : `only some ACLs were added (${added.join('; ')})`
+    for (const { errorCode, errorMessage } of results) checkChange(errorCode, outcome, errorMessage)
     return { acls: acls.filter((acl) => !before.has(aclText(acl))).map(entryOf) }
   }
 })

@@ -1,4 +1,5 @@
-import { type AclDecision, AclRules, normalHost, superUsersOf } from '@gregor/metadata/acls'
+import { InvalidInputError } from '@gregor/client'
+import { type AclDecision, AclRules, hostProblem, normalHost, superUsersOf } from '@gregor/metadata/acls'
 import { configsOf } from '../configs/resources.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
@@ -25,6 +26,8 @@ export const checkAccess = operation({
   }),
   async run(session, { host = '127.0.0.1', ...access }) {
     const { principal, operation, resourceType, resourceName } = aclOf(access)
+    const problem = hostProblem(host)
+    if (problem !== undefined) throw new InvalidInputError(problem)
     const acls = await readAcls(session, anyAcl)
     if (acls === undefined) return { allowed: true, rule: 'no authorizer' as const }
     const settings = await authorizerSettings(session)

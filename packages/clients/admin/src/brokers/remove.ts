@@ -29,6 +29,7 @@ export const removeBroker = operation({
     if (lost.length > 0) throw new ConflictError(lossMessage(id, lost))
     const { members } = await quorumState(cluster)
     const { errorCode, errorMessage } = await (await cluster.any()).request(UnregisterBrokerApi, { brokerId: id })
+    if (errorCode === ErrorCode.INVALID_REQUEST) throw new ConflictError(errorMessage ?? responseText(errorCode))
     if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorMessage ?? responseText(errorCode), { code: errorCode })
     audit?.({ operation: 'UnregisterBroker', resource: `broker ${id}` })
     const member = members.find((candidate) => candidate.id === id)

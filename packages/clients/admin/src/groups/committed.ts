@@ -1,5 +1,4 @@
 import {
-  responseText,
   byPlace,
   checked,
   type CommittedOffset,
@@ -68,14 +67,7 @@ export async function commitOffsets(
   const rejected = await sendCommit(coordinator, group, { offsets, identity: noMember })
   const first = rejected[0]
   if (first === undefined) return
-  const why =
-    first.errorCode === ErrorCode.UNKNOWN_MEMBER_ID
-      ? 'the group has members: stop its consumers first'
-      : responseText(first.errorCode)
-  throw new KafkaError(
-    `cannot commit offsets of group ${group} for ${rejected.map(partitionText).join(', ')}: ${why}`,
-    {
-      code: first.errorCode
-    }
-  )
+  const what = `cannot commit offsets of group ${group} for ${rejected.map(partitionText).join(', ')}`
+  if (first.errorCode !== ErrorCode.UNKNOWN_MEMBER_ID) return checked(first.errorCode, what)
+  throw new KafkaError(`${what}: the group has members: stop its consumers first`, { code: ErrorCode.NON_EMPTY_GROUP })
 }

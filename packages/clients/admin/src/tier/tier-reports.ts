@@ -97,6 +97,7 @@ export const describeTier = operation({
   }),
   result: tierReportsSchema,
   async run(session, input) {
+    if (input.topic !== undefined) await session.cluster.topic(input.topic)
     return (await callAdminPort<TierReports>(session, { runsOn: 'leaders', url: tierUrl(input) })).body
   }
 })

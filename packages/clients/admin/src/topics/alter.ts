@@ -33,9 +33,12 @@ export const alterTopic = operation({
     if (partitions === undefined && !changesConfigs)
       throw new InvalidInputError('nothing to change: give partitions, config or deleteConfig')
     const before = (await session.cluster.topic(name)).partitions.length
+    const grows = partitions !== undefined && partitions !== before
+    // The two changes are separate requests, so the second is validated before the first is applied.
+    if (changesConfigs && grows) await addPartitions(session, { name, count: partitions, validateOnly: true })
     if (changesConfigs) await applyConfigs(session, { kind: 'topic', name }, { set, unset })
-    if (partitions !== undefined && partitions !== before) {
-      await addPartitions(session, name, partitions)
+    if (grows) {
+      await addPartitions(session, { name, count: partitions, validateOnly: false })
       session.audit?.({
         operation: 'CreatePartitions',
         resource: `topic ${name}`,
@@ -46,11 +49,14 @@ export const alterTopic = operation({
   }
 })
 
-async function addPartitions({ cluster }: Session, name: string, total: number): Promise<void> {
+async function addPartitions(
+  { cluster }: Session,
+  { name, count, validateOnly }: { name: string; count: number; validateOnly: boolean }
+): Promise<void> {
   const connection = await cluster.any()
   const { results } = await connection.request(
     CreatePartitionsApi,
-    { topics: [{ name, count: total, assignments: null }], timeoutMs: PARTITIONS_MS, validateOnly: false },
+    { topics: [{ name, count, assignments: null }], timeoutMs: PARTITIONS_MS, validateOnly },
     { extraMs: PARTITIONS_MS }
   )
   const result = results[0]

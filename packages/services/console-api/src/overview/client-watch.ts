@@ -8,7 +8,7 @@ import { historyOf } from '../groups/history.ts'
 import { scheduledIn } from '../groups/lag-total.ts'
 import { groupLags } from '../groups/lags.ts'
 import { openTransactions } from '../transactions/open.ts'
-import { Recent } from '../vitals/recent.ts'
+import { CachedValue } from '../vitals/cached-value.ts'
 
 const GROUPS_FRESH_MS = 5000
 /** Reading the transactions queries every partition. */
@@ -57,11 +57,11 @@ async function readGroups(node: HttpNode, caller: Caller, session: Session, tren
 function watchOf(node: HttpNode, caller: Caller) {
   const trend = new LagTrend()
   return {
-    groups: new Recent(node, GROUPS_FRESH_MS, () => {
+    groups: new CachedValue(node, GROUPS_FRESH_MS, () => {
       const session = caller.openSession()
       return readGroups(node, caller, session, trend).finally(session.close)
     }),
-    transactions: new Recent(node, TRANSACTIONS_FRESH_MS, async () => {
+    transactions: new CachedValue(node, TRANSACTIONS_FRESH_MS, async () => {
       const { transactions: items, missing } = await openTransactions({ node, caller })
       return { items, missing }
     })

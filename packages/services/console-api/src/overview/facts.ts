@@ -6,16 +6,16 @@ import { type HttpNode, type HttpRequest, type Part, permissions } from '@gregor
 import { asBroker } from '../as-broker.ts'
 import { partitionFactsOf } from '../partition-health.ts'
 import { clusterVitals } from '../vitals/index.ts'
-import { Recent } from '../vitals/recent.ts'
+import { CachedValue } from '../vitals/cached-value.ts'
 import type { LocalNode, Vitals } from '../vitals/vitals.ts'
 import { clientFacts } from './client-watch.ts'
 
-const readings: Part<Map<string, Recent<unknown>>> = { open: () => new Map() }
+const readings: Part<Map<string, CachedValue<unknown>>> = { open: () => new Map() }
 
 /** Runs a reader with the broker's own permissions, and shares the result between all viewers for `freshMs`. */
 function cached<Value>(node: HttpNode, key: string, freshMs: number, read: (session: Session) => Promise<Value>) {
   const all = node.part(readings)
-  if (!all.has(key)) all.set(key, new Recent(node, freshMs, () => asBroker(node, read)))
+  if (!all.has(key)) all.set(key, new CachedValue(node, freshMs, () => asBroker(node, read)))
   return all.get(key)!.get() as Promise<Fact<Value>>
 }
 

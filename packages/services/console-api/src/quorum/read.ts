@@ -1,14 +1,14 @@
 import { quorumState, type QuorumState } from '@gregor/admin/brokers'
 import type { HttpNode, Part } from '@gregor/http'
 import { asBroker } from '../as-broker.ts'
-import { Recent } from '../vitals/recent.ts'
+import { CachedValue } from '../vitals/cached-value.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
 import type { QuorumView } from './responses.ts'
 import { quorumView } from './view.ts'
 
 /** The maximum age is 0, so that a change of voters is visible immediately. */
-const leaderReport: Part<Recent<QuorumState>> = {
-  open: (node) => new Recent(node, 0, () => asBroker(node, ({ cluster }) => quorumState(cluster)))
+const leaderReport: Part<CachedValue<QuorumState>> = {
+  open: (node) => new CachedValue(node, 0, () => asBroker(node, ({ cluster }) => quorumState(cluster)))
 }
 
 export async function readQuorum(node: HttpNode, local: LocalNode): Promise<QuorumView> {

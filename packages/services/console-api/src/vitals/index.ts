@@ -1,6 +1,6 @@
 import type { History } from '@gregor/admin/health'
 import { type HttpNode, json, type Part, permissions, type Route } from '@gregor/http'
-import { Recent } from './recent.ts'
+import { CachedValue } from './cached-value.ts'
 import type { LocalNode, Vitals } from './vitals.ts'
 
 const path = '/console/api/vitals'
@@ -34,7 +34,7 @@ class ClusterVitals {
   /** Includes brokers that have since died, so that the cluster's history does not change when a broker fails. */
   readonly histories = new Map<number, History>()
   readonly #node: HttpNode
-  readonly #readings = new Map<number, Recent<ReportedVitals>>()
+  readonly #readings = new Map<number, CachedValue<ReportedVitals>>()
 
   constructor(node: HttpNode) {
     this.#node = node
@@ -48,8 +48,8 @@ class ClusterVitals {
     return outcomes.flatMap(({ value }) => value ?? []).sort((a, b) => a.id - b.id)
   }
 
-  #readingOf(id: number): Recent<ReportedVitals> {
-    const reading = this.#readings.get(id) ?? new Recent(this.#node, FRESH_MS, () => this.#ask(id))
+  #readingOf(id: number): CachedValue<ReportedVitals> {
+    const reading = this.#readings.get(id) ?? new CachedValue(this.#node, FRESH_MS, () => this.#ask(id))
     this.#readings.set(id, reading)
     return reading
   }

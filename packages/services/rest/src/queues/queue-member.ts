@@ -2,7 +2,7 @@ import type { Timer } from '@gregor/base'
 import { type Delivery, type Outcome, type ShareConsumer, takeByPriority, type Verdict } from '@gregor/client'
 import type { HttpNode } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
-import { type Taker, Takers, type Wish } from './takers.ts'
+import { type Taker, Takers, type TakeRequest } from './takers.ts'
 
 export const RECORDS_PER_TAKE_MAX = 500
 /** The size limit of a fetch from one leader. A larger batch is still returned in full. */
@@ -70,8 +70,8 @@ export class QueueMember {
     return this.#hasFailed
   }
 
-  take(wish: Wish): Promise<readonly Delivery[]> {
-    const taken = this.#takers.add(wish)
+  take(takeRequest: TakeRequest): Promise<readonly Delivery[]> {
+    const taken = this.#takers.add(takeRequest)
     if (!this.#isServing) void this.#serve()
     return taken
   }

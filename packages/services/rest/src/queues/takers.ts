@@ -1,7 +1,7 @@
 import type { Delivery } from '@gregor/client'
 import { onAbort } from '@gregor/http'
 
-export interface Wish {
+export interface TakeRequest {
   readonly recordsMax: number
   /** The monotonic time at which the request returns empty. */
   readonly endMs: number
@@ -9,7 +9,7 @@ export interface Wish {
   readonly signal: AbortSignal
 }
 
-export interface Taker extends Wish {
+export interface Taker extends TakeRequest {
   readonly resolve: (deliveries: readonly Delivery[]) => void
   readonly reject: (error: unknown) => void
 }
@@ -26,7 +26,7 @@ export class Takers {
     return [...this.#waiting]
   }
 
-  add(wish: Wish): Promise<readonly Delivery[]> {
+  add(takeRequest: TakeRequest): Promise<readonly Delivery[]> {
     return new Promise((resolve, reject) => {
       const leaving =
         <Value>(answer: (value: Value) => void) =>
@@ -34,9 +34,9 @@ export class Takers {
           this.#waiting.delete(taker)
           answer(value)
         }
-      const taker: Taker = { ...wish, resolve: leaving(resolve), reject: leaving(reject) }
+      const taker: Taker = { ...takeRequest, resolve: leaving(resolve), reject: leaving(reject) }
       this.#waiting.add(taker)
-      onAbort(wish.signal, () => taker.resolve([]))
+      onAbort(takeRequest.signal, () => taker.resolve([]))
     })
   }
 

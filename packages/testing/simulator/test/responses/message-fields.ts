@@ -41,14 +41,14 @@ export function cut(fields: readonly Field[], message: Message, version: number)
   )
 }
 
-export interface Place {
+export interface FieldPath {
   readonly path: string
   /** The enclosing fields and the field itself. The field exists in a version only if all of them do. */
   readonly fields: readonly Field[]
 }
 
 /** Returns all nested fields, whether or not a message sets them. */
-export function placesIn(fields: readonly Field[], above: Place = { path: '', fields: [] }): Place[] {
+export function placesIn(fields: readonly Field[], above: FieldPath = { path: '', fields: [] }): FieldPath[] {
   return fields.flatMap((field) => {
     const place = { path: `${above.path}${field.name}`, fields: [...above.fields, field] }
     const inner = structOf(field)?.fields ?? []

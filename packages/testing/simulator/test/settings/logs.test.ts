@@ -9,10 +9,10 @@ const hour = 3_600_000
  * Topic settings that are inherited from the broker. Each test runs with a topic config, a setting in the config file,
  * and a dynamic broker config. A row gives the location, key and value.
  */
-type Place = readonly [where: 'topic' | 'file' | 'running', key: string, value: string]
+type Setting = readonly [where: 'topic' | 'file' | 'running', key: string, value: string]
 
 /** Starts a node with this setting and a topic `t`, and checks retention every second. */
-async function stageWith([where, key, value]: Place, more: Readonly<Record<string, string>> = {}): Promise<Stage> {
+async function stageWith([where, key, value]: Setting, more: Readonly<Record<string, string>> = {}): Promise<Stage> {
   const file = where === 'file' ? { [key]: value } : {}
   const stage = await Stage.start({ 'log.retention.check.interval.ms': 1000, ...more, ...file })
   await stage.createTopic('t', where === 'topic' ? { [key]: value } : {})
@@ -24,7 +24,7 @@ async function stageWith([where, key, value]: Place, more: Readonly<Record<strin
 }
 
 describe('old records', () => {
-  const places: Place[] = [
+  const places: Setting[] = [
     ['topic', 'retention.ms', String(hour)],
     ['file', 'log.retention.ms', String(hour)],
     ['running', 'log.retention.ms', String(hour)],
@@ -54,7 +54,7 @@ describe('old records', () => {
     expect(stage.log('t').logStartOffset).toBe(1)
   })
 
-  const policies: Place[] = [
+  const policies: Setting[] = [
     ['topic', 'cleanup.policy', 'compact'],
     ['file', 'log.cleanup.policy', 'compact'],
     ['running', 'log.cleanup.policy', 'compact']
@@ -73,7 +73,7 @@ describe('old records', () => {
   )
 })
 
-const sizes: Place[] = [
+const sizes: Setting[] = [
   ['topic', 'retention.bytes', '3000'],
   ['file', 'log.retention.bytes', '3000'],
   ['running', 'log.retention.bytes', '3000']
@@ -89,7 +89,7 @@ test.each(sizes)(
   }
 )
 
-const segments: Place[] = [
+const segments: Setting[] = [
   ['topic', 'segment.bytes', '1000'],
   ['file', 'log.segment.bytes', '1000'],
   ['running', 'log.segment.bytes', '1000']
@@ -100,7 +100,7 @@ test.each(segments)('segment.bytes, log.segment.bytes: a segment rolls at that s
   expect(await stage.segmentCount('t')).toBe(4)
 })
 
-const times: Place[] = [
+const times: Setting[] = [
   ['topic', 'segment.ms', String(hour)],
   ['file', 'log.roll.ms', String(hour)],
   ['running', 'log.roll.ms', String(hour)],
@@ -115,7 +115,7 @@ test.each(times)(
   }
 )
 
-const indexSizes: Place[] = [
+const indexSizes: Setting[] = [
   ['topic', 'segment.index.bytes', '60'],
   ['file', 'log.index.size.max.bytes', '60'],
   ['running', 'log.index.size.max.bytes', '60']
@@ -129,7 +129,7 @@ test.each(indexSizes)(
   }
 )
 
-const intervals: Place[] = [
+const intervals: Setting[] = [
   ['topic', 'index.interval.bytes', '1'],
   ['file', 'log.index.interval.bytes', '1'],
   ['running', 'log.index.interval.bytes', '1']
@@ -147,7 +147,7 @@ test.each(intervals)(
   }
 )
 
-const delays: Place[] = [
+const delays: Setting[] = [
   ['topic', 'file.delete.delay.ms', '10000'],
   ['file', 'log.segment.delete.delay.ms', '10000'],
   ['running', 'log.segment.delete.delay.ms', '10000']

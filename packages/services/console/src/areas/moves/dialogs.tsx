@@ -15,7 +15,7 @@ import {
   useSettled
 } from '../../ui/index.ts'
 
-type Place = Pick<ReassignmentRow, 'topic' | 'partition'>
+type PartitionRef = Pick<ReassignmentRow, 'topic' | 'partition'>
 type Brokers = readonly number[]
 
 interface DialogProps {
@@ -23,18 +23,18 @@ interface DialogProps {
   readonly close: () => void
 }
 
-export const nameOf = ({ topic, partition }: Place): string => `${topic}-${partition}`
+export const nameOf = ({ topic, partition }: PartitionRef): string => `${topic}-${partition}`
 
 const brokersText = (ids: Brokers): string => `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}`
 
-const pathOf = ({ topic, partition }: Place): string => path`reassignments/${topic}/${partition}`
+const pathOf = ({ topic, partition }: PartitionRef): string => path`reassignments/${topic}/${partition}`
 
-const reassignmentPath = (place: Place): string => `/admin/v1/${pathOf(place)}`
+const reassignmentPath = (place: PartitionRef): string => `/admin/v1/${pathOf(place)}`
 
-const moveTo = (place: Place, brokers: Brokers): Promise<void> =>
+const moveTo = (place: PartitionRef, brokers: Brokers): Promise<void> =>
   api.put(reassignmentPath(place), { replicas: brokers })
 
-function commandOf({ topic, partition }: Place, replicas: Brokers, bootstrap: string, flags: string): string {
+function commandOf({ topic, partition }: PartitionRef, replicas: Brokers, bootstrap: string, flags: string): string {
   const plan = commandLine('echo', JSON.stringify({ version: 1, partitions: [{ topic, partition, replicas }] }))
   const tool = commandLine('kafka-reassign-partitions.sh', '--bootstrap-server', bootstrap)
   return `${plan} > move.json\n${tool} --reassignment-json-file move.json ${flags}`
@@ -48,7 +48,7 @@ export function MoveDialog({ bootstrap, close }: DialogProps) {
   const { data, error } = useResource<PlacementResponse>(isSettled ? pathOf(place) : undefined, { everyMs: 0 })
   const before = data?.replicas ?? []
   const after = chosen.value ?? before
-  const field = (name: keyof Place) => ({
+  const field = (name: keyof PartitionRef) => ({
     value: typed.value[name],
     onChange(text: string) {
       typed.value = { ...typed.value, [name]: text }

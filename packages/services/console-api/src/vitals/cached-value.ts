@@ -11,7 +11,7 @@ const STALE_MS = 15_000
  * A cached reading shared by all viewers. Ten open tabs cost no more than one, and an unresponsive broker does not
  * block the page.
  */
-export class Recent<Value> {
+export class CachedValue<Value> {
   readonly #node: Pick<HttpNode, 'clock' | 'scheduler'>
   readonly #freshMs: number
   readonly #read: () => Promise<Value>

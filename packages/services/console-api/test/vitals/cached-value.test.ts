@@ -1,36 +1,36 @@
 import { expect, test } from '@jest/globals'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
-import { Recent } from '../../src/vitals/recent.ts'
+import { CachedValue } from '../../src/vitals/cached-value.ts'
 
 function setUp() {
   const time = new ManualTime()
   const readings: { resolve: (value: string) => void; reject: (error: Error) => void }[] = []
   const read = () => new Promise<string>((resolve, reject) => readings.push({ resolve, reject }))
-  return { time, readings, recent: new Recent({ clock: time, scheduler: time }, 1000, read) }
+  return { time, readings, cached: new CachedValue({ clock: time, scheduler: time }, 1000, read) }
 }
 
 test('viewers share a reading while it is fresh, and a failed refresh replaces it', async () => {
-  const { time, readings, recent } = setUp()
-  const both = Promise.all([recent.get(), recent.get()])
+  const { time, readings, cached } = setUp()
+  const both = Promise.all([cached.get(), cached.get()])
   readings[0]!.resolve('a')
-  expect([...(await both), await recent.get()]).toEqual([{ value: 'a' }, { value: 'a' }, { value: 'a' }])
+  expect([...(await both), await cached.get()]).toEqual([{ value: 'a' }, { value: 'a' }, { value: 'a' }])
   expect(readings).toHaveLength(1)
   time.advance(1000)
-  const next = recent.get()
+  const next = cached.get()
   readings[1]!.reject(new Error('gone'))
   expect(await next).toEqual({ failure: 'gone' })
 })
 
 test('a refresh that hangs is not repeated, and callers get the previous value for a limited time', async () => {
-  const { time, readings, recent } = setUp()
-  const first = recent.get()
+  const { time, readings, cached } = setUp()
+  const first = cached.get()
   readings[0]!.resolve('a')
   await first
   time.advance(1000)
-  const bridged = recent.get()
+  const bridged = cached.get()
   time.advance(2500)
   expect(await bridged).toEqual({ value: 'a' })
   time.advance(15_000)
-  expect(await recent.get()).toEqual({ failure: 'no response yet', isUnknown: true })
+  expect(await cached.get()).toEqual({ failure: 'no response yet', isUnknown: true })
   expect(readings).toHaveLength(2)
 })
