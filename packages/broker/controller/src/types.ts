@@ -84,7 +84,7 @@ export interface ForwardOptions {
   readonly timeoutMs: number
   readonly from: ForwardedFrom
   /** Called on a retry. An earlier attempt may have taken effect, and the response describes only the last one. */
-  readonly onSentAgain?: (() => void) | undefined
+  readonly onResent?: (() => void) | undefined
 }
 
 /** No active controller responded in time. The change may still have taken effect. */

@@ -67,7 +67,7 @@ class RetryingControllerClient implements ControllerClient {
     api: Api<Request, RequestInput, Response, ResponseInput>,
     version: number,
     request: RequestInput,
-    { timeoutMs, from, onSentAgain }: ForwardOptions
+    { timeoutMs, from, onResent }: ForwardOptions
   ): Promise<Response> {
     const writer = new Writer()
     api.encodeRequest(writer, request, version)
@@ -79,7 +79,7 @@ class RetryingControllerClient implements ControllerClient {
     }
     // Fail fast for DescribeQuorum, which operators use to find out what is wrong.
     const abortReason = api.key === ApiKey.DescribeQuorum ? this.#options.whyQuorumIsLost : undefined
-    const response = await this.#request(() => ({ forward }), { what: api.name, timeoutMs, onSentAgain, abortReason })
+    const response = await this.#request(() => ({ forward }), { what: api.name, timeoutMs, onResent, abortReason })
     const body = response.forward?.body
     if (body === undefined) throw refusedError(api.name, response)
     return api.decodeResponse(new Reader(Buffer.from(body)), version)
@@ -133,7 +133,7 @@ class RetryingControllerClient implements ControllerClient {
 
   /** Sends a request to the active controller until it responds. Retries only after NOT_CONTROLLER. */
   async #request(request: () => CallRequestInput, requestOptions: RequestOptions): Promise<CallResponse> {
-    const { what, timeoutMs, onSentAgain, abortReason } = requestOptions
+    const { what, timeoutMs, onResent, abortReason } = requestOptions
     const { clock, leader } = this.#options
     const deadlineMs = clock.monotonicMs() + timeoutMs
     let last = 'the leader of the quorum is unknown'
@@ -146,7 +146,7 @@ class RetryingControllerClient implements ControllerClient {
       if (reason !== undefined) throw new ProtocolError(ErrorCode.REQUEST_TIMED_OUT, reason)
       const controller = hint === NO_BROKER ? leader.leader : hint
       hint = NO_BROKER
-      if (sent) onSentAgain?.()
+      if (sent) onResent?.()
       sent ||= controller !== NO_BROKER
       const response = await this.#requestOnce(controller, request, leftMs)
       if (typeof response === 'string') last = response
@@ -187,7 +187,7 @@ class RetryingControllerClient implements ControllerClient {
   }
 }
 
-interface RequestOptions extends Pick<ForwardOptions, 'onSentAgain'> {
+interface RequestOptions extends Pick<ForwardOptions, 'onResent'> {
   readonly what: string
   /** Returns a reason if waiting for a controller is pointless. */
   readonly abortReason?: (() => string | undefined) | undefined
