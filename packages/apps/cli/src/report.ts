@@ -1,8 +1,6 @@
-/** The output of a command, as JSON and as text. */
 export interface Report {
   /** One JSON document, for `--json`. Its shape is stable: fields are added, never renamed. */
   readonly json: unknown
-  /** The human-readable output, without the final line break. */
   readonly text: string
   /** If false, the command found a problem and exits with code 1. */
   readonly healthy?: boolean

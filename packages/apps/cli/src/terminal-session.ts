@@ -1,6 +1,5 @@
 import type { Session } from '@gregor/admin'
 
-/** The context of a command: a session plus standard input and output. */
 export interface TerminalSession extends Session {
   /** Writes bytes to standard output. Resolves when the output can take more, or when the command is stopped. */
   readonly print: (bytes: Uint8Array) => Promise<void>
@@ -12,6 +11,5 @@ export interface TerminalSession extends Session {
   readonly lines: (bytesMax: number) => AsyncIterable<readonly Buffer[]>
   /** Reads a password without echo after `prompt`, or from standard input. Resolves with '' if there is none. */
   readonly secret: (prompt: string) => Promise<string>
-  /** Whether standard output is a terminal. */
   readonly terminal: boolean
 }

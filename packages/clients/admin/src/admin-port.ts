@@ -7,7 +7,7 @@ import { ConflictError } from './errors.ts'
 import { quorumState } from './brokers/quorum-state.ts'
 import type { AdminRequest, AdminServer, Session } from './session.ts'
 
-/** The node that has the state. For `leaders`, any broker gathers the state from the leaders of the partitions. */
+/** The node that has the state. For `leaders`, any broker gathers it from the partition leaders. */
 type Target =
   | { readonly runsOn: 'controller' }
   | { readonly runsOn: 'coordinator'; readonly group: string }
@@ -18,7 +18,7 @@ type Call = Target & Omit<AdminRequest, 'needsLogin'>
 /** The node belongs to another cluster. */
 const MISDIRECTED = 421
 
-/** Calls a JSON route on the admin port of the target node. Resolves with the body and the id of the node that responded. */
+/** Calls a JSON route on the target's admin port. Resolves with the body and the id of the node that responded. */
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller states the type of the route's body
 export async function callAdminPort<Body>(session: Session, call: Call): Promise<{ body: Body; nodeId: number }> {
   const needsLogin = call.runsOn === 'leaders' || call.runsOn === 'any broker'
@@ -94,7 +94,6 @@ export async function adminPort(cluster: Cluster, id: number): Promise<number | 
   return port > 0 ? port : undefined
 }
 
-/** Parses the option `--admin`. */
 export function adminIn({ admin }: { readonly admin?: string }): Address | undefined {
   if (admin === undefined) return undefined
   const address = parseAddress(admin)

@@ -9,7 +9,7 @@ export interface LeaderReports<Report> {
   readonly missing: readonly string[]
 }
 
-/** Gathers the reports of all leaders. A failure is returned in `missing`, because callers can do without the reports. */
+/** A failure is returned in `missing`, because callers can do without the reports. */
 export async function askLeaders<Reports extends LeaderReports<unknown>>(
   session: Session,
   url: string

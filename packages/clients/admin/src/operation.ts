@@ -1,7 +1,7 @@
 import type { Infer, Schema } from './schema.ts'
 import type { Session } from './session.ts'
 
-/** The ACL operations that the caller needs, by resource type. An empty object means that any user may run the operation. */
+/** The required ACL operations, by resource type. If the object is empty, any user may run the operation. */
 export interface Permission {
   readonly cluster?: OneOrMore<'Describe' | 'DescribeConfigs' | 'Alter' | 'AlterConfigs' | 'Create'>
   /** The HTTP route checks the resource in the input field of the same name. Brokers check other resources, because an operation sends its requests on behalf of the caller. */
@@ -16,7 +16,7 @@ export interface Permission {
 
 type OneOrMore<Item> = Item | readonly Item[]
 
-/** One row of the table of operations. Its command, its route under `/admin/v1` and its reference entry are derived from it. */
+/** An operation's command, its route under `/admin/v1` and its reference entry are all derived from this. */
 export interface Operation<Input = never, Result = unknown> {
   /** The words of its command, such as `topics create`. If no such command is written by hand, one is generated. */
   readonly name: string
@@ -43,7 +43,6 @@ export interface Operation<Input = never, Result = unknown> {
 export type InputOf<Row> = Row extends Operation<infer Input> ? Input : never
 export type ResultOf<Row> = Row extends Operation<never, infer Result> ? Result : never
 
-/** Defines an operation, and derives the types of `run` from the schemas. */
 export function operation<Input extends Schema, Result extends Schema>(
   row: Operation<Infer<Input>, NoInfer<Infer<Result>>> & { readonly input: Input; readonly result: Result }
 ): Operation<Infer<Input>, Infer<Result>> {

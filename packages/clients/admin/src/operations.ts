@@ -12,7 +12,6 @@ import { operations as users } from './users/operations.ts'
 import { operations as why } from './why/operations.ts'
 import type { Operation } from './operation.ts'
 
-/** The table of operations, in the order of the reference page. Each area lists its own rows. */
 export const operations: readonly Operation[] = [
   topics,
   configs,

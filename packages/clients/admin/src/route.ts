@@ -17,7 +17,6 @@ export interface OperationRoute {
   readonly fields: readonly InputField[]
 }
 
-/** Derives the HTTP route of an operation, and the place of each input field in the request. */
 export function routeOf({ route, input: { properties = {}, required = [] } }: Operation): OperationRoute {
   const [method, path] = route.split(' ') as [OperationRoute['method'], string]
   const inPath = Array.from(path.matchAll(/\{(\w+)\}/g), ([, name]) => name!)

@@ -27,14 +27,12 @@ export interface Schema<Value = unknown> {
   readonly valueType?: Value
 }
 
-/** A field of an object that may be absent. */
 export interface Optional<Value = unknown> {
   readonly optional: Schema<Value>
 }
 
 export type Fields = Readonly<Record<string, Schema | Optional>>
 
-/** The static type of a schema's values. */
 export type Infer<Of> = Of extends Optional<infer Value> ? Value : Of extends Schema<infer Value> ? Value : never
 
 type Flatten<Value> = { [Key in keyof Value]: Value[Key] } & {}
@@ -51,7 +49,6 @@ const described = (description: string | undefined): Schema<never> => (descripti
 
 export const string = (description?: string): Schema<string> => ({ type: 'string', ...described(description) })
 
-/** A string that is not empty. */
 export const name = (description?: string): Schema<string> => ({ ...string(description), minLength: 1 })
 
 export const boolean = (description?: string): Schema<boolean> => ({ type: 'boolean', ...described(description) })

@@ -6,7 +6,6 @@ export type AdminServer = Address & { readonly id: number }
 export interface AdminRequest {
   /** Default: GET. */
   readonly method?: 'GET' | 'POST'
-  /** The path and the query. */
   readonly url: string
   /** Whether the route checks permissions, and therefore needs the caller's certificate and login. */
   readonly needsLogin?: boolean
@@ -16,7 +15,6 @@ export interface AdminRequest {
 export interface AdminResponse {
   readonly status: number
   readonly text: string
-  /** The Date header. */
   readonly date?: string | undefined
 }
 
@@ -28,7 +26,7 @@ export interface Session extends ClientContext {
   readonly adminAddress?: Address | undefined
   /** The id of the broker in which the session runs. Undefined on the command line. */
   readonly nodeId?: number
-  /** Adds details that the Kafka request does not contain, such as an old value, to the audit log. Undefined on the command line. */
+  /** Adds details that the Kafka request lacks, such as an old value, to the audit log. Set only inside a broker. */
   readonly audit?: (change: {
     readonly operation: string
     readonly resource: string

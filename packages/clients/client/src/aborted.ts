@@ -13,7 +13,6 @@ export interface AbortedTransaction {
   readonly firstOffset: number
 }
 
-/** The header fields of a fetched batch, as returned by `batchesOf`. */
 interface Batch {
   readonly position: number
   readonly attributes: number
@@ -23,10 +22,7 @@ interface Batch {
 /** An upper bound for the size of a transaction marker. */
 const MARKER_BYTES_MAX = 1 << 20
 
-/**
- * Returns a predicate for whether a batch belongs to an aborted transaction. It must be called for each batch in log
- * order. `aborted` comes from the same fetch response.
- */
+/** The predicate must be called for each batch in log order. `aborted` comes from the same fetch response. */
 export function createAbortedFilter(bytes: Buffer, aborted: readonly AbortedTransaction[]): (batch: Batch) => boolean {
   const waiting = [...aborted].sort((left, right) => left.firstOffset - right.firstOffset)
   const open = new Set<number>()

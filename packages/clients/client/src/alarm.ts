@@ -15,7 +15,6 @@ export class Alarm {
 
   readonly ring = (): void => this.#controller.abort()
 
-  /** Clears earlier calls of `ring`. */
   reset(): void {
     if (this.hasRung) this.#controller = new AbortController()
   }

@@ -1,7 +1,7 @@
 import { KafkaError } from './errors.ts'
 import type { Cluster } from './cluster.ts'
 
-/** Queries all live brokers concurrently. `missing` contains an error message for each broker that did not respond. */
+/** Queries all live brokers concurrently. `missing` has an error message for each broker that did not respond. */
 export async function atBrokers<Item>(
   cluster: Cluster,
   query: (broker: number) => Promise<readonly Item[]>

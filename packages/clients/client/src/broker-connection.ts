@@ -6,7 +6,6 @@ import type { Address } from './address.ts'
 import { checked } from './checked.ts'
 import type { Connection, VersionRange } from './connection.ts'
 
-/** Encodes a request frame with the given correlation id. */
 export type Encode = (correlationId: number) => readonly Buffer[]
 
 /** The transport of a connection. Its methods reject with a KafkaError. */
@@ -15,7 +14,6 @@ export interface Wire {
   readonly open: boolean
   /** Resolves with the response. `extraMs` is added to the timeout. */
   exchange(encode: Encode, extraMs?: number): Promise<Buffer>
-  /** Sends a request that has no response. */
   send(encode: Encode): Promise<void>
   close(): void
 }
@@ -23,7 +21,6 @@ export interface Wire {
 /** Supported since Kafka 2.4. Older brokers respond with an error in version 0. */
 const API_VERSIONS_VERSION = 3
 
-/** Requests the API versions that a broker supports. */
 export async function handshake(wire: Wire, address: Address): Promise<ApiVersionsResponse> {
   const { clientId } = wire
   const message = { clientSoftwareName: 'gregor-cli', clientSoftwareVersion: '0.1.0' }

@@ -9,7 +9,6 @@ import { ClusterUnreachableError, KafkaError } from './errors.ts'
 import { leadersIn, noLeader } from './leaders.ts'
 import { partitionText, type TopicPartition } from './partitions.ts'
 
-/** A broker in the cluster's metadata. */
 export interface BrokerEndpoint extends Address {
   readonly id: number
   readonly rack: string | null
@@ -44,10 +43,7 @@ export class Cluster {
     this.#advice = options.advice
   }
 
-  /**
-   * Returns a connection to the first reachable broker, trying the bootstrap addresses before the brokers known from
-   * metadata.
-   */
+  /** Connects to the first reachable broker, trying the bootstrap addresses before the brokers in the metadata. */
   async any(): Promise<Connection> {
     if (this.#any?.open === true) return this.#any
     const failures: KafkaError[] = []
@@ -81,7 +77,6 @@ export class Cluster {
     return connecting
   }
 
-  /** Returns the shared connection to a broker. */
   async broker(id: number): Promise<Connection> {
     return this.at(await this.#endpoint(id))
   }
@@ -107,7 +102,6 @@ export class Cluster {
     return this.#brokers ?? this.refresh()
   }
 
-  /** Refreshes the list of brokers. */
   async refresh(): Promise<ReadonlyMap<number, BrokerEndpoint>> {
     await this.metadata([])
     return this.#brokers!
@@ -159,7 +153,6 @@ export class Cluster {
     return this.at(await this.coordinatorOf(group, pause))
   }
 
-  /** Like `coordinator`, but returns the broker's id and address. */
   async coordinatorOf(
     group: string,
     pause: (delayMs: number) => Promise<void>

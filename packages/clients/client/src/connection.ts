@@ -14,7 +14,6 @@ export interface Connection {
   readonly served: ReadonlyMap<number, { readonly min: number; readonly max: number }>
   /** The level of each finalized feature (KIP-584), such as metadata.version. */
   readonly features: Readonly<Record<string, number>>
-  /** False once the connection is closed. */
   readonly open: boolean
   /**
    * Rejects with a KafkaError if the broker supports no version in the range, the connection closes, or the request

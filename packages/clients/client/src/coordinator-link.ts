@@ -43,7 +43,6 @@ export class CoordinatorLink {
     return (this.#connection = connection)
   }
 
-  /** Makes the next request look up the coordinator again. */
   forget(): void {
     this.#connection = undefined
   }
@@ -67,7 +66,6 @@ export class CoordinatorLink {
   }
 }
 
-/** Whether the error means that the member is no longer in the group. */
 export const isRemoved = (errorCode: number): boolean =>
   errorCode === ErrorCode.UNKNOWN_MEMBER_ID ||
   errorCode === ErrorCode.FENCED_MEMBER_EPOCH ||

@@ -3,9 +3,9 @@ import { errorInfo } from '@gregor/protocol'
 /** An expected failure of a request or an operation. Front ends show its message without a stack trace. */
 export class KafkaError extends Error {
   override readonly name: string = 'KafkaError'
-  /** The Kafka error code. Undefined if no broker returned one, for example after a connection failure. */
+  /** Undefined if no broker returned an error code, for example after a connection failure. */
   readonly code: number | undefined
-  /** Whether another attempt may succeed. By default, true for Kafka's retriable codes and for failures without a code. */
+  /** Whether another attempt may succeed. Defaults to true for retriable Kafka codes and errors without a code. */
   readonly retriable: boolean
 
   constructor(
@@ -18,7 +18,6 @@ export class KafkaError extends Error {
   }
 }
 
-/** The caller passed an invalid argument or setting. */
 export class InvalidInputError extends KafkaError {
   override readonly name = 'InvalidInputError'
 

@@ -29,7 +29,6 @@ export interface FetchedPartition extends TopicPartition {
   readonly highWatermark: number
   readonly logStartOffset: number
   readonly records: FetchedRecords
-  /** The offset for the next fetch. */
   readonly nextOffset: number
 }
 

@@ -3,7 +3,7 @@ import type { MetadataResponse } from '@gregor/protocol/messages/metadata'
 import { KafkaError } from './errors.ts'
 import { type TopicPartition, partitionText } from './partitions.ts'
 
-/** Returns the leader ids, keyed by `partitionText`. Omits partitions that have no leader or do not exist. */
+/** Keyed by `partitionText`. Omits partitions that have no leader or do not exist. */
 export async function leadersOf(
   cluster: { metadata(topics: readonly string[]): Promise<MetadataResponse> },
   partitions: readonly TopicPartition[]
@@ -12,7 +12,6 @@ export async function leadersOf(
   return leadersIn(await cluster.metadata(names))
 }
 
-/** Returns the leader ids of all partitions in a metadata response, keyed by `partitionText`. */
 export function leadersIn({ topics }: MetadataResponse): ReadonlyMap<string, number> {
   const leaders = new Map<string, number>()
   for (const { name, partitions: all } of topics)
@@ -22,7 +21,6 @@ export function leadersIn({ topics }: MetadataResponse): ReadonlyMap<string, num
   return leaders
 }
 
-/** Groups items by their partition's leader, and omits items without a leader. */
 export function byLeader<Item extends TopicPartition>(
   items: readonly Item[],
   leaders: ReadonlyMap<string, number>

@@ -12,11 +12,9 @@ export interface FetchPosition extends TopicPartition {
 /** Formats a partition as Kafka does (`topic-0`). Also used as a map key. */
 export const partitionText = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`
 
-/** Sorts by topic, then by partition. */
 export const byPlace = (a: TopicPartition, b: TopicPartition): number =>
   a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1
 
-/** Groups items by topic, as Kafka requests require. */
 export function byTopic<Item extends TopicPartition>(
   items: readonly Item[]
 ): { readonly name: string; readonly items: Item[] }[] {
@@ -24,7 +22,6 @@ export function byTopic<Item extends TopicPartition>(
   return Array.from(topics, ([name, all]) => ({ name, items: all }))
 }
 
-/** Returns the partitions that are not in `others`. */
 export function without<Partition extends TopicPartition>(
   places: readonly Partition[],
   others: readonly TopicPartition[]

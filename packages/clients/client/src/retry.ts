@@ -16,14 +16,14 @@ export interface RetryOptions {
   readonly retryIf?: (error: unknown) => boolean
 }
 
-/** If no broker at all is reachable, the address is probably wrong or the cluster is down, so the caller is not kept waiting. */
+/** If no broker at all is reachable, the address is probably wrong or the cluster is down, so fail fast. */
 export const isTransient = (error: unknown): error is KafkaError =>
   error instanceof KafkaError && error.retriable && !(error instanceof ClusterUnreachableError)
 
 export const retryTimeoutMsOf = (context: Pick<RetryContext, 'retryTimeoutMs'>): number =>
   context.retryTimeoutMs ?? DEFAULT_TIMEOUT_MS
 
-/** Repeats `attempt` while a leader or coordinator is unavailable. Throws the last error when the timeout expires. */
+/** Retries while a leader or coordinator is unavailable. Throws the last error when the timeout expires. */
 export async function retry<Value>(
   context: RetryContext,
   attempt: () => Promise<Value>,

@@ -1,6 +1,6 @@
 import { HttpError, type HttpRequest } from '@gregor/http'
 
-/** Reads another route of this broker in the name of the caller, and passes its refusal on. */
+/** Calls another route of this broker on behalf of the caller, and rethrows its error response. */
 export async function askHere<HttpResponse>(
   { node, caller }: Pick<HttpRequest, 'node' | 'caller'>,
   url: string

@@ -3,7 +3,6 @@ import type { Permission } from '@gregor/kafka-api'
 import type { WholeResponse } from './response.ts'
 import type { Headers, Method } from './message.ts'
 
-/** A request to a route of another broker. */
 export interface BrokerRequest {
   readonly method: Method
   /** Path and query. */
@@ -27,18 +26,15 @@ export interface Caller {
   /** As in `User:alice`. */
   readonly principal: string
   readonly address: string
-  /** As in `may(rights.topic.read, 'orders')`; the cluster needs no name. Nothing is logged. */
+  /** For example `may(permissions.topic.read, 'orders')`. The cluster needs no name. Nothing is logged. */
   may(permission: Permission, name?: string): boolean
-  /** Returns the permission in words, such as 'Delete on topic orders', if the caller lacks it. Nothing is logged. */
+  /** Returns the permission in words, such as 'Delete on topic orders', if the caller lacks it. Logs nothing. */
   lacks(permission: Permission, name?: string): string | undefined
   /** Fails with 403 and writes to the audit log if the caller lacks the permission. */
   require(permission: Permission, name?: string): void
-  /** Writes a change to the audit log, or details that the Kafka request does not contain, such as the old value. */
+  /** Writes a change to the audit log, or details that the Kafka request lacks, such as the old value. */
   changed(change: { readonly operation: string; readonly resource: string; readonly details?: string }): void
-  /**
-   * Opens a session whose Kafka requests have the caller's permissions and quotas. The session must be closed after
-   * use.
-   */
+  /** The session's Kafka requests have the caller's permissions and quotas. It must be closed after use. */
   openSession(options?: { readonly clientId?: string; readonly timeoutMs?: number }): OpenSession
   /** Calls a route of a broker, which may be this one. Fails with 503 if the broker does not respond. */
   askBroker(broker: number, question: BrokerRequest): Promise<WholeResponse>

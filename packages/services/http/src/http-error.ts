@@ -9,7 +9,7 @@ import type { Headers } from './message.ts'
 export class HttpError extends Error {
   override readonly name = 'HttpError'
   readonly status: number
-  /** The `error_code` of Confluent's APIs, such as 40401; by default the status. */
+  /** The `error_code` of Confluent's APIs, such as 40401. Defaults to the status. */
   readonly code: number
   readonly headers: Headers
 
@@ -47,12 +47,10 @@ const statuses = new Map<number, number>([
   [ErrorCode.UNKNOWN_SERVER_ERROR, 500]
 ])
 
-/** Returns the HTTP status for a Kafka error code. */
 export function statusOf(errorCode: number): number {
   return statuses.get(errorCode) ?? (errorInfo(errorCode).retriable ? 503 : 400)
 }
 
-/** Converts any error that a handler throws to the error that the client receives. */
 export function httpErrorOf(cause: unknown): HttpError {
   if (cause instanceof HttpError) return cause
   if (!(cause instanceof KafkaError)) return new HttpError(500, asError(cause).message, { cause })

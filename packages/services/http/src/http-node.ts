@@ -3,17 +3,15 @@ import type { Authorizer, BrokerMemory, BrokerPort, MetadataSource } from '@greg
 import type { BrokerConfig } from '@gregor/config'
 import type { Caller } from './caller.ts'
 
-/** State that routes keep in a node. */
+/** Per-node state that routes share. */
 export interface Part<State> {
   open(node: HttpNode): State
   /** Called when the node stops, while Kafka requests are still served. */
   close?(state: State): void | Promise<void>
 }
 
-/** The services that a node provides to routes. */
 export interface HttpNode {
   readonly nodeId: BrokerId
-  /** The version of Gregor. */
   readonly version: string
   readonly config: BrokerConfig
   /** The metadata is not filtered by permissions. */
@@ -28,7 +26,7 @@ export interface HttpNode {
   readonly random: Random
   readonly logger: Logger
   readonly metrics: Metrics
-  /** How many records producers have written to this broker since its start. */
+  /** The number of records that producers have written to this broker since it started. */
   readonly recordsIn: () => number
   /** The maximum number of concurrent HTTP connections. */
   readonly connectionsMax: number

@@ -4,12 +4,11 @@ import type { Caller } from './caller.ts'
 import type { HttpNode } from './http-node.ts'
 import type { Headers, Method } from './message.ts'
 
-/** The request that a route handler receives. */
 export interface HttpRequest {
   readonly method: Method
   /** Path and query as they were sent. */
   readonly url: string
-  /** Scheme, host and port by which the client reached the cluster: `http://localhost:9644`. */
+  /** The scheme, host and port that the client used, such as `http://localhost:9644`. */
   readonly origin: string
   /** The value of `{name}` in the route's path. */
   readonly param: (name: string) => string
@@ -17,9 +16,9 @@ export interface HttpRequest {
   readonly headers: Headers
   /** The content type in lower case without parameters, or '' if there is none. */
   readonly contentType: string
-  /** The whole body; may be called again. Fails with 413 above `bytesMax`, by default 1 MiB. */
+  /** Returns the whole body, and may be called repeatedly. Fails with 413 above `bytesMax` (default: 1 MiB). */
   readonly body: (bytesMax?: number) => Promise<Buffer>
-  /** The parsed body; undefined when it is empty. Fails with 400 unless it is JSON of at most 100 levels. */
+  /** Returns undefined for an empty body. Fails with 400 unless the body is JSON nested at most 100 levels deep. */
   readonly json: (bytesMax?: number) => Promise<unknown>
   /** Streams a body of any length, as an alternative to `body`. It can be read while the response is streaming. */
   readonly chunks: () => AsyncIterable<Buffer>

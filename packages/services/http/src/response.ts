@@ -1,11 +1,7 @@
 import type { Headers } from './message.ts'
 
-/** The destination of a streamed response body. */
 export interface Output {
-  /**
-   * Resolves when the connection can take more data, or the client has disconnected. It never rejects; the request's
-   * `signal` reports the end.
-   */
+  /** Resolves when the connection can take more data or is closed. Never rejects; check the request's `signal`. */
   readonly write: (chunk: string | Uint8Array) => Promise<void>
 }
 

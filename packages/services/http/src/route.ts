@@ -13,10 +13,7 @@ export interface Route {
   readonly path: string
   /** One sentence for the reference page. */
   readonly doc: string
-  /**
-   * The required permission in words, such as 'Write on the topic'. It is enforced by the handler's Kafka requests or
-   * by `caller.require`.
-   */
+  /** For example 'Write on the topic'. The handler's Kafka requests or `caller.require` enforce the permission. */
   readonly permission: string
   /**
    * The clients that may call the route. `users` (default): clients that could use the Kafka port. `guests`: also

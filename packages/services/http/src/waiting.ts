@@ -1,16 +1,12 @@
 import type { Scheduler } from '@gregor/base'
 
-/**
- * Calls `task` when the signal aborts, or immediately if it is already aborted. Returns a function that removes the
- * listener.
- */
+/** Calls `task` on abort, or immediately if already aborted. Returns a function that removes the listener. */
 export function onAbort(signal: AbortSignal | undefined, task: () => void): () => void {
   if (signal?.aborted === true) task()
   else signal?.addEventListener('abort', task, { once: true })
   return () => signal?.removeEventListener('abort', task)
 }
 
-/** Resolves after the delay, or earlier when the signal aborts. */
 export function pause(scheduler: Scheduler, delayMs: number, until?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const timer = scheduler.after(delayMs, () => {

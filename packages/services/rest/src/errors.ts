@@ -33,7 +33,6 @@ export const RestCode = {
 } as const
 export type RestCode = (typeof RestCode)[keyof typeof RestCode]
 
-/** Maps each kind of schema error to its code. */
 export const faultCodes = {
   schema: RestCode.invalidSchema,
   payload: RestCode.misfit,

@@ -1,10 +1,7 @@
 import { errorResponse, type Route } from '@gregor/http'
 import { restErrorOf } from './errors.ts'
 
-/**
- * Wraps a route so that its errors use Confluent's codes, and its responses end with a line break for display in a
- * terminal.
- */
+/** Makes a route's errors use Confluent's codes, and ends its responses with a line break for terminals. */
 export const finished = (route: Route): Route => ({
   ...route,
   async handle(request) {

@@ -39,7 +39,6 @@ export function partitionOf(topic: Topic, partition: number): MetadataResponsePa
   return found
 }
 
-/** Throws unless all of the partitions exist. */
 export async function checkPlaces(session: Session, places: readonly TopicPartition[]): Promise<void> {
   const topics = new Map<string, Topic>()
   for (const { topic, partition } of places) {

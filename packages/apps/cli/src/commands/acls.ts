@@ -75,7 +75,6 @@ export async function check(
   }
 }
 
-/** Returns the ACL with its principal and operation in Kafka's spelling. */
 function entryFor(principal: string, operation: string, options: AclOptions): AclEntry {
   const { topic, group, transactionalId, delegationToken, userPrincipal: user, host, prefix: prefixed, deny } = options
   const resources = Object.entries({ topic, group, transactionalId, delegationToken, user })
@@ -100,7 +99,6 @@ function aclTable(acls: readonly AclEntry[]): string {
   return table(['resource', 'pattern', 'principal', 'permission', 'operation', 'host'], sorted)
 }
 
-/** The form of an ACL in `--json` output. */
 function aclJson(acl: AclEntry): object {
   const { name, prefixed, principal, host, operation, deny } = acl
   const resource = resourceText({ ...aclOf(acl), resourceName: '' }).trim()

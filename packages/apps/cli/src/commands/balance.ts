@@ -11,7 +11,6 @@ export async function showBalance(session: Session): Promise<Report> {
 
 const LINES_MAX = 20
 
-/** Describes the balancer's state, the moves in progress, the stuck replicas and the planned moves. */
 export function balanceText(report: BalanceReport, moving: readonly MoveProgress[]): string {
   const { moves, notes, stuck } = report
   return [

@@ -1,6 +1,5 @@
 const BYTES_MIN = 64 * 1024
 
-/** Gathers bytes that are printed together. */
 export class PrintBuffer {
   #bytes = Buffer.allocUnsafeSlow(BYTES_MIN)
   #length = 0
@@ -16,7 +15,7 @@ export class PrintBuffer {
     this.#length = end
   }
 
-  /** Returns the bytes, which stay as they are, and begins anew. */
+  /** Empties the buffer. Later writes do not overwrite the returned bytes. */
   take(): Buffer {
     const taken = this.#bytes.subarray(0, this.#length)
     this.#bytes = Buffer.allocUnsafeSlow(BYTES_MIN)

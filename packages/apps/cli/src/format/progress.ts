@@ -1,19 +1,14 @@
 import { countText, duration, plural } from '@gregor/base/format'
 
-/** The progress of long work. */
 export interface Progress {
   readonly done: number
-  /** Undefined when it is unknown. */
   readonly total: number | undefined
   readonly elapsedMs: number
 }
 
 const BAR_WIDTH = 24
 
-/**
- * `[######                  ]  25 %, 250,000 of 1,000,000 records, 50,000/s, 15.0 s left`; without a total only the first count
- * and the rate.
- */
+/** For example `[######                  ]  25 %, 250,000 of 1,000,000 records, 50,000/s, 15.0 s left`. */
 export function progressLine({ done, total, elapsedMs }: Progress): string {
   const perSecond = elapsedMs > 0 ? done / (elapsedMs / 1000) : 0
   const rate = `${countText(Math.round(perSecond))}/s`

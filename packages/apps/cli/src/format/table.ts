@@ -3,7 +3,6 @@ import { printable } from '@gregor/base/format'
 /** Numbers are right-aligned, and empty cells are shown as a dash. */
 export type Cell = string | number | null | undefined
 
-/** Renders a table with a header row for a fixed-width font. Columns are separated by two spaces. */
 export function table(heads: readonly string[], rows: readonly (readonly Cell[])[]): string {
   const numeric = heads.map((_, column) => rows.some((row) => typeof row[column] === 'number'))
   const cells = [heads.map((head) => head.toUpperCase()), ...rows.map((row) => heads.map((_, at) => cellText(row[at])))]

@@ -5,7 +5,7 @@ import type { AdminRequest, AdminResponse } from '@gregor/admin'
 import { addressText, asError, plainAddress } from '@gregor/base'
 import { type Address, type DialOptions, KafkaError, openSocket } from '@gregor/client'
 
-/** Sends a request to an admin port. With `needsLogin`, it uses the same certificate and login as the Kafka connections. */
+/** With `needsLogin`, the request uses the same certificate and login as the Kafka connections. */
 export async function adminHttp(
   dialing: DialOptions,
   address: Address,

@@ -1,6 +1,6 @@
 import type { KafkaError } from '@gregor/client'
 
-/** The client knows no flags, so the command line passes in the advice for connection errors. */
+/** The client package does not know the command-line flags, so advice that names them is passed in. */
 export const dialAdvice = {
   timeout: 'use --timeout to wait longer',
   tls: 'use --command-config to set up TLS'

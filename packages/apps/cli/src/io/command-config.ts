@@ -4,11 +4,10 @@ import { ClientTls, InvalidInputError, type SaslLogin, saslLogin } from '@gregor
 import { type BrokerConfigValues, parseBrokerConfig, parseProperties, securityProtocols } from '@gregor/config'
 import { loadCertificates, StoreError, tlsParameters } from '@gregor/tls'
 
-/** How the command connects to brokers. */
 export interface ClientSecurity {
-  /** Undefined = in the clear. */
+  /** Undefined for plaintext. */
   readonly tls?: ClientTls | undefined
-  /** Undefined = without a login. */
+  /** Undefined to skip SASL authentication. */
   readonly sasl?: SaslLogin | undefined
 }
 
@@ -16,10 +15,7 @@ const isSecurityProtocol = (text: string): boolean => securityProtocols.some((pr
 
 const hostKey = 'ssl.endpoint.identification.algorithm'
 
-/**
- * Reads a file with settings of Kafka clients, as `kafka-topics --command-config` takes it. Keys that are not about security have no
- * meaning for a command.
- */
+/** Reads a client properties file, as for `kafka-topics --command-config`. Only the security settings are used. */
 export async function readCommandConfig(file: string): Promise<ClientSecurity> {
   const text = await readFile(file, 'utf8').catch((cause: unknown) => {
     throw new InvalidInputError(`--command-config ${file} cannot be read: ${asError(cause).message}`)
@@ -44,7 +40,7 @@ export async function readCommandConfig(file: string): Promise<ClientSecurity> {
   }
 }
 
-/** Clients and brokers have the same keys for their certificates. */
+/** Clients and brokers use the same config keys for their certificates. */
 function tlsValues(file: string, settings: ReadonlyMap<string, string>): BrokerConfigValues {
   const { config, problems, unknown } = parseBrokerConfig(
     new Map([...settings].filter(([key]) => key.startsWith('ssl.')))

@@ -7,9 +7,9 @@ while read -r line; do groups=$line; done
 for group in $groups; do kill -s KILL -- "-$group" 2>/dev/null; done`
 
 /**
- * Kills the commands of a worker that dies without running any code, as by SIGKILL. The broker gives their jobs to other workers
- * at once, and a command that lived on would run beside the next job of its key. The guard is a shell that reads a pipe which
- * only the worker holds open.
+ * Kills a worker's commands if the worker dies without cleaning up, for example on SIGKILL. The broker immediately
+ * redelivers their jobs, so a surviving command would run concurrently with the next job for its key. The guard is a
+ * shell that reads from a pipe that only the worker holds open.
  */
 export class JobGuard {
   readonly #groups = new Set<number>()
@@ -22,7 +22,7 @@ export class JobGuard {
     this.#shell = this.#start()
   }
 
-  /** Guards the process group that a command leads, until the command ends. */
+  /** Guards the command's process group until the command exits. */
   watch(command: ChildProcess): void {
     const { pid } = command
     if (pid === undefined) return
@@ -40,7 +40,7 @@ export class JobGuard {
   }
 
   #start(): ChildProcess {
-    // In a session of its own, so that a signal to the worker's process group spares it.
+    // The shell gets its own session, so that a signal to the worker's process group does not reach it.
     const shell = spawn('/bin/sh', ['-c', script], { stdio: ['pipe', 'ignore', 'ignore'], detached: true, env: {} })
     shell.once('error', this.#onFailure).once('exit', () => (this.#shell = undefined))
     shell.unref()

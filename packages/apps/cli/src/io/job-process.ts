@@ -13,18 +13,18 @@ import { lastTasks } from './run.ts'
 
 /** The time between SIGTERM and SIGKILL. */
 const GRACE_MS = 5000
-/** In a process group of its own, a job is not hit by Ctrl-C, and can be stopped with all that it has started. */
+/** With its own process group, a job does not receive Ctrl-C, and can be stopped together with its children. */
 const hasGroups = process.platform !== 'win32'
 
-/** Rejects when the command cannot be started. With `keepsOutputFree`, all that it prints goes to stderr. */
+/** Rejects if the command cannot be started. With `keepsOutputFree`, all of its output goes to stderr. */
 export async function openProgram(
   [name = '', ...args]: readonly string[],
   { keepsOutputFree }: { readonly keepsOutputFree: boolean }
 ): Promise<Program> {
-  // Windows finds programs by other rules.
+  // Windows has different rules for finding programs.
   if (hasGroups) await checkProgram(name)
   const inherited = Object.fromEntries(Object.entries(process.env).filter(([key]) => !isJobVariable(key)))
-  // Windows ends the children of a process with it.
+  // Windows kills the children of a process when it exits.
   const guard = hasGroups ? new JobGuard(warnOfOrphans) : undefined
   const start = ({ variables }: JobInput): ChildProcess =>
     spawn(name, args, {
@@ -69,7 +69,7 @@ async function follow(child: ChildProcess, { value, timeLimitMs }: JobInput): Pr
   clearTimeout(timer)
   child.stdin!.destroy()
   if (!isLate) return status === null ? { kind: 'signal', signal: signal! } : { kind: 'exit', status }
-  // What it has started must not go on beside the next try.
+  // The command's children must not keep running during the next attempt.
   kill()
   return { kind: 'time-limit' }
 }
@@ -79,11 +79,11 @@ function signalAll(child: ChildProcess, signal: NodeJS.Signals): void {
     if (hasGroups) process.kill(-child.pid!, signal)
     else child.kill(signal)
   } catch {
-    // All have ended.
+    // All processes in the group have already exited.
   }
 }
 
-/** Looks before the first job is taken, because each failure to start would use up a try. */
+/** Runs before the first job is acquired, because each failure to start would use up a delivery attempt. */
 async function checkProgram(name: string): Promise<void> {
   const paths = name.includes('/') ? [name] : (process.env['PATH'] ?? '').split(delimiter).map((at) => join(at, name))
   for (const path of paths) if (await isExecutable(path)) return checkInterpreter(path)

@@ -19,7 +19,6 @@ export interface LiveOptions extends ClusterOptions {
   readonly dryRun?: true
 }
 
-/** Runs `gregor migrate --live` with a connection to Kafka and access to the file system. */
 export async function runMigrateLive({ cluster: gregor, pause }: Session, options: LiveOptions): Promise<Report> {
   const { from, fromConfig, commandConfig, output } = options
   const isAddress = from.split(',').every((part) => parseAddress(part.trim()) !== undefined)

@@ -2,12 +2,12 @@ import { fstatSync } from 'node:fs'
 import type { WriteStream } from 'node:tty'
 import { progressLine } from '../format/progress.ts'
 
-/** Shorter work shows no meter. */
+/** The meter appears only after this delay. */
 const QUIET_MS = 1000
 const REDRAW_MS = 200
 const CLEAR_LINE = '\r\u001B[K'
 
-/** A progress line at the bottom of a terminal. It disappears before other output, and at the end. */
+/** A progress line at the bottom of a terminal. It is cleared before other output, and when the work is done. */
 export class ProgressMeter {
   readonly #output: Pick<WriteStream, 'write'>
   readonly #nowMs: () => number
@@ -20,7 +20,6 @@ export class ProgressMeter {
     this.#nowMs = nowMs
   }
 
-  /** Updates the meter; `total` is undefined when it is unknown. */
   show(done: number, total: number | undefined): void {
     const nowMs = this.#nowMs()
     this.#startedMs ??= nowMs
@@ -38,10 +37,7 @@ export class ProgressMeter {
   }
 }
 
-/**
- * Whether a meter on stderr disturbs no other use of the terminal: a person sees it, does not type records there, and no other
- * program of a pipe writes to it.
- */
+/** True if stderr is a terminal that is not also used for typing records, or by another program in a pipeline. */
 export function meterFits(): boolean {
   if (!process.stderr.isTTY) return false
   return process.stdout.isTTY ? !process.stdin.isTTY : isFile(1)

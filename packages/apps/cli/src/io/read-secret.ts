@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
 
-/** The first line of standard input. A person is asked for it, and does not see what they type. '' = there is none. */
+/** Reads the first line of standard input, or '' if there is none. In a terminal, it prompts and disables echo. */
 export async function readSecret(prompt: string, stopping: AbortSignal): Promise<string> {
   const { stdin, stderr } = process
   const silent = new Writable({ write: (_chunk, _encoding, done) => done() })
@@ -12,7 +12,7 @@ export async function readSecret(prompt: string, stopping: AbortSignal): Promise
   try {
     return await new Promise<string>((resolve) => {
       lines.once('line', resolve)
-      // Also after Ctrl-C, which does not reach the process while it reads in this way.
+      // This also handles Ctrl-C, which sends no signal while the terminal is in raw mode.
       lines.once('close', () => resolve(''))
     })
   } finally {

@@ -6,7 +6,6 @@ import type { DumpedFile } from '../commands/log/dumped-file.ts'
 export { nodeFileSystem }
 export { run } from './run.ts'
 
-/** Opens a file for reading; throws a CommandError with the reason when that fails. */
 export async function openFile(path: string): Promise<DumpedFile> {
   if ((await nodeFileSystem.stat(resolve(path)))?.folder === true)
     throw new CommandError(`${path} is a directory: name one of its files`)

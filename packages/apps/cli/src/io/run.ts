@@ -13,7 +13,6 @@ import { StatusLine } from './status-line.ts'
 import type { TerminalSession } from '../terminal-session.ts'
 import type { Report } from '../report.ts'
 
-/** The options of every command that connects to a cluster. */
 export interface ClusterOptions {
   readonly bootstrap: string
   readonly timeout: number
@@ -78,7 +77,6 @@ export async function securityOf(commandConfig: string): Promise<ClientSecurity>
   return readCommandConfig(commandConfig)
 }
 
-/** Runs a command that needs no cluster. */
 export async function run(
   options: { readonly json?: boolean },
   command: () => Promise<Report | void>
@@ -126,10 +124,7 @@ const REPEATED_SIGNAL_MS = 1000
 /** Cleanup tasks that run before a second signal kills the process. */
 export const lastTasks = new Set<() => void>()
 
-/**
- * Aborts on the first SIGINT or SIGTERM, and when standard output is closed (`gregor consume … | head`). The next
- * signal kills the process immediately.
- */
+/** Aborts on the first SIGINT or SIGTERM, or when stdout is closed. The next signal kills the process immediately. */
 function stopSignal(): AbortSignal {
   const stop = new AbortController()
   let askedMs: number | undefined

@@ -1,10 +1,10 @@
 import type { WriteStream } from 'node:tty'
 
-/** A file with the output of hours should stay short. */
+/** Keeps a log file short even if the command runs for hours. */
 const LINE_EVERY_MS = 60_000
 const CLEAR_LINE = '\r\u001B[K'
 
-/** The last line of a terminal, for the state of something that takes long. Elsewhere it becomes a line each minute. */
+/** Shows the state of long-running work in the last line of a terminal. Other outputs get one line per minute. */
 export class StatusLine {
   readonly #output: Pick<WriteStream, 'write' | 'columns' | 'isTTY'>
   readonly #nowMs: () => number

@@ -5,7 +5,7 @@ import type { Schema } from '@gregor/admin/schema'
 import type { ClusterOptions } from '../io/run.ts'
 import { adminOption, clusterCommand, collectPair, family, onCluster } from './shared.ts'
 
-/** Adds a command for each operation that has no hand-written one. Path parameters become arguments, and other fields become options. */
+/** Adds a command for each operation without a hand-written one. Path parameters are arguments, the rest options. */
 export function addGeneratedCommands(program: Command, operations: readonly Operation[] = table): void {
   for (const operation of operations) {
     const words = operation.name.split(' ')

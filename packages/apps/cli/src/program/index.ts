@@ -18,9 +18,7 @@ import { addUsers } from './users.ts'
 import { addWhy } from './why.ts'
 import { addDoctor } from './doctor.ts'
 
-/**
- * Adds the commands that work on a cluster. Only what `--help` needs is loaded now; each command loads its code when it runs.
- */
+/** Only what `--help` needs is loaded now. Each command loads its code when it runs. */
 export function addOperatorCommands(program: Command): void {
   addTopics(program)
   addBrokers(program)
@@ -45,7 +43,7 @@ export function addOperatorCommands(program: Command): void {
   addCompletion(program)
 }
 
-/** Adds the generated commands, unless `args` names a hand-written command. Only this loads the table of operations. */
+/** Loads the table of operations and adds the generated commands, unless `args` names a hand-written command. */
 export async function addCommandsFor(program: Command, args: readonly string[]): Promise<void> {
   const isTopLevel = args[0]?.startsWith('-') ?? true
   if (!isTopLevel && !isHandWritten(program, args)) (await import('./generated.ts')).addGeneratedCommands(program)

@@ -4,10 +4,7 @@ import { clusterCommand, onCluster } from './shared.ts'
 
 const onlyLive = new Set(['bootstrap', 'timeout', 'commandConfig', 'fromConfig', 'output'])
 
-/**
- * `takeOver` runs the command without `--live` and resolves with the exit code. It is passed in because it needs the
- * broker's code.
- */
+/** `takeOver` handles the command without `--live`. It is passed in because it needs the broker's code. */
 export function addMigrate(
   program: Command,
   takeOver: (options: Pick<LiveOptions, 'from' | 'dryRun'>) => Promise<number>

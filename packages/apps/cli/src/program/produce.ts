@@ -19,7 +19,6 @@ export function addProduce(program: Command): void {
     )
 }
 
-/** How lines become records. */
 export function withRecordOptions(command: Command): Command {
   return command
     .option(

@@ -4,7 +4,6 @@ import type { ClusterOptions } from '../io/run.ts'
 import type { TerminalSession } from '../terminal-session.ts'
 import type { Report } from '../report.ts'
 
-/** Adds a command that connects to a cluster, with the common connection options. */
 export function clusterCommand(parent: Command, name: string, description: string, kind: CommandOptions = {}): Command {
   const command = parent.command(name, kind).description(description)
   return command
@@ -38,7 +37,6 @@ export const adminOption = (): Option =>
 export const family = (parent: Command, name: string, description: string): Command =>
   parent.command(name).description(description)
 
-/** Runs a command on a cluster; `load` imports its code. */
 export async function onCluster(
   options: ClusterOptions,
   load: (session: TerminalSession) => Promise<Report | void>
@@ -47,7 +45,6 @@ export async function onCluster(
   process.exitCode = await runOnCluster(options, load)
 }
 
-/** Parses an option that is a whole number. */
 export function wholeNumber({ min = 0, max = Number.MAX_SAFE_INTEGER } = {}): (text: string) => number {
   return (text) => {
     const value = Number(text)
@@ -68,7 +65,6 @@ export function timeSpan({ minMs = 1, maxMs = Number.MAX_SAFE_INTEGER } = {}): (
   }
 }
 
-/** Collects the values of an option that may be given several times. */
 export const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value]
 
 /** Parses `key=value`; the value may be empty and may contain equals signs. */
@@ -78,7 +74,6 @@ export function collectPair(text: string, before: Readonly<Record<string, string
   return { ...before, [text.slice(0, equals)]: text.slice(equals + 1) }
 }
 
-/** Collects headers, whose keys may repeat. */
 export function collectHeader(
   text: string,
   before: readonly (readonly [string, string])[] = []
@@ -88,5 +83,5 @@ export function collectHeader(
   return [...before, [text.slice(0, equals), text.slice(equals + 1)]]
 }
 
-/** Replaces `\t` by a tab, which is hard to type in a shell. */
+/** Replaces `\t` with a tab, which is hard to type in a shell. */
 export const unescaped = (text: string): string => text.replaceAll(String.raw`\t`, '\t')

@@ -44,7 +44,6 @@ export const checkAccess = operation({
   }
 })
 
-/** Reads the authorizer settings from one broker. They are the same on all brokers. */
 async function authorizerSettings({ cluster }: Session): Promise<ReadonlyMap<string, string | null>> {
   const [id] = (await cluster.brokers()).keys()
   const found = await configsOf(cluster, [{ kind: 'broker', name: String(id) }], [superUsers, openByDefault])

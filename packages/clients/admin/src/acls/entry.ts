@@ -19,7 +19,7 @@ export const accessFields = {
   name: s.optional(s.name('The name of the resource, or * for all. Required unless the resource is the cluster.'))
 }
 
-/** An ACL in an input. It identifies exactly one ACL, even when it is used as a filter. */
+/** An ACL in an input identifies exactly one ACL, even when it is used as a filter. */
 export const aclInput = s.object({
   ...accessFields,
   prefixed: s.optional(s.boolean('Apply to all resources whose names start with the name.')),
@@ -27,7 +27,7 @@ export const aclInput = s.object({
   deny: s.optional(s.boolean('Deny the operation instead of allowing it.'))
 })
 
-/** An ACL in a result. It is also a valid input. */
+/** An ACL in a result is also a valid input. */
 export const aclEntry = s.object({
   principal: s.string(),
   operation: s.string(),

@@ -11,7 +11,6 @@ import { ErrorCode } from '@gregor/protocol'
 import { DescribeAclsApi } from '@gregor/protocol/messages/describe-acls'
 import type { Session } from '../session.ts'
 
-/** A filter that matches every ACL. */
 export const anyAcl: AclFilter = {
   resourceType: AclResourceType.any,
   resourceName: null,
@@ -22,7 +21,6 @@ export const anyAcl: AclFilter = {
   permission: AclPermission.any
 }
 
-/** Converts a filter to the fields of a DescribeAcls or DeleteAcls request. */
 export function requestFilter(filter: AclFilter) {
   return {
     resourceTypeFilter: filter.resourceType,
@@ -35,7 +33,7 @@ export function requestFilter(filter: AclFilter) {
   }
 }
 
-/** The ACLs that match a filter; undefined when the cluster has no authorizer. */
+/** Returns undefined if the cluster has no authorizer. */
 export async function readAcls({ cluster }: Session, filter: AclFilter): Promise<readonly Acl[] | undefined> {
   const connection = await cluster.any()
   const { errorCode, errorMessage, resources } = await connection.request(DescribeAclsApi, requestFilter(filter))

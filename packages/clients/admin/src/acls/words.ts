@@ -33,7 +33,6 @@ export function resourceText({ resourceType, resourceName }: Pick<Acl, 'resource
   return `${typeText(resourceType)} ${resourceName}`
 }
 
-/** Describes one ACL in words. */
 export function aclSentence(acl: Acl): string {
   const { patternType, resourceName, principal, host, operation, permission } = acl
   const prefixed = patternType === AclPatternType.prefixed

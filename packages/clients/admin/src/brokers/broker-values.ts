@@ -1,10 +1,7 @@
 import { type Cluster, KafkaError } from '@gregor/client'
 import { configsOf, resourceText } from '../configs/resources.ts'
 
-/**
- * Returns the broker's values for `keys`, omitting keys without a value. Returns an empty map if the configs cannot be
- * read.
- */
+/** Omits keys without a value. Returns an empty map if the configs cannot be read. */
 export async function brokerValues<Key extends string>(
   cluster: Cluster,
   id: number,

@@ -36,10 +36,6 @@ interface LeftPartition extends TopicPartition {
   readonly move: Move | undefined
 }
 
-/**
- * Returns the replicas and bytes that are left on a broker. `reasonsOf` returns the replicas for which the controller
- * finds no target.
- */
 export async function drainStatus(
   { cluster }: Session,
   id: number,
@@ -77,7 +73,7 @@ export async function drainStatus(
   }
 }
 
-/** Detects the obstacles that are visible without the controller: a missing leader, or a target broker that is down. */
+/** Detects what blocks a move without asking the controller: a missing leader, or a target broker that is down. */
 function obstacleOf(
   partition: LeftPartition,
   { id, live }: { readonly id: number; readonly live: ReadonlySet<number> }
@@ -98,10 +94,7 @@ function obstacleOf(
     : stuck(`${name} is moving to broker ${down.join(', ')}, which is down: start that broker`)
 }
 
-/**
- * `source` is the broker that is being drained. If it is down, `source` is undefined and the leaders report the log
- * sizes.
- */
+/** `source` is the broker being drained. If it is down, `source` is undefined and the leaders report the sizes. */
 async function bytesLeft(
   cluster: Session['cluster'],
   left: readonly LeftPartition[],
@@ -125,10 +118,7 @@ async function bytesLeft(
   }, 0)
 }
 
-/**
- * Returns the broker's replicas for which the controller finds no target. Returns an empty list if the controller's
- * admin server is unreachable.
- */
+/** Returns the replicas for which the controller finds no target, or none if its admin server is unreachable. */
 export async function reasonsOfController(session: Session, id: number): Promise<readonly StuckReplica[]> {
   try {
     const { stuck } = await balanceReport(session)

@@ -11,10 +11,7 @@ const drainKey = 'gregor.drain'
 
 const resourceOf = (id: number): ReturnType<typeof requestName> => requestName({ kind: 'broker', name: String(id) })
 
-/**
- * Returns whether a broker is being drained. The request goes to the broker itself, or to any other broker if it is
- * down.
- */
+/** The request goes to the broker itself, or to any other broker if it is down. */
 export async function isDraining(cluster: Cluster, broker: KnownBroker): Promise<boolean> {
   const { id, fenced } = broker
   const connection = fenced ? await cluster.any() : await cluster.at(broker)
@@ -25,10 +22,7 @@ export async function isDraining(cluster: Cluster, broker: KnownBroker): Promise
   return results[0]?.errorCode === ErrorCode.NONE && results[0].configs[0]?.value === 'true'
 }
 
-/**
- * Starts or stops a drain, or only validates the change. If the controller rejects it, the error has the controller's
- * reasons.
- */
+/** If the controller rejects the change, the error contains its reasons. */
 export async function setDraining(
   cluster: Cluster,
   id: number,

@@ -16,7 +16,6 @@ export type KnownBroker = s.ObjectOf<typeof knownBrokerFields>
 
 export const brokerInput = s.object({ id: s.id('The node.id of the broker.') })
 
-/** Returns all registered brokers and the cluster id. */
 export async function knownBrokers(
   cluster: Cluster
 ): Promise<{ readonly clusterId: string; readonly brokers: readonly KnownBroker[] }> {
@@ -37,9 +36,7 @@ export async function knownBrokers(
   return { clusterId: response.clusterId, brokers: brokers.toSorted((a, b) => a.id - b.id) }
 }
 
-/**
- * Returns a registered broker. If there is none with this id, throws a KafkaError that lists the registered brokers.
- */
+/** If there is no broker with this id, throws a KafkaError that lists the registered brokers. */
 export async function knownBroker(cluster: Cluster, id: number): Promise<KnownBroker> {
   const { brokers } = await knownBrokers(cluster)
   const found = brokers.find((broker) => broker.id === id)

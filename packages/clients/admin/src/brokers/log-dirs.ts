@@ -10,11 +10,10 @@ export interface LogDir {
   readonly totalBytes: number | null
   /** The sizes of the requested logs in this directory, keyed by `topic-partition`. */
   readonly logs: ReadonlyMap<string, number>
-  /** The bytes copied so far of logs that are moving here from another log directory, keyed by `topic-partition`. */
+  /** The bytes copied so far of each log that is moving here from another directory, keyed by `topic-partition`. */
   readonly futures: ReadonlyMap<string, number>
 }
 
-/** Returns the log directories of the connected broker, with the sizes of the given partitions. */
 export async function logDirsOf(connection: Connection, partitions: readonly TopicPartition[]): Promise<LogDir[]> {
   const topics = partitions.map(({ topic, partition }) => ({ topic, partitions: [partition] }))
   const { errorCode, results } = await connection.request(DescribeLogDirsApi, { topics })

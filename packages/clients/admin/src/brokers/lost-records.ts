@@ -65,10 +65,7 @@ export function lossText(lost: LostRecords): string {
   return `${partitionText(lost)}: ${what}${advice}`
 }
 
-/**
- * Elects leaders that do not have the lost records: a running replica if there is one, otherwise a new empty replica on
- * another broker.
- */
+/** Elects leaders that lack the lost records: a running replica if there is one, otherwise a new empty replica. */
 export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly LostRecords[]): Promise<void> {
   const connection = await cluster.any()
   const { brokers } = await knownBrokers(cluster)
@@ -107,10 +104,7 @@ export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly
   }
 }
 
-/**
- * Replaces the stopped brokers with running ones, as far as there are enough. The first broker rotates by partition to
- * spread the leaders.
- */
+/** Replaces stopped brokers with running ones where possible, rotating by partition to spread the leaders. */
 function newReplicas(replicas: readonly number[], running: readonly number[], partition: number): number[] {
   if (running.length === 0) throw new KafkaError('no other broker is running that could lead the partitions')
   const start = partition % running.length

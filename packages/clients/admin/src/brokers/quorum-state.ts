@@ -26,7 +26,6 @@ export type QuorumState = s.Infer<typeof quorumSchema>
 /** The directory id that stands for "unknown". */
 export const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA'
 
-/** Sends DescribeQuorum. Returns the state of the metadata log and the listeners of each node. */
 export async function requestQuorum(cluster: Cluster) {
   const connection = await cluster.any()
   const response = await connection.request(DescribeQuorumApi, {
@@ -41,7 +40,6 @@ export async function requestQuorum(cluster: Cluster) {
   return { quorum, listenersOf }
 }
 
-/** The state of the metadata quorum, as its leader reports it. */
 export async function quorumState(cluster: Cluster): Promise<QuorumState> {
   const { quorum, listenersOf } = await requestQuorum(cluster)
   const { leaderId, leaderEpoch, highWatermark, currentVoters, observers } = quorum

@@ -94,16 +94,10 @@ function lossMessage(id: number, lost: readonly LostRecords[]): string {
   return `without broker ${id}, ${count(lost.length, 'partition')} would lose records: ${examples}${more}. ${advice}`
 }
 
-/**
- * How long to wait for an observer to replace the removed voter. An observer without the controller role is never
- * promoted.
- */
+/** How long to wait for an observer to replace the removed voter. Only observers with the controller role can. */
 const REPLACEMENT_MS = 5_000
 
-/**
- * Returns the voters after the removal, waiting briefly for a replacement. `remaining` is the number of voters without
- * a replacement.
- */
+/** Waits briefly for a replacement voter. `remaining` is the number of voters without a replacement. */
 async function votersAfterReplacement(
   { cluster, clock, pause, stopping }: Session,
   removed: number,

@@ -9,7 +9,6 @@ import { type Resource, connectionFor, requestName, resourceFields, resourceText
 export interface ConfigChange {
   readonly set: Readonly<Record<string, string>>
   readonly unset: readonly string[]
-  /** If true, the broker validates the change without applying it. */
   readonly validateOnly?: boolean
 }
 

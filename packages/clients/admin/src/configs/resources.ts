@@ -7,7 +7,6 @@ export const resourceFields = {
   name: s.name('The name of the topic or group, or the id of the broker. The broker "default" means all brokers.')
 }
 
-/** A resource that has configs. */
 export type Resource = s.ObjectOf<typeof resourceFields>
 export type ResourceKind = Resource['kind']
 
@@ -38,7 +37,6 @@ export type ConfigEntry = s.Infer<typeof configEntry>
 
 export const sourceText = (code: number): ConfigSource => sources[code as keyof typeof sources] ?? 'unknown'
 
-/** Returns the type and name of the resource for a config request. */
 export function requestName({ kind, name }: Resource): {
   readonly resourceType: number
   readonly resourceName: string
@@ -48,20 +46,14 @@ export function requestName({ kind, name }: Resource): {
 
 export const resourceText = ({ kind, name }: Resource): string => `${kind} ${name}`
 
-/**
- * Connects to the broker itself for a broker's configs, and to any broker otherwise. Throws if the broker id is
- * invalid.
- */
+/** Connects to the broker itself for its configs, and otherwise to any broker. Throws for an invalid broker id. */
 export async function connectionFor(cluster: Cluster, { kind, name }: Resource): Promise<Connection> {
   if (kind !== 'broker' || name === 'default') return cluster.any()
   if (!/^\d{1,10}$/.test(name)) throw new InvalidInputError(`broker ${name}: expected the id of a broker, or "default"`)
   return cluster.broker(Number(name))
 }
 
-/**
- * Returns the configs of each resource, keyed by `resourceText` and optionally limited to `keys`. Topics and groups
- * share one request.
- */
+/** The result is keyed by `resourceText`. Topics and groups share one request. */
 export async function configsOf(
   cluster: Cluster,
   resources: readonly Resource[],

@@ -12,7 +12,7 @@ export const listedGroupFields = {
 
 export type ListedGroup = s.ObjectOf<typeof listedGroupFields>
 
-/** The groups of all coordinators, sorted by id. `missing` has one error message for each broker that did not respond. */
+/** The groups are sorted by id. `missing` has one error message for each broker that did not respond. */
 export async function allGroups(cluster: Cluster): Promise<{ groups: ListedGroup[]; missing: string[] }> {
   const { found, missing } = await atBrokers(cluster, (id) => groupsOf(cluster, id))
   return { groups: found.toSorted((a, b) => (a.id < b.id ? -1 : 1)), missing }

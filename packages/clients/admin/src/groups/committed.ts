@@ -14,18 +14,15 @@ import { OffsetFetchApi, type OffsetFetchResponseGroup } from '@gregor/protocol/
 /** The last version that identifies topics by name. Later versions use topic ids. */
 const FETCH_BY_NAME_MAX = 9
 
-/** Indexes the offsets by `partitionText`. */
 export const offsetsByPartition = (offsets: readonly CommittedOffset[]): ReadonlyMap<string, number> =>
   new Map(offsets.map((committed) => [partitionText(committed), committed.offset]))
 
-/** Returns all committed offsets of a group. */
 export async function committedOffsets(coordinator: Connection, group: string): Promise<CommittedOffset[]> {
   const [response] = await offsetsOfGroups(coordinator, [group])
   checked(response?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, `the offsets of group ${group}`)
   return response!.offsets
 }
 
-/** Fetches all committed offsets of several groups from their coordinator in one request. */
 export async function offsetsOfGroups(
   coordinator: Connection,
   ids: readonly string[]
@@ -55,10 +52,7 @@ function offsetsIn({ topics }: OffsetFetchResponseGroup): CommittedOffset[] {
     .toSorted(byPlace)
 }
 
-/**
- * Commits offsets for a group that has no members. Throws a KafkaError that names the rejected partitions and the
- * reason.
- */
+/** The group must have no members. Throws a KafkaError that names the rejected partitions and the reason. */
 export async function commitOffsets(
   coordinator: Connection,
   group: string,

@@ -31,6 +31,5 @@ export async function describeShareOffsets(
   })
 }
 
-/** The members that a partition is assigned to. In a share group there can be several. */
 export const membersAt = (members: readonly GroupMember[], { topic, partition }: TopicPartition): GroupMember[] =>
   members.filter(({ assignment }) => assignment.some((of) => of.topic === topic && of.partitions.includes(partition)))

@@ -57,7 +57,6 @@ export const describeGroup = operation({
 
 const withoutOffset = { committedOffset: null, endOffset: null, stableOffset: null, lag: null, lagSeconds: null }
 
-/** The sorted partitions that have a committed offset or an assigned member. */
 export function withMembers(lags: readonly PartitionLag[], members: readonly GroupMember[]): DescribedPartition[] {
   const described = new Map<string, DescribedPartition>(
     lags.map((lag) => [partitionText(lag), { ...lag, member: null }])

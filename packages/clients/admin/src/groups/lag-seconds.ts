@@ -4,7 +4,7 @@ import { distinct, isBehind, type PartitionLag } from './lag.ts'
 import { mapInSlices } from './map-in-slices.ts'
 import { firstTimestamp, recordsAt } from './records-at.ts'
 
-/** Caches the timestamp of the oldest unread record at each position. Infinity means that only transaction markers are unread. */
+/** Caches the oldest unread timestamp at each position. Infinity means that only transaction markers are unread. */
 export interface UnreadTimes {
   get(lag: PartitionLag): number | undefined
   set(lag: PartitionLag, timeMs: number): void
@@ -22,7 +22,6 @@ export interface LagSecondsOptions {
 
 export const positionText = (lag: PartitionLag): string => `${partitionText(lag)}@${lag.committedOffset}`
 
-/** Adds the lag in seconds to the partitions of each group, by reading the oldest unread records. */
 export async function withLagSeconds(
   session: Pick<Session, 'cluster' | 'clock' | 'pause'>,
   groups: readonly (readonly PartitionLag[])[],
@@ -45,7 +44,7 @@ export async function withLagSeconds(
 
 const largestFirst = (a: PartitionLag, b: PartitionLag): number => b.lag! - a.lag!
 
-/** Picks distinct positions from the groups in round-robin order, so that a group with many partitions does not starve the others. */
+/** Picks distinct positions round-robin, so that a group with many partitions does not starve the others. */
 export function positionsToRead(groups: readonly (readonly PartitionLag[])[], countMax: number): PartitionLag[] {
   const chosen = new Map<string, PartitionLag>()
   for (let rank = 0; chosen.size < countMax; rank++) {

@@ -40,7 +40,7 @@ export type LogEnds = ReadonlyMap<
   Pick<PartitionLag, 'endOffset' | 'stableOffset'> & { readonly errorCode: number }
 >
 
-/** Sends two requests to each leader, even if partitions are repeated. Omits the partitions of leaders that do not respond. */
+/** Sends two requests to each leader, even if partitions are repeated. Skips leaders that do not respond. */
 export async function logEnds(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<LogEnds> {
   const ends = new Map<string, NonNullable<ReturnType<LogEnds['get']>>>()
   await atLeaders(cluster, distinct(partitions), async (_, led) => {
@@ -63,10 +63,7 @@ export const distinct = (partitions: readonly TopicPartition[]): TopicPartition[
 const offsetIn = (response: OffsetResponse | undefined): number | null =>
   response?.errorCode === ErrorCode.NONE ? response.offset : null
 
-/**
- * The lag in records at each committed offset. If a leader does not report its end offset, the lag is null, or the call fails if
- * `requireAll` is set.
- */
+/** If a leader does not report its end offset, the lag is null, or the call fails if `requireAll` is set. */
 export async function partitionLags(
   cluster: Cluster,
   committed: readonly CommittedOffset[],
@@ -84,7 +81,7 @@ function lagAt({ topic, partition, offset }: CommittedOffset, ends: LogEnds): Pa
   return { topic, partition, committedOffset: offset, endOffset, stableOffset, lag, lagSeconds: lag === 0 ? 0 : null }
 }
 
-/** The lag of a share group, which its coordinator computes (KIP-1226). Omits partitions that have no start offset. */
+/** The coordinator computes the lag of a share group (KIP-1226). Omits partitions that have no start offset. */
 export const shareLags = (offsets: readonly ShareOffset[]): PartitionLag[] =>
   offsets.flatMap(({ topic, partition, startOffset: committedOffset, lag }) =>
     committedOffset === null
@@ -102,7 +99,6 @@ export const shareLags = (offsets: readonly ShareOffset[]): PartitionLag[] =>
 
 export const isBehind = ({ lag }: Pick<PartitionLag, 'lag'>): boolean => lag !== null && lag > 0
 
-/** The sum of the known lags. */
 export const totalLag = (partitions: readonly Pick<PartitionLag, 'lag'>[]): number =>
   partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0)
 
@@ -110,7 +106,6 @@ export interface LagSummary<Lag extends PartitionLag = PartitionLag> {
   readonly partitions: readonly Lag[]
   /** The sum of the known lags, or null if no lag is known. */
   readonly lag: number | null
-  /** The lag in seconds of the worst partition. */
   readonly lagSeconds: number | null
   /** Null if no partition is behind. */
   readonly worst: Lag | null

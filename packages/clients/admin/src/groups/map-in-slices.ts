@@ -2,7 +2,7 @@ import type { Session } from '../session.ts'
 
 const SLICE_MS = 4
 
-/** Like `items.map(work)`, but yields to the event loop regularly, because it may run inside a broker that serves clients. */
+/** Like `items.map(work)`, but yields to the event loop regularly, because it may run inside a broker. */
 export async function mapInSlices<Item, Result>(
   { clock, pause }: Pick<Session, 'clock' | 'pause'>,
   items: readonly Item[],

@@ -48,16 +48,13 @@ export interface OffsetChange extends TopicPartition {
 export interface OffsetRequest {
   readonly target: OffsetTarget
   readonly committed: readonly CommittedOffset[]
-  /** If undefined, all partitions in which the group has an offset, or all partitions for which the target has one. */
+  /** Defaults to all partitions in which the group has an offset, or for which the target has one. */
   readonly partitions: readonly TopicPartition[] | undefined
 }
 
 type ClusterAccess = Pick<Session, 'cluster' | 'pause'>
 
-/**
- * Resolves a target to an offset in each partition, without changing anything. Skips partitions that have no offset to
- * shift or copy.
- */
+/** Resolves the target without changing anything. Skips partitions that have no offset to shift or copy. */
 export async function offsetChanges(session: ClusterAccess, request: OffsetRequest): Promise<OffsetChange[]> {
   const { cluster } = session
   const wanted = await wantedOffsets(session, request)

@@ -1,18 +1,18 @@
 import { type Connection, type FetchedRecords, type FetchPosition, fetchRecords } from '@gregor/client'
 import { ErrorCode, type KafkaRecord, recordsOf } from '@gregor/protocol'
 
-/** Markers of transactions may come before the first record, and each may take a read. */
+/** Transaction markers may precede the first record, and each may need a separate read. */
 const READS_MAX = 3
 const DECOMPRESSED_BYTES_MAX = 2 << 20
 
-/** The first batch at or after an offset. 'end' = only markers of transactions follow; undefined = it cannot be read. */
+/** Reads the first batch from an offset. Returns 'end' if only markers follow, and undefined if the read fails. */
 export async function recordsAt(
   leader: Connection,
   position: FetchPosition
 ): Promise<FetchedRecords | 'end' | undefined> {
   let { offset } = position
   for (let read = 0; read < READS_MAX; read++) {
-    // One partition at a time: in a fetch of several, only the first may return a batch larger than the limit.
+    // Fetch one partition at a time, because only the first partition in a fetch may exceed the size limit.
     const [fetched] = await fetchRecords(leader, [{ ...position, offset }], { waitMs: 0, bytesMax: 1024 })
     if (fetched?.errorCode !== ErrorCode.NONE) return undefined
     if (fetched.records.batches.length > 0) return fetched.records
@@ -22,19 +22,19 @@ export async function recordsAt(
   return undefined
 }
 
-/** The first of some records. Undefined when its batch is too large to unpack: this may run inside a broker. */
+/** Returns undefined if the batch is too large to decompress, because this may run inside a broker. */
 export function firstRecord({ bytes, batches, fromOffset }: FetchedRecords): KafkaRecord | undefined {
   try {
     for (const { position: at } of batches)
       for (const record of recordsOf(bytes, { at, decompressedBytesMax: DECOMPRESSED_BYTES_MAX }))
         if (record.offset >= fromOffset) return record
   } catch {
-    // The header of the batch still tells its time.
+    // The caller can still use the timestamp in the batch header.
   }
   return undefined
 }
 
-/** The timestamp of the first of some records to the second, for which few batches need unpacking; negative when it has none. */
+/** Accurate to a second, so that few batches need to be decompressed. Negative if the record has no timestamp. */
 export function firstTimestamp(records: FetchedRecords): number {
   const { baseTimestamp, maxTimestamp } = records.batches[0]!
   if (Math.abs(maxTimestamp - baseTimestamp) < 1000) return maxTimestamp

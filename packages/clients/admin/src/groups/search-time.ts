@@ -1,7 +1,6 @@
 import { parseTime } from '@gregor/base/format'
 import { InvalidInputError } from '@gregor/client'
 
-/** Like `parseTime`, but throws if the text is not a valid time. */
 export function requireTime(text: string): number {
   const value = parseTime(text)
   if (value === undefined)
@@ -11,10 +10,10 @@ export function requireTime(text: string): number {
   return value
 }
 
-/** A time in 1973. A smaller number is far more likely to be an offset, or seconds since 1970, than a record timestamp. */
+/** A time in 1973. A smaller number is probably an offset or a time in seconds, not a record timestamp. */
 export const EARLIEST_PLAUSIBLE_MS = 1e11
 
-/** Parses a timestamp to search for. Rejects what looks like an offset, which would silently select the beginning of the log. */
+/** Rejects a number that looks like an offset, which would silently select the beginning of the log. */
 export function parseSearchTime(text: string): number {
   const time = requireTime(text)
   if (!/^\d+$/.test(text) || time === 0 || time >= EARLIEST_PLAUSIBLE_MS) return time

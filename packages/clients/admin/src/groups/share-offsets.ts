@@ -14,7 +14,6 @@ import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share
 import { DescribeShareGroupOffsetsApi } from '@gregor/protocol/messages/describe-share-group-offsets'
 import type { Session } from '../session.ts'
 
-/** The position of a share group in a partition, as stored by its share coordinator. */
 export interface ShareOffset extends TopicPartition {
   /** The first unfinished offset. Null if no member has fetched yet, or if `errorCode` is set. */
   readonly startOffset: number | null
@@ -42,7 +41,6 @@ interface OffsetsOfGroup {
   readonly offsets: ShareOffset[]
 }
 
-/** Fetches the offsets of several share groups from their coordinator in one request. */
 export async function offsetsOfShareGroups(coordinator: Connection, ids: readonly string[]): Promise<OffsetsOfGroup[]> {
   const { groups } = await coordinator.request(DescribeShareGroupOffsetsApi, {
     groups: ids.map((groupId) => ({ groupId, topics: null }))
@@ -61,10 +59,7 @@ export async function offsetsOfShareGroups(coordinator: Connection, ids: readonl
   })
 }
 
-/**
- * Returns the start offsets that exist. Throws if one could not be read, so that callers do not mistake its partition
- * for a new one.
- */
+/** Throws if a start offset could not be read, so that callers do not mistake its partition for a new one. */
 export function startsIn(offsets: readonly ShareOffset[]): CommittedOffset[] {
   return offsets.flatMap(({ topic, partition, startOffset, errorCode }) => {
     // The start offset is valid even if the leader could not be reached to compute the lag.
@@ -98,7 +93,6 @@ export async function alterShareOffsets(
   throw new KafkaError(`cannot set the start offsets of group ${group}: ${why}`, { code: errorCode })
 }
 
-/** Like `alterShareOffsets`, but finds the coordinator first. */
 export async function setStartOffsets(
   { cluster, pause }: Pick<Session, 'cluster' | 'pause'>,
   group: string,

@@ -32,7 +32,6 @@ export const groupStateFields = {
 
 export type GroupState = s.ObjectOf<typeof groupStateFields>
 
-/** Fetches the state of a group from its coordinator. Throws a KafkaError if the group does not exist. */
 export async function groupState(coordinator: Connection, id: string): Promise<GroupState> {
   const group = await findAnyGroup(coordinator, id)
   if (group === undefined) throw unknownGroup(id)

@@ -11,12 +11,11 @@ export const vitalsOf = ({ vitals }: Facts, broker: number) => vitals.value?.fin
 
 export const running = ({ brokers }: Facts) => brokers.filter(({ probe, fenced }) => probe.value && !fenced)
 
-/** Why a check of all brokers is incomplete. A broker that is down is not a reason, because it has its own finding. */
+/** Why a check of all brokers is incomplete. Brokers that are down are ignored, as they have their own finding. */
 export const unprobed = ({ brokers }: Facts): string | undefined =>
   brokers.find(({ probe }) => probe.isUnknown)?.probe.failure ??
   (brokers.some(({ probe }) => probe.value) ? undefined : 'no broker responded')
 
-/** Reads one status field of every running broker, from its admin port or else from its vitals. */
 function statuses<Field extends keyof BrokerStatus>(facts: Facts, field: Field) {
   const read = running(facts).map(({ id, status }) => ({ id, value: status?.[field] ?? vitalsOf(facts, id)?.[field] }))
   const silent = read.filter(({ value }) => value === undefined).map(({ id }) => id)
@@ -25,7 +24,6 @@ function statuses<Field extends keyof BrokerStatus>(facts: Facts, field: Field) 
   return { known, unknown: unprobed(facts) ?? (silent.length > 0 ? why : undefined) }
 }
 
-/** Groups broker ids by a value, and skips brokers without one. */
 function idsBy(brokers: readonly BrokerFacts[], valueOf: (broker: BrokerFacts) => string | undefined) {
   return Array.from(groupBy(brokers, valueOf)).flatMap(([value, own]) =>
     value === undefined ? [] : { value, ids: own.map(({ id }) => id) }

@@ -4,7 +4,7 @@ import { type CheckResult, notChecked, type Observation, partitionSubject } from
 import { thresholdOf } from './conditions.ts'
 import type { Facts, GroupFacts } from './facts.ts'
 
-/** An empty group that is further behind counts as abandoned. Otherwise it would be reported forever. */
+/** An empty group with more lag than this is considered abandoned. Otherwise it would be reported forever. */
 const ABANDONED_SECONDS = 86_400
 /** Only this many groups get a finding of their own. */
 export const NAMED_GROUPS_MAX = 3

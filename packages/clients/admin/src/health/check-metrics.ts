@@ -16,7 +16,6 @@ const exceeded = (rules: readonly Rule[], subject: Subject, owner: string): Obse
     count > thresholdOf(condition) ? { condition, key, title, todo, sinceMs, subjects: [subject] } : []
   )
 
-/** Checks each broker's recent metrics, as the Prometheus alerts do. */
 export function checkMetrics(facts: Facts): CheckResult {
   const vitals = facts.vitals.value
   if (vitals === undefined) return notChecked(facts.vitals.failure)
@@ -49,7 +48,7 @@ function brokerRules(own: BrokerVitals): Rule[] {
   const { memory, commitMs } = own
   const broker = `broker ${own.id}`
   const events = (name: RateName, minutes: number) => eventsOf(own, name, minutes)
-  // A single burst is over before anyone can react, so only events of the last minute count.
+  // A single burst is over before anyone can react, so only events in the last minute count.
   const ongoing = (name: RateName): Measurement => ({ ...events(name, 15), count: events(name, 1).count })
   // Brokers count the samples above the threshold. If these exceed 1 %, the 99th percentile is above the threshold too.
   const p99 = (slow: RateName, all: RateName): Measurement =>

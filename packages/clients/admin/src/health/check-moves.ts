@@ -4,7 +4,6 @@ import type { DrainStatus } from '../brokers/drain-status.ts'
 import { brokerSubject, type CheckResult, notChecked, type Observation, partitionSubject } from './check.ts'
 import type { Facts } from './facts.ts'
 
-/** Checks that reassignments and drains make progress. */
 export function checkMoves(facts: Facts): CheckResult {
   if (facts.moves.value === undefined) return notChecked(facts.moves.failure)
   const { moves, drains } = facts.moves.value

@@ -6,7 +6,6 @@ import type { ConditionId } from './conditions.ts'
 import type { Facts } from './facts.ts'
 import type { Finding } from './finding.ts'
 
-/** Reports the findings of `gregor why --group` for every share group. */
 export function checkQueues({ queues }: Facts): CheckResult | undefined {
   if (queues.value === undefined) return notChecked(queues.failure)
   const { items, missing } = queues.value

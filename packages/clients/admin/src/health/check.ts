@@ -1,7 +1,6 @@
 import type { TopicPartition } from '@gregor/client'
 import type { ConditionId } from './conditions.ts'
 
-/** A resource that causes a finding or is affected by it. */
 export type Subject =
   | ({ readonly type: 'partition' } & TopicPartition)
   | { readonly type: 'group'; readonly group: string }
@@ -46,7 +45,6 @@ export const named = (noun: string, ids: readonly number[]): string =>
 export const namedAre = (noun: string, ids: readonly number[]): string =>
   `${named(noun, ids)} ${ids.length === 1 ? 'is' : 'are'}`
 
-/** Splits a message at its first colon. */
 export function splitAtColon(message: string): [string, string?] {
   const at = message.indexOf(': ')
   return at < 0 ? [message] : [message.slice(0, at), message.slice(at + 2)]

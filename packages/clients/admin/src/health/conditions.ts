@@ -4,7 +4,7 @@ export interface Condition {
   readonly level: 'problem' | 'remark'
   /** When the condition is true. `{}` stands for the threshold. */
   readonly when: string
-  /** In the unit that `when` names. Zero if any occurrence is reported. */
+  /** The threshold, in the unit that `when` names. Zero if every occurrence is reported. */
   readonly threshold: number
   /** A finding is pending until it has lasted this long. */
   readonly forMinutes: number

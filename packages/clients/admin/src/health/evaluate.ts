@@ -39,13 +39,13 @@ const checks: Readonly<Record<string, (facts: Facts) => CheckResult | undefined>
   transactions: checkTransactions
 }
 
-/** Scripts wait for exit code 0 before they stop the next broker, so it is a problem if one of these checks is incomplete. */
+/** Scripts wait for exit code 0 before they stop the next broker, so these checks fail if they are incomplete. */
 const requiredChecks = new Set(['brokers', 'quorum', 'partitions'])
 
 const todo = 'check again with the Describe permission on the cluster, from a host that can reach an admin port'
 const notChecked: Observation = { condition: 'not-checked', title: 'not checked', todo, subjects: [] }
 
-/** Derives all findings from the facts. A caller that polls passes `firstSeenMs`, for findings whose start is unknown. */
+/** A caller that polls passes `firstSeenMs`, which is used for findings whose start time is unknown. */
 export function evaluate(facts: Facts, firstSeenMs = (_id: string): number => facts.nowMs): Check[] {
   const toFinding = ({ condition, key, title, detail, todo, subjects, sinceMs }: Observation): HealthFinding => {
     const { level, severity, forMinutes } = conditions[condition]
@@ -69,7 +69,6 @@ export function evaluate(facts: Facts, firstSeenMs = (_id: string): number => fa
   })
 }
 
-/** True if a finding should be acted on now. */
 export const needsAttention = ({ severity, isPending }: HealthFinding): boolean => severity !== 'info' && !isPending
 
 const isAdvice = ({ severity, condition }: HealthFinding): boolean => severity === 'info' && condition !== 'not-checked'

@@ -9,12 +9,11 @@ import type { TierTrouble } from '../tier/troubles.ts'
 import type { QueueFacts } from '../why/queue-facts.ts'
 import type { RecentHistory } from './history.ts'
 
-/** A value, or why it is missing. `isUnknown` means that the failure says nothing about the cluster, as with a missing permission. */
+/** `isUnknown` means that the failure says nothing about the cluster, as with a missing permission. */
 export type Fact<Value> =
   | { readonly value: Value; readonly failure?: undefined; readonly isUnknown?: undefined }
   | { readonly value?: undefined; readonly failure: string; readonly isUnknown?: boolean }
 
-/** The input of `evaluate`. */
 export interface Facts extends InternalFacts {
   readonly nowMs: number
   readonly brokers: readonly BrokerFacts[]
@@ -28,7 +27,7 @@ export interface Facts extends InternalFacts {
   readonly tier: TierFacts | undefined
 }
 
-/** Facts that no Kafka request returns. Commands of other versions read them over HTTP, so fields may be added but not changed. */
+/** Facts that no Kafka request returns. Other versions read them over HTTP, so fields may only be added. */
 export interface InternalFacts {
   readonly vitals: Fact<readonly BrokerVitals[]>
   readonly groups: Fact<Listing<GroupFacts>>
@@ -45,11 +44,10 @@ export interface Listing<Item> {
 export interface BrokerFacts extends KnownBroker {
   readonly fencedMs?: number | undefined
   readonly probe: Fact<BrokerProbe>
-  /** From the broker's own admin port. Checks use the vitals for whatever is missing here. */
+  /** Read from the broker's own admin port. Checks fall back to the vitals for missing fields. */
   readonly status?: Partial<BrokerStatus>
 }
 
-/** What a broker reports on its Kafka port. */
 export interface BrokerProbe {
   readonly clusterId: string
   readonly liveBrokers: readonly number[]
@@ -61,7 +59,7 @@ export interface BrokerProbe {
 }
 
 export interface BrokerStatus {
-  /** The offset from the clock of the process that asked, and the measurement error. */
+  /** The broker's clock offset from the requesting process, and the measurement error. */
   readonly clock: { readonly aheadMs: number; readonly uncertainMs: number }
   /** Why clients are delayed or rejected, each as `cause: advice`. */
   readonly shortages: readonly string[]

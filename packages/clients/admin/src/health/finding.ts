@@ -6,7 +6,6 @@ export const finding = s.object({
   todo: s.string('The suggested action.')
 })
 
-/** A finding of `gregor why` about a share group. */
 export type Finding = s.Infer<typeof finding>
 
 export const problem = (what: string, todo: string): Finding => ({ level: 'problem', what, todo })
@@ -14,7 +13,6 @@ export const remark = (what: string, todo: string): Finding => ({ level: 'remark
 
 const NAMES_MAX = 10
 
-/** Lists the first names and counts the rest. */
 export function some(names: readonly string[]): string {
   const more = names.length - NAMES_MAX
   return `${names.slice(0, NAMES_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`

@@ -58,7 +58,7 @@ export function eventsOf(
   return { count, sinceMs: samples[0]?.atMs }
 }
 
-/** Predicts by linear regression when a log directory will be full. Null if it is not filling up or there are too few samples. */
+/** Uses linear regression. Returns null if the directory is not filling up or there are too few samples. */
 export function fullInMs(past: RecentHistory, dir: string): number | null {
   const samples = samplesOf(past, `free:${dir}`, 60)
   if (samples.length * SAMPLE_INTERVAL_MS < FORECAST_PERIOD_MIN_MS) return null

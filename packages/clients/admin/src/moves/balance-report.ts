@@ -25,7 +25,6 @@ export const balanceReportFields = {
   )
 }
 
-/** The plan of the balancer in the active controller. */
 export type BalanceReport = s.ObjectOf<typeof balanceReportFields>
 
 export async function balanceReport(session: Session): Promise<BalanceReport> {

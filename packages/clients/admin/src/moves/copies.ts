@@ -30,10 +30,7 @@ export const moveProgress = s.object({
 
 export type MoveProgress = s.Infer<typeof moveProgress>
 
-/**
- * Measures the progress of reassignments. Unless all new replicas are in sync, this waits for `watchMs` to measure the
- * copy rate.
- */
+/** Unless all new replicas are in sync, this waits for `watchMs` to measure the copy rate. */
 export async function progressOf(
   session: Session,
   moves: readonly MovingPartition[],

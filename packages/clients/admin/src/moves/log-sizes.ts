@@ -1,10 +1,9 @@
 import { type Cluster, KafkaError, partitionText, type TopicPartition } from '@gregor/client'
 import { logDirsOf } from '../brokers/log-dirs.ts'
 
-/** Returns the size of a partition's log on a broker, or undefined if the broker has no such log or is unreachable. */
+/** Returns the size of a log on a broker, or undefined if the broker has no such log or is unreachable. */
 export type LogSizes = (broker: number, partition: TopicPartition) => number | undefined
 
-/** Fetches log sizes with one request per broker. */
 export async function logSizes(
   cluster: Cluster,
   wanted: Iterable<readonly [broker: number, partition: TopicPartition]>

@@ -15,10 +15,7 @@ export const moveFields = {
 /** A partition reassignment in progress (KIP-455). */
 export type Move = s.ObjectOf<typeof moveFields>
 
-/**
- * Returns the reassignments in progress, keyed by `partitionText`. The map is empty if the user may not list them, or
- * if the broker does not support the request.
- */
+/** Keyed by `partitionText`. Empty if the user may not list reassignments, or the broker does not support that. */
 export async function movesOf(cluster: Cluster): Promise<ReadonlyMap<string, Move>> {
   const connection = await cluster.any()
   if (!connection.served.has(ApiKey.ListPartitionReassignments)) return new Map()
@@ -36,16 +33,12 @@ export async function movesOf(cluster: Cluster): Promise<ReadonlyMap<string, Mov
   return new Map(moves.map((move) => [partitionText(move), move]))
 }
 
-/**
- * Returns how many replicas of a partition should be in sync. During a reassignment, this is the smaller of the old and
- * the new replica count.
- */
+/** How many replicas should be in sync. During a reassignment, the smaller of the old and new replica counts. */
 export function requiredReplicas(replicas: readonly number[], move: Move | undefined): number {
   const present = (brokers: readonly number[] = []): number => brokers.filter((id) => replicas.includes(id)).length
   return replicas.length - Math.max(present(move?.adding), present(move?.removing))
 }
 
-/** Returns the metadata of all topics and the reassignments in progress. */
 export async function metadataWithMoves(cluster: Cluster): Promise<{
   readonly topics: MetadataResponse['topics']
   readonly moves: ReadonlyMap<string, Move>

@@ -2,10 +2,7 @@ import { type Cluster, partitionText } from '@gregor/client'
 import type { MovingPartition } from './copies.ts'
 import { movesOf } from './moves.ts'
 
-/**
- * Returns the partitions that are being reassigned, with their leaders and in-sync replicas. `names` limits the result
- * to those topics.
- */
+/** Returns the partitions that are being reassigned. `names` limits the result to those topics. */
 export async function movingPartitions(cluster: Cluster, names?: readonly string[]): Promise<MovingPartition[]> {
   const moves = await movesOf(cluster)
   const moving = new Set(

@@ -44,7 +44,6 @@ export async function beginAtEarliest(session: Session, queue: Queue): Promise<v
     )
 }
 
-/** Returns false if the group does not exist. Throws if it is a consumer group. */
 export async function isShareGroup(coordinator: Connection, group: string): Promise<boolean> {
   const state = await findAnyGroup(coordinator, group)
   if (state === undefined || state.type === 'share') return state !== undefined

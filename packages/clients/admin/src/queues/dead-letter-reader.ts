@@ -85,7 +85,6 @@ export class DeadLetterReader {
     await this.save(this.#starts.map((at) => ({ ...at, offset: this.#marks.get(partitionText(at)) ?? at.offset })))
   }
 
-  /** Sets the start offsets of the redrive group. */
   async save(positions: readonly FetchPosition[]): Promise<void> {
     // Dead letters that were resent must be marked, even after Ctrl-C.
     const stopping = new AbortController().signal

@@ -7,10 +7,7 @@ import { ShareLevel, shareLevelOf } from './share-level.ts'
 const prefixKey = 'errors.deadletterqueue.topic.name.prefix'
 const createsKey = 'errors.deadletterqueue.auto.create.topics.enable'
 
-/**
- * Returns the brokers' rules for dead-letter topics (KIP-1191). `prefix` is undefined if the broker configs cannot be
- * read.
- */
+/** Returns the brokers' rules for dead-letter topics (KIP-1191). `prefix` is undefined if it cannot be read. */
 export async function deadLetterRules(
   cluster: Cluster
 ): Promise<{ readonly prefix: string | undefined; readonly createsTopics: boolean }> {
@@ -19,9 +16,7 @@ export async function deadLetterRules(
   return { prefix: values.get(prefixKey), createsTopics: values.get(createsKey) === 'true' }
 }
 
-/**
- * Returns the reason why a group's dead letters cannot be written to its topic, or undefined if no config prevents it.
- */
+/** Returns why a group's dead letters cannot be written to its topic, or undefined if no config prevents it. */
 export async function deadLetterFault(cluster: Cluster, group: string, topic: string): Promise<Finding | undefined> {
   const lost = (why: string, todo: string): Finding => problem(`group ${group} drops its dead letters: ${why}`, todo)
   if ((await shareLevelOf(cluster)) < ShareLevel.deadLetters)

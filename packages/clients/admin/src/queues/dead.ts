@@ -32,7 +32,7 @@ const letterFields = {
 
 export type LetterJson = s.ObjectOf<typeof letterFields>
 
-/** Inside a broker, the list ends after this many bytes of jobs, because the whole response is built in memory. */
+/** Inside a broker, the list is truncated at this many bytes of jobs, because the response is built in memory. */
 const RESPONSE_BYTES_MAX = 8 << 20
 
 export const listDeadLetters = operation({

@@ -2,10 +2,7 @@ import { duration } from '@gregor/base/format'
 import type { Session } from '../session.ts'
 import { retentionMsOf } from './queue.ts'
 
-/**
- * The check is skipped if the sender may not read the topic's configs. In that case the leader turns the job into a
- * dead letter.
- */
+/** Skipped if the sender may not read the topic's configs. The leader then turns the job into a dead letter. */
 export async function whyDelayIsTooLong(
   { cluster }: Session,
   topic: string,

@@ -14,7 +14,6 @@ export interface DeadLetter {
   readonly reason: string
   /** Undefined if the group does not copy records, or if the record was too large. */
   readonly copy: Job | undefined
-  /** The dead letter as it is stored in its topic. */
   readonly record: Job
 }
 
@@ -22,7 +21,6 @@ export type Job = Pick<KafkaRecord, 'key' | 'value' | 'headers'>
 
 const prefix = '__dlq.errors.'
 
-/** Short forms of the brokers' error messages. */
 const reasons = new Map<string | undefined, string>([
   ['Offset rejected by client.', 'rejected'],
   ['Offset delivery count exceeded the threshold.', 'no tries left'],
@@ -32,7 +30,6 @@ const reasons = new Map<string | undefined, string>([
   ['Offset was deleted from its topic before it was due.', 'deleted before its time']
 ])
 
-/** Returns the value of the last header with this name, as a string. */
 export const headerText = ({ headers }: Job, name: string): string | undefined =>
   headers.findLast(({ key }) => key === name)?.value?.toString()
 
@@ -57,15 +54,11 @@ export function letterOf({ topic, partition }: TopicPartition, record: KafkaReco
   }
 }
 
-/** The job of a dead letter, and where it was found. */
 export interface FoundJob extends Job {
   readonly from: 'source' | 'copy'
 }
 
-/**
- * Prefers the original record, which is complete. Uses the copy if the original differs, which happens if its topic was
- * deleted and recreated.
- */
+/** Prefers the original record, which is complete, unless it differs from the copy (the topic was recreated). */
 export function jobOf({ copy }: DeadLetter, source: Job | undefined): FoundJob | undefined {
   const isSame = (a: Buffer | null, b: Buffer | null): boolean => a === null || (b !== null && a.equals(b))
   if (
@@ -83,10 +76,7 @@ export const originHeader = 'redriven-from'
 export const jobName = (origin: string, job: Job | undefined): string =>
   [origin, ...[job?.key, job?.value].map((bytes) => bytes && crc32c(bytes))].join()
 
-/**
- * Prepares a job for resending: increments its redrive count, and removes time headers that have passed or would make
- * it a dead letter again.
- */
+/** Increments the redrive count, and removes time headers that have passed or would dead-letter the job again. */
 export function redriven(job: Job, source: FetchPosition, nowMs: number, retentionMs: number): Job {
   const before = Number(/^\d{1,9}$/.exec(headerText(job, 'redriven') ?? '')?.[0] ?? 0)
   const dropped = ['redriven', originHeader, ...(hasExpired(job, nowMs) ? ['expires-at'] : [])]

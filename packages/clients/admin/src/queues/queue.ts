@@ -15,7 +15,6 @@ export function queueOf(topics: readonly string[], group: string | undefined): Q
   return { group: group ?? topics[0]!, topics }
 }
 
-/** Returns the command-line arguments that identify a queue. */
 export const queueArguments = ({ group, topics }: Queue): string =>
   topics.join() === group ? group : `${topics.join()} --group ${group}`
 
@@ -38,7 +37,6 @@ export async function partitionsOfQueue(cluster: Cluster, topic: string): Promis
   })
 }
 
-/** Configs, keyed by name. */
 export type Settings = ReadonlyMap<string, ConfigEntry>
 
 export async function settingsOf(cluster: Cluster, resource: Resource): Promise<Settings> {
@@ -60,10 +58,7 @@ export const deadLetterTopicIn = (settings: Settings): string | undefined =>
 export const recordText = ({ topic, partition, offset }: TopicPartition & { readonly offset: number }): string =>
   `${topic}-${partition}@${offset}`
 
-/**
- * Returns the age at which a topic with these configs may delete a record. Returns Infinity if it never does, or if
- * that is unknown.
- */
+/** Returns the age at which a record may be deleted, or Infinity if records never expire or the age is unknown. */
 export function retentionMsIn(settings: Settings | undefined): number {
   const ms = Number(settings?.get('retention.ms')?.value)
   return ms >= 0 && settings?.get('cleanup.policy')?.value?.includes('delete') === true ? ms : Infinity

@@ -24,7 +24,6 @@ export const choiceFields = {
   )
 }
 
-/** The settings that the user specified. */
 export type QueueChoices = s.ObjectOf<typeof choiceFields>
 
 type Values = Readonly<Record<string, string>>
@@ -42,10 +41,7 @@ export const queueKeys = {
 
 export const copyKey = 'errors.deadletterqueue.copy.record.enable'
 
-/**
- * Returns the group configs to set: the user's choices, plus defaults that suit a queue better than Kafka's for configs
- * that the group has not set.
- */
+/** Returns the user's choices, plus queue-friendly defaults for the configs that the group has not set. */
 export function changesOf(before: Settings, choices: QueueChoices, deadLetterTopic: string): Values {
   const suitable = {
     [offsetResetKey]: 'earliest',

@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 
 export const shareFeature = 'share.version'
 
-/** The level of the feature that each capability requires. */
+/** The level of share.version that each capability requires. */
 export const ShareLevel = { groups: 1, deadLetters: 2 } as const
 
 export const shareLevelOf = async (cluster: Cluster): Promise<number> =>

@@ -14,7 +14,6 @@ interface Stretch {
   readonly records: ReadonlyMap<number, KafkaRecord>
 }
 
-/** Reads individual records by partition and offset. */
 export class SourceRecords {
   readonly #session: Session
   readonly #counts = new Map<string, number>()

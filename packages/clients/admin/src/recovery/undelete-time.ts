@@ -2,10 +2,7 @@ import { type Cluster, KafkaError } from '@gregor/client'
 import { brokerValues } from '../brokers/broker-values.ts'
 import { configsOf, resourceText } from '../configs/resources.ts'
 
-/**
- * Returns the topics that could be restored after deletion, and for how long. Returns undefined if there are none, or
- * if the user may not read the configs.
- */
+/** Returns the topics that can be undeleted, and for how long. Undefined if there are none or access is denied. */
 export async function undeletable(
   cluster: Cluster,
   names: readonly string[]

@@ -6,7 +6,6 @@ import type { ConfigEntry } from '../configs/resources.ts'
 import { callAdminPort, urlWith } from '../admin-port.ts'
 import { askLeaders, type LeaderReports } from '../leader-reports.ts'
 
-/** The leader's report on a tiered partition. */
 export interface LeaderTier extends TierReport {
   readonly leader: number
   /** The leader's clock. The other timestamps are relative to this clock. */

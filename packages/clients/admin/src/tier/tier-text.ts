@@ -14,7 +14,6 @@ const holds: Readonly<Record<UploadHold, string>> = {
 const offsets = (from: number, end: number): string =>
   end - from === 1 ? `offset ${from}` : `offsets ${from} to ${end - 1}`
 
-/** Describes where the records of a partition are stored, and its upload backlog. */
 export function tierSentences(report: LeaderTier): string[] {
   const { localStartOffset, logEndOffset, localBytes, uploadedMs, atMs } = report
   const local = localStartOffset < logEndOffset ? offsets(localStartOffset, logEndOffset) : undefined

@@ -6,7 +6,6 @@ import type { LeaderTier } from './tier-reports.ts'
 
 const BEHIND_MS_MAX = thresholdOf('uploads-behind') * 1000
 
-/** A tiered storage problem that affects one or more partitions. */
 export interface TierTrouble {
   readonly kind: 'fails' | 'behind'
   /** Such as `uploads fail`. */
@@ -69,10 +68,7 @@ const tooSlow = {
   todo: 'check the bucket, the network and remote.log.manager.copy.max.bytes.per.second; wait if the backlog shrinks'
 }
 
-/**
- * Splits a tiered storage message into its cause and its advice. The object store's own response is in parentheses, and
- * belongs to the cause.
- */
+/** The object store's own response is in parentheses, and belongs to the cause rather than to the advice. */
 export function causeAndTodo(message: string): Pick<TierTrouble, 'cause' | 'todo'> {
   const [, cause, first = '', rest] = /^(.+?)\. ([A-Z])([^()]*)$/s.exec(message) ?? []
   if (cause === undefined) return { cause: message, todo: 'see docs/runbooks/bucket-fails.md' }

@@ -57,7 +57,7 @@ export async function deleteTopics({ cluster }: Session, names: readonly string[
   throw new KafkaError(`${failures.join('; ')}${done}`, { code: failed[0]!.errorCode })
 }
 
-/** The settings that an operator needs to recreate the topic. The configs are omitted if the caller may not read them. */
+/** Returns what an operator needs to recreate the topic. Omits the configs if the caller may not read them. */
 async function settingsOf(cluster: Cluster, name: string): Promise<object> {
   const resource = { kind: 'topic', name } as const
   const { partitions } = await cluster.topic(name)

@@ -27,7 +27,6 @@ export const describeTopic = operation({
   run: async (session, { topic }) => (await describeTopics(session, [topic]))[0]!
 })
 
-/** Describes several topics with shared requests. */
 export async function describeTopics(session: Session, names: readonly string[]): Promise<s.Infer<typeof result>[]> {
   const { cluster } = session
   const unique = [...new Set(names)]

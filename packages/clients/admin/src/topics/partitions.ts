@@ -31,7 +31,7 @@ export const topicStateFields = {
 export type TopicState = s.ObjectOf<typeof topicStateFields>
 export type PartitionState = TopicState['partitions'][number]
 
-/** Returns the topics with the state of their partitions. Throws a KafkaError if one of them does not exist. */
+/** Throws a KafkaError if one of the topics does not exist. */
 export async function topicStates(cluster: Cluster, names: readonly string[]): Promise<TopicState[]> {
   const connection = await cluster.any()
   if (connection.served.has(ApiKey.DescribeTopicPartitions)) return describeByPages(cluster, names)

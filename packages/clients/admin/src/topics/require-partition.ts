@@ -6,7 +6,6 @@ export const unknownPartition = ({ topic, partition }: TopicPartition, count: nu
     code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   })
 
-/** Returns the metadata of a partition. Throws if the partition does not exist. */
 export async function requirePartition(cluster: Cluster, wanted: TopicPartition) {
   const { partitions } = await cluster.topic(wanted.topic)
   const found = partitions.find(({ partitionIndex }) => partitionIndex === wanted.partition)

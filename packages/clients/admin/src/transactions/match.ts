@@ -28,7 +28,6 @@ export const openTransaction = s.object({
 
 export type OpenTransaction = s.Infer<typeof openTransaction>
 
-/** An open transaction as seen by the leader of one partition. */
 export interface OpenWrite extends TopicPartition, ProducerState {
   readonly endOffset: number
 }

@@ -74,10 +74,7 @@ async function openWrites(cluster: Cluster, partitions: readonly TopicPartition[
   return steps.flat().sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
 }
 
-/**
- * A partition can have many producers, so DescribeProducers is sent only for partitions whose last stable offset is
- * before the end offset.
- */
+/** A partition can have many producers, so they are requested only if its last stable offset is before its end. */
 async function openWritesOfStep(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<OpenWrite[]> {
   const ends = await logEnds(cluster, partitions)
   const endOf = (partition: TopicPartition) => ends.get(partitionText(partition))

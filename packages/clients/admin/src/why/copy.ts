@@ -7,15 +7,12 @@ export interface Growth {
   readonly written: number
 }
 
-/** A replica that is copying its leader's log. */
 export interface Copy {
   readonly ownBytes: number
   readonly leaderBytes: number
-  /** Undefined if the growth was not measured. */
   readonly growth?: Growth
 }
 
-/** Describes a replica's progress and the estimated time until it has caught up. */
 export function explainCopy({ ownBytes, leaderBytes, growth }: Copy): string {
   const sizes = `it is catching up: it has ${sizeText(ownBytes)} of the leader's ${sizeText(leaderBytes)}`
   if (growth === undefined) return sizes
@@ -26,7 +23,6 @@ export function explainCopy({ ownBytes, leaderBytes, growth }: Copy): string {
   return `${sizes}; ${rates}: ${gain > 0 ? `about ${duration((1000 * left) / gain)} left` : 'at this rate it will never catch up'}`
 }
 
-/** Returns true if producers write at least as fast as the replica copies. */
 export const fallsBehind = ({ ownBytes, leaderBytes, growth }: Copy): boolean =>
   growth !== undefined && leaderBytes > ownBytes && growth.copied <= growth.written
 

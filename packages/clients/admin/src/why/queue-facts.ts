@@ -71,7 +71,6 @@ async function retentionOf(
 
 const hasLag = ({ lag }: SharePartitionLag): boolean => lag !== null && lag > 0
 
-/** Returns the problems that affect a whole queue. */
 export function queueFindings(facts: QueueFacts): Finding[] {
   return [
     ...(facts.deadLetterFault === undefined ? [] : [facts.deadLetterFault]),

@@ -4,7 +4,6 @@ import type { Session } from '../session.ts'
 import { urlWith } from '../admin-port.ts'
 import { askLeaders, type LeaderReports } from '../leader-reports.ts'
 
-/** A partition leader's report on a share group. */
 export interface LeaderReport extends SharePartitionReport {
   readonly topic: string
   readonly leader: number

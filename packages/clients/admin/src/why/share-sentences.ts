@@ -4,7 +4,7 @@ import { type Finding, problem, remark } from '../health/finding.ts'
 import { recordText } from '../queues/queue.ts'
 import type { LeaderReport } from './share-reports.ts'
 
-/** The state of a record in a few words, followed by sentences on what it is waiting for and what happens next. */
+/** The state of a record in a few words, plus sentences on what it is waiting for and what happens next. */
 export interface RecordSentences {
   readonly status: string
   readonly details: readonly string[]
@@ -89,7 +89,6 @@ const endText = ({ deadLetterTopic }: LeaderReport): string =>
     ? 'the record is dropped, because the group has no dead-letter topic'
     : `the record goes to ${deadLetterTopic}`
 
-/** Returns the problems that stop deliveries from a whole partition. */
 export function partitionFindings(report: LeaderReport): Finding[] {
   const place = `group ${report.groupId} in ${partitionText(report)}`
   const fault =

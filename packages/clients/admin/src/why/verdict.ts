@@ -7,17 +7,14 @@ import type { PartitionState } from '../topics/partitions.ts'
 import { sharedHosts } from './shared-hosts.ts'
 import { type Copy, explainCopy, fallsBehind, type Growth } from './copy.ts'
 
-/** The state of a replica, as its broker reports it. */
 export interface ReplicaFacts {
   /** The reason why the broker could not be queried. Undefined if it responded. */
   readonly unreachable?: string
   /** The size of the replica's log. Undefined if the broker has no such log. */
   readonly logBytes?: number
-  /** The free space in the log directory that contains the replica. */
   readonly freeBytes?: number
   /** The copy rate of a lagging replica, if it was measured. */
   readonly growth?: Growth
-  /** The broker's offline log directories. */
   readonly offlineDirs: readonly string[]
   /** The log directory that the log is moving to, and the bytes copied so far. */
   readonly move?: { readonly to: string; readonly copiedBytes: number }
@@ -29,11 +26,8 @@ export interface PartitionFacts {
   readonly brokers: readonly KnownBroker[]
   readonly replicas: ReadonlyMap<number, ReplicaFacts>
   readonly minInsyncReplicas: number
-  /** True if the topic's configs throttle replication. */
   readonly throttled?: boolean
-  /** True if the leader cannot use its log. */
   readonly leaderLogFailed?: boolean
-  /** The reassignment in progress, if any. */
   readonly move?: Move
 }
 
@@ -54,7 +48,6 @@ export const verdictFields = {
 
 type PartitionVerdict = s.ObjectOf<typeof verdictFields>
 
-/** Determines the status of a partition, the reasons for it and the suggested actions. */
 export function judgePartition(facts: PartitionFacts): PartitionVerdict {
   const { state } = facts
   const replicas = state.replicas.map((broker) => judgeReplica(facts, broker))

@@ -19,7 +19,6 @@ export const tierVerdict = s.object({
 
 type TierVerdict = s.Infer<typeof tierVerdict>
 
-/** Returns the additional explanation for a tiered partition. */
 export function judgeTier(
   { partitions, missing }: TierReports,
   replicas: ReadonlyMap<number, ReplicaFacts>

@@ -63,7 +63,6 @@ export const explainPartition = operation({
   }
 })
 
-/** Adds the rates at which the logs of the lagging replicas and of the leader grew between two responses. */
 function withGrowth(
   first: ReadonlyMap<number, ReplicaFacts>,
   later: ReadonlyMap<number, ReplicaFacts>,

@@ -24,16 +24,13 @@ const HEADER_BYTES_MIN = 24
 export interface ConsumerOptions extends Isolation {
   /** The offset before which to stop reading a partition. By default the consumer never stops. */
   readonly endOf?: (place: TopicPartition) => number
-  /**
-   * Returns the new offset for a position outside the log, or throws. By default, the consumer skips deleted records
-   * and reports the gap.
-   */
+  /** Returns the new offset for a position outside the log, or throws. By default, gaps are skipped and reported. */
   readonly outOfRange?: (position: FetchPosition, log: { readonly start: number; readonly end: number }) => number
   /** The size limit of a fetch from one leader. A larger batch is still returned in full. */
   readonly fetchBytesMax?: number
   /** Makes `poll` start the next fetches before it returns. */
   readonly prefetch?: boolean
-  /** Fetched records older than this are fetched again, because compaction, retention or DeleteRecords may have removed them. */
+  /** Older buffered records are refetched, because compaction, retention or DeleteRecords may have removed them. */
   readonly bufferedMsMax?: number
   /** Refreshes the leaders at this interval, which detects a hung leader before its fetch times out. */
   readonly leadersAgeMsMax?: number
@@ -66,7 +63,7 @@ export class Consumer {
   #leaders: ReadonlyMap<string, number> = new Map()
   #leadersExpireMs = -Infinity
   #failure: unknown
-  /** The last poll only skipped records before a position. Fetching again would restart that work. */
+  /** True if the last poll only skipped records before a position. Fetching again would restart that work. */
   #isSkipping = false
 
   constructor(context: ClientContext, options: ConsumerOptions = {}) {
@@ -75,12 +72,10 @@ export class Consumer {
     this.#alarm = new Alarm(context.pause)
   }
 
-  /** The next offset of each assigned partition. */
   get positions(): FetchPosition[] {
     return Array.from(this.#cursors.values(), ({ position }) => position)
   }
 
-  /** Whether every assigned partition has reached its `endOf`. */
   get isFinished(): boolean {
     return this.#unfinished().length === 0
   }
@@ -100,14 +95,14 @@ export class Consumer {
     if (places.length > 0) this.#restartFetches()
   }
 
-  /** Joins a consumer group, which then decides the assignment. The caller applies changes with `Subscription.sync`. */
+  /** The group then decides the assignment. The caller applies changes with `Subscription.sync`. */
   async subscribe(options: SubscriptionOptions): Promise<Subscription> {
     const subscription = new Subscription(this.#context, this, options)
     await subscription.join()
     return (this.#subscription = subscription)
   }
 
-  /** Drops all partitions, closes the fetch connections and leaves the group, without a commit. The consumer can be reused. */
+  /** Drops all partitions and connections, and leaves the group without committing. The consumer can be reused. */
   async close(): Promise<void> {
     const subscription = this.#subscription
     this.#subscription = undefined
@@ -120,7 +115,6 @@ export class Consumer {
     for (const cursor of this.#cursors.values()) cursor.clear()
   }
 
-  /** Makes a waiting poll return. */
   wake(): void {
     this.#alarm.ring()
   }
@@ -139,7 +133,7 @@ export class Consumer {
     return fetched.sort((a, b) => byPlace(a.place, b.place))
   }
 
-  /** Assigns the partitions, polls until each has reached its `endOf` or the context stops, and closes the consumer. */
+  /** Assigns the partitions, polls until each reaches its `endOf` or the context stops, and closes the consumer. */
   async *readToEnd(start: readonly FetchPosition[]): AsyncGenerator<Fetched> {
     this.assign(start)
     try {
@@ -208,7 +202,6 @@ export class Consumer {
     for (const cursor of leaderless) this.#noteUnavailable(cursor, noLeader(cursor))
   }
 
-  /** Returns whether any records were dropped. */
   #dropStale(): boolean {
     const oldestMs = this.#nowMs() - (this.#options.bufferedMsMax ?? Infinity)
     const stale = this.#isSkipping ? [] : this.#filled().filter(({ filledAtMs }) => filledAtMs < oldestMs)
@@ -347,7 +340,7 @@ export class Consumer {
   }
 }
 
-/** A storage error has outlasted the time for a leader election. A fetch response has no message that could name the cause. */
+/** A storage error that has outlasted a leader election. Fetch responses have no message that names the cause. */
 export class StorageError extends KafkaError {
   constructor(position: FetchPosition) {
     const name = partitionText(position)

@@ -11,7 +11,6 @@ export interface Fetched extends Buffered {
   readonly place: TopicPartition
 }
 
-/** A batch is corrupt, or exceeds the limits for decoding. */
 export class UndecodableBatchError extends KafkaError {
   /** The offset after the batch. */
   readonly nextOffset: number
@@ -23,12 +22,11 @@ export class UndecodableBatchError extends KafkaError {
   }
 }
 
-/** A consumer's position in one partition, and the records fetched from there. Batches are decompressed one at a time. */
+/** A position in one partition, and the records fetched from there. Batches are decompressed one at a time. */
 export class Cursor implements FetchPosition {
   readonly topic: string
   readonly partition: number
   readonly end: number
-  /** The offset of the next record to return. */
   offset: number
   /** Monotonic time at which the buffered records arrived. */
   filledAtMs = 0

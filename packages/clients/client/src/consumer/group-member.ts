@@ -22,10 +22,7 @@ const JOINING = 0
 const LEAVING = -1
 
 export interface Assignment {
-  /**
-   * Incremented each time the member is removed from the group. Other members may have consumed its partitions before
-   * it rejoined.
-   */
+  /** Incremented each time the member is removed from the group, after which others may consume its partitions. */
   readonly incarnation: number
   /** Sorted by topic id. Topics without assigned partitions are omitted. */
   readonly topics: readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
@@ -38,7 +35,6 @@ export interface MemberOptions {
     | { readonly subscribedTopicRegex: string }
   /** If true, a member that has joined waits indefinitely for an unavailable coordinator. */
   readonly outlastsCoordinator?: boolean
-  /** Called when `assignment` has changed. */
   readonly onAssignment?: () => void
 }
 
@@ -67,7 +63,6 @@ export class GroupMember {
   #heartbeatLoop: Promise<unknown> = Promise.resolve()
   /** The first heartbeat after the process was suspended. Undefined if it was not suspended. */
   #heartbeatAfterSuspension: Promise<unknown> | undefined
-  /** True if the next heartbeat should be sent immediately. */
   #heartbeatSoon = false
   #alarm = new AbortController()
 
@@ -83,10 +78,7 @@ export class GroupMember {
     session.stopping.addEventListener('abort', this.#wake, { once: true })
   }
 
-  /**
-   * Joins the group and keeps sending heartbeats until `leave`. Resolves early if the context stops. Throws if the
-   * group rejects the member.
-   */
+  /** Sends heartbeats until `leave`. Resolves early if the context stops. Throws if the group rejects the member. */
   async join(): Promise<void> {
     const delayMs = await this.#runHeartbeats(() => this.#epoch !== JOINING || this.#session.stopping.aborted)
     this.check()
@@ -97,12 +89,10 @@ export class GroupMember {
     return this.#assignment
   }
 
-  /** Sends a heartbeat immediately to get the latest assignment. */
   heartbeatNow(): void {
     this.#wake()
   }
 
-  /** Throws the fatal error, if the member has had one. */
   check(): void {
     if (this.#failure !== undefined) throw this.#failure
   }
@@ -160,10 +150,7 @@ export class GroupMember {
     }
   }
 
-  /**
-   * Leaves the group, so that the partitions are reassigned immediately. A failure is only reported, because the
-   * session timeout has the same effect.
-   */
+  /** Frees the partitions immediately. A failure is only reported, because the session timeout has the same effect. */
   async leave(): Promise<void> {
     this.#ended = true
     this.#session.stopping.removeEventListener('abort', this.#wake)
@@ -276,7 +263,6 @@ export class GroupMember {
     return 0
   }
 
-  /** The coordinator is unavailable or still loading, so it is looked up again. */
   #onCoordinatorUnavailable(why: string): number {
     this.#reportedOwned = undefined
     const hasJoined = this.#epoch !== JOINING || this.#assignment.incarnation > 0

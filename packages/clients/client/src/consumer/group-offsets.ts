@@ -13,7 +13,6 @@ export interface CommittedOffset extends TopicPartition {
   readonly metadata?: string
 }
 
-/** Identifies the group member that commits offsets. */
 export interface GroupIdentity {
   readonly memberId: string
   readonly generationIdOrMemberEpoch: number
@@ -22,7 +21,7 @@ export interface GroupIdentity {
 /** The identity for a commit from outside the group. */
 export const noMember: GroupIdentity = { memberId: '', generationIdOrMemberEpoch: -1 }
 
-/** Returns the committed offsets and the first error. An offset in an open transaction is a retriable error (KIP-447). */
+/** Returns the offsets and the first error. An offset in an open transaction is a retriable error (KIP-447). */
 export async function fetchCommitted(
   coordinator: Connection,
   group: string,
@@ -71,7 +70,6 @@ export async function sendCommit(
   )
 }
 
-/** The `topics` field of OffsetCommit and TxnOffsetCommit. */
 export const offsetTopics = (offsets: readonly CommittedOffset[]) =>
   byTopic(offsets).map(({ name, items }) => ({
     name,

@@ -9,7 +9,6 @@ const IDLE_HEARTBEAT_MS = 500
 
 type NamedTopic = Assignment['topics'][number] & { readonly name: string }
 
-/** The part of `Consumer` that a subscription controls. */
 interface Assignable {
   readonly positions: FetchPosition[]
   assign(positions: readonly FetchPosition[]): void
@@ -26,7 +25,6 @@ export interface SubscriptionOptions extends MemberOptions {
   readonly onAssigned?: (topics: Assignment['topics'], committed: readonly CommittedOffset[]) => void
 }
 
-/** Keeps a consumer's partitions equal to its assignment in a consumer group. */
 export class Subscription {
   readonly #context: ClientContext
   readonly #consumer: Assignable
@@ -65,14 +63,14 @@ export class Subscription {
     return this.#member.leave()
   }
 
-  /** Whether the consumer is reading the latest assignment. After the process was suspended, this waits for a heartbeat. */
+  /** Whether the consumer is reading the latest assignment. After a suspension, this waits for a heartbeat. */
   async isCurrent(): Promise<boolean> {
     await this.#member.awake()
     this.#member.check()
     return this.#member.assignment === this.#applied
   }
 
-  /** Applies the latest assignment. Call this before each poll, once the records of the previous poll are processed. */
+  /** Applies the latest assignment. Call this before each poll, after processing the previous poll's records. */
   async sync(): Promise<void> {
     const isCurrent = await this.isCurrent()
     const { assignment } = this.#member

@@ -5,7 +5,6 @@ import type { TlsParameters } from '@gregor/tls'
 import type { Address } from '../address.ts'
 import { KafkaError } from '../errors.ts'
 
-/** Opens TLS connections to brokers. */
 export class ClientTls {
   readonly #parameters: TlsParameters
   readonly #checksHost: boolean

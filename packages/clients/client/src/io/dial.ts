@@ -26,7 +26,6 @@ export interface DialOptions {
   readonly advice?: { readonly timeout: string; readonly tls: string }
 }
 
-/** Returns a dialer that connects over TCP or TLS, and authenticates with SASL if configured. */
 export function dialWith({ timeoutMs, tls, sasl, advice }: DialOptions): Dial {
   return async (address) => {
     const tcp = await openSocket(address, timeoutMs)
@@ -79,7 +78,6 @@ function connectFailure(address: Address, timeoutMs: number, code: string | unde
   }
 }
 
-/** Splits a socket into frames, and matches responses to requests by correlation id. */
 class SocketWire implements Wire {
   readonly clientId = 'gregor-cli'
   readonly #socket: Socket
@@ -90,7 +88,6 @@ class SocketWire implements Wire {
   readonly #waiting = new Map<number, Waiting>()
   #correlationId = 0
   #ended = false
-  /** True once a response has been received. */
   #hasResponded = false
 
   constructor(options: {

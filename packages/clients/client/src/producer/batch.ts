@@ -17,7 +17,6 @@ export interface TrackedRecord {
   result: SendResult | undefined
 }
 
-/** A batch in a partition's queue. */
 export interface Batch {
   readonly builder: BatchBuilder
   /** Set for batches from `Producer.send`. Batches from `Producer.append` keep only the encoded records. */

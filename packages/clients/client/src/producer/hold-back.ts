@@ -34,7 +34,6 @@ export async function* holdBack<Piece>(
   for (let result = await next; result.done !== true; result = await pieces.next()) yield result.value
 }
 
-/** Returns the next item, or undefined if the input stays idle for `quietMs`. */
 async function before<Value>(
   next: Promise<Value>,
   { quietMs, pause }: HoldLimits & { readonly pause: (delayMs: number, until: AbortSignal) => Promise<void> }

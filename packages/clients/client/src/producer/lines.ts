@@ -5,14 +5,13 @@ const LINE_FEED = 0x0a
 const CARRIAGE_RETURN = 0x0d
 
 /**
- * Splits a stream into lines without their line breaks, and yields the lines of each chunk together. The last line does
- * not requiredApi a line break. Throws a LongLineError as soon as a line exceeds `bytesMax`.
+ * Yields the lines of each chunk together, without line breaks. The last line does not need a line break. Throws a
+ * LongLineError as soon as a line exceeds `bytesMax`.
  */
 export async function* linesOf(
   stream: AsyncIterable<Buffer | string>,
   bytesMax = Infinity
 ): AsyncGenerator<readonly Buffer[]> {
-  /** The chunks of the current, incomplete line. */
   let partial: Buffer[] = []
   let partialBytes = 0
   let number = 0
@@ -52,10 +51,7 @@ const marks = [
 ] as const
 const MARK_BYTES_MAX = 4
 
-/**
- * Strips the byte-order mark from a stream. A stream with a UTF-16 mark (as written by PowerShell's `>`) is converted
- * to UTF-8. Any other stream is passed through unchanged.
- */
+/** Strips the byte-order mark, and converts UTF-16 (as written by PowerShell's `>`) to UTF-8 if the mark says so. */
 async function* withoutByteOrderMark(stream: AsyncIterable<Buffer | string>): AsyncGenerator<Buffer> {
   let head: Buffer | undefined = Buffer.alloc(0)
   let decoder: TextDecoder | undefined

@@ -11,7 +11,7 @@ import { advance, type BatchIdentity, type IdentitySource } from './producer-ids
 const IN_FLIGHT_MAX = 5
 /** Approximate encoded size of a record without key, value and headers. */
 const RECORD_OVERHEAD_BYTES = 16
-/** A broker closes the connection on a request far above its limit, so larger records go straight to a fallback codec. */
+/** A broker disconnects on a request far above its limit, so larger records go straight to a fallback codec. */
 const UNCOMPRESSED_BYTES_MAX = 8_000_000
 
 /** The log has lost the producer's state, for example after an unclean election. The batch was not written. */
@@ -20,7 +20,6 @@ const lostStateErrors: ReadonlySet<number | undefined> = new Set([
   ErrorCode.UNKNOWN_PRODUCER_ID
 ])
 
-/** The settings and state that all partition writers of a producer share. */
 export interface WriterOwner {
   readonly context: ClientContext
   readonly acks: number

@@ -1,7 +1,4 @@
-/**
- * Returns the partition for a key. It uses murmur2 like Kafka's Java producer, so both clients put a key in the same
- * partition.
- */
+/** Uses murmur2 like Kafka's Java producer, so that both clients put a key in the same partition. */
 export const partitionOfKey = (key: Uint8Array, partitions: number): number => (murmur2(key) & 0x7fffffff) % partitions
 
 const SEED = 0x9747b28c
@@ -23,7 +20,6 @@ export function murmur2(data: Uint8Array): number {
   return hash ^ (hash >>> 15)
 }
 
-/** Mixes in the last zero to three bytes. */
 function mixTail(hash: number, tail: Uint8Array): number {
   if (tail.length === 0) return hash
   let mixed = hash

@@ -21,7 +21,7 @@ const contentErrors: ReadonlySet<number> = new Set([
 /** Each field is -1 if the leader did not report it. */
 export type Acknowledgement = Pick<PartitionProduceResponse, 'baseOffset' | 'logAppendTimeMs'>
 
-/** The leader rejected records because of their size or content. Other records for the partition may still be accepted. */
+/** The leader rejected records for their size or content. It may still accept other records for the partition. */
 export class RecordRejectedError extends KafkaError {
   /** The invalid records of the batch, if the leader identified them (KIP-467). */
   readonly recordErrors: PartitionProduceResponse['recordErrors']
@@ -32,7 +32,6 @@ export class RecordRejectedError extends KafkaError {
   }
 }
 
-/** Sends one batch to the partition's leader, without retries. */
 export async function produceBatch(
   cluster: Cluster,
   { topic, partition, records }: TopicPartition & { readonly records: Buffer },

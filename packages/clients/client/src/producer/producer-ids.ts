@@ -42,7 +42,6 @@ export class ProducerIdPool extends LruMap<BatchIdentity[]> {
   }
 }
 
-/** The identities of an idempotent producer without transactions. */
 export class IdempotentIds implements IdentitySource {
   readonly #cluster: Cluster
   readonly #pool: ProducerIdPool

@@ -117,12 +117,12 @@ export class Producer {
     this.#manager.begin()
   }
 
-  /** Commits consumer offsets with the transaction. With `member`, they are rejected if it has been fenced (KIP-447). */
+  /** Commits offsets with the transaction. They are rejected if `member` is given and has been fenced (KIP-447). */
   sendOffsets(group: string, offsets: readonly CommittedOffset[], member?: GroupIdentity): Promise<void> {
     return this.#track(this.#manager.sendOffsets(group, offsets, member))
   }
 
-  /** After a retriable error the outcome is unknown, and the caller must commit again. After other errors it must abort. */
+  /** After a retriable error the outcome is unknown, so commit again. After any other error, abort. */
   async commitTransaction(): Promise<void> {
     await this.flush()
     await this.#manager.end('commit')

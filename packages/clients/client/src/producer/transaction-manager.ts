@@ -12,7 +12,7 @@ import { retry } from '../retry.ts'
 import type { BatchIdentity, IdentitySource, ProducerId } from './producer-ids.ts'
 
 const DEFAULT_TIMEOUT_MS = 60_000
-/** The first version of EndTxn and TxnOffsetCommit for transaction.version 2. TxnOffsetCommit 6 requires topic ids. */
+/** The first version of EndTxn and TxnOffsetCommit for transaction.version 2. TxnOffsetCommit 6 needs topic ids. */
 const versions = { min: 5, max: 5 }
 
 export interface TransactionOptions {
@@ -32,7 +32,6 @@ export class TransactionManager implements IdentitySource {
   /** 'commit' and 'abort' mean that EndTxn has been sent, and its outcome is not known yet. */
   #state: 'uninitialized' | 'ready' | 'open' | 'commit' | 'abort' = 'uninitialized'
   #id: ProducerId = { producerId: -1, producerEpoch: -1 }
-  /** The next sequence number for each partition in the transaction. */
   readonly #sequences = new Map<string, number>()
   #isEmpty = true
   #abortCause: KafkaError | undefined

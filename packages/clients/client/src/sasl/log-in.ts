@@ -6,7 +6,6 @@ import { checked } from '../checked.ts'
 import type { Connection } from '../connection.ts'
 import { logInByScram } from './scram-login.ts'
 
-/** SASL credentials: `sasl.mechanism`, and the user name and password from `sasl.jaas.config`. */
 export interface SaslLogin {
   readonly mechanism: string
   readonly user: string

@@ -2,7 +2,6 @@ import { parseJaas } from '@gregor/config'
 import { InvalidInputError } from '../errors.ts'
 import type { SaslLogin } from './log-in.ts'
 
-/** Reads the SASL credentials from Kafka client properties. */
 export function saslLogin(settings: ReadonlyMap<string, string>): SaslLogin {
   const mechanism = settings.get('sasl.mechanism')?.trim().toUpperCase()
   if (mechanism === undefined)

@@ -8,7 +8,6 @@ export interface AcquiredRange {
   readonly deliveryCount: number
 }
 
-/** The contents of the acquired offsets in one partition. */
 export interface Acquired {
   readonly records: readonly (KafkaRecord & { readonly deliveryCount: number })[]
   /** Offsets without a record, because of compaction or a transaction marker. */
@@ -18,13 +17,10 @@ export interface Acquired {
 }
 
 export interface UnpackLimits {
-  /** The limit for the decompressed size of all batches in a response. */
   readonly bytesMax: number
-  /** The limit for the number of headers in one record. */
   readonly headersMax: number
 }
 
-/** Tracks the decompressed bytes of one fetch response against the limits. */
 export class UnpackBudget {
   readonly #limits: UnpackLimits
   #usedBytes = 0

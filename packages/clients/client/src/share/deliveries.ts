@@ -2,7 +2,6 @@ import type { KafkaRecord } from '@gregor/protocol'
 import type { ClientContext } from '../context.ts'
 import type { TopicPartition } from '../partitions.ts'
 
-/** The part of the client context that a share consumer uses. */
 export type ConsumerSession = Pick<ClientContext, 'cluster' | 'clock' | 'pause' | 'newId' | 'stopping' | 'remark'>
 
 /** Share requests identify topics by id. */
@@ -20,14 +19,12 @@ export interface Delivery extends KafkaRecord, TopicPartition {
   readonly lockMs: number
 }
 
-/** The acknowledgement type for a record. */
 export type Verdict = 'accept' | 'release' | 'reject' | 'renew'
 
-/** The result of an acknowledgement. */
 export type Outcome =
   /** `lockMs` is the duration of a renewed lock. */
   | { readonly status: 'done'; readonly lockMs: number }
   /** The member no longer held the lock, so the acknowledgement had no effect. */
   | { readonly status: 'lost'; readonly why: string; readonly errorCode?: number | undefined }
-  /** The request failed or got no response, so the acknowledgement may or may not have selectBatches effect. */
+  /** The request failed or got no response, so the acknowledgement may or may not have taken effect. */
   | { readonly status: 'failed'; readonly why: string; readonly errorCode: number | undefined }

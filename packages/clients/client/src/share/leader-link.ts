@@ -9,7 +9,6 @@ import type { ConsumerSession, Delivery, Outcome, SharePartition, Verdict } from
 import type { Locks } from './locks.ts'
 import { type Acknowledgement, type FetchLimits, type MemberName, ShareSession } from './share-session.ts'
 
-/** The result of one share fetch. */
 export interface Fetched {
   readonly deliveries: readonly Delivery[]
   /** One error for each partition that could not be read. */
@@ -60,7 +59,6 @@ interface LinkOptions {
   readonly unpack: UnpackLimits | undefined
 }
 
-/** Fetches from and acknowledges to one leader, and opens a new share session whenever the previous one ends. */
 export class LeaderLink {
   readonly #session: ConsumerSession
   readonly #leader: number

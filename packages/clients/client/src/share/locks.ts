@@ -1,7 +1,6 @@
 import type { Clock } from '@gregor/base'
 import type { SharePartition } from './deliveries.ts'
 
-/** The position of a record. */
 export interface RecordPlace extends SharePartition {
   readonly offset: number
 }
@@ -72,7 +71,6 @@ export class Locks {
     this.#byPlace.delete(keyOf(known.place))
   }
 
-  /** Detaches all locks held at a leader whose share session has ended. */
   detachAt(leader: number): void {
     for (const [number, lock] of this.#locks) if (lock.leader === leader) this.detach(number)
   }

@@ -5,10 +5,7 @@ type Take = ShareConsumer['take']
 /** Like the leaders, the client starts every Nth take with a lower-priority topic, so that no topic starves. */
 const TAKES_PER_REVERSAL = 10
 
-/**
- * A leader applies share.topic.priority only to its own partitions, so this polls all leaders for the high-priority
- * topics first.
- */
+/** A leader applies share.topic.priority only to its own partitions, so poll all leaders for each rank in turn. */
 export function takeByPriority(
   consumer: { readonly take: Take },
   topics: readonly string[],
@@ -24,9 +21,7 @@ export function takeByPriority(
   }
 }
 
-/**
- * Groups the topics by rank, highest priority first. Topics that are not listed in the priority share the last rank.
- */
+/** Groups the topics by rank, highest priority first. Unlisted topics share the last rank. */
 function ranksOf(topics: readonly string[], priority: readonly string[]): string[][] {
   const named = priority.filter((topic) => topics.includes(topic)).map((topic) => [topic])
   return [...named, topics.filter((topic) => !priority.includes(topic))].filter(({ length }) => length > 0)

@@ -3,7 +3,6 @@ import { byLeader, leadersIn } from '../leaders.ts'
 import type { SharePartition } from './deliveries.ts'
 import type { ShareAssignment } from './share-member.ts'
 
-/** A member's partitions, grouped by leader. */
 export interface Routes {
   readonly byLeader: ReadonlyMap<number, readonly SharePartition[]>
   /** False if a partition has no leader or is not in the metadata yet. */

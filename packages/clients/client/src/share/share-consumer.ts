@@ -21,7 +21,6 @@ const DEFAULT_BYTES_MAX = 8 << 20
 /** Outages shorter than this are not reported. */
 const QUIET_MS = 5000
 
-/** Errors that are not worth retrying. */
 const finalCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.GROUP_AUTHORIZATION_FAILED,
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
@@ -39,10 +38,8 @@ export interface ConsumerOptions extends ShareSubscription {
 }
 
 export interface TakeOptions {
-  /** Restricts the take to these subscribed topics. */
   readonly topics?: readonly string[]
   readonly recordsMax: number
-  /** How long to wait for the first record. */
   readonly waitMs: number
   /** The size limit of a fetch from one leader. A leader always returns at least one batch. */
   readonly bytesMax?: number
@@ -60,7 +57,6 @@ export class ShareConsumer {
   readonly #member: ShareMember
   readonly #locks: Locks
   readonly #links = new Map<number, LeaderLink>()
-  /** Signaled when another poll may find records. */
   readonly #alarm: Alarm
   #routes: Routes | undefined
   #routesEndMs = 0
@@ -94,7 +90,6 @@ export class ShareConsumer {
     return this.isAssigned && this.#routes?.areComplete === true && this.#faults.length === 0 && !this.#isInGaps
   }
 
-  /** The reason why the last poll could not reach a partition. */
   get obstacle(): string | undefined {
     return this.#faults[0]?.message ?? (this.#routes?.areComplete === true ? undefined : 'a partition has no leader')
   }
@@ -149,10 +144,7 @@ export class ShareConsumer {
     await this.#member.leave()
   }
 
-  /**
-   * With key ordering, a new leader keeps a record locked for the worker that holds it, so the acknowledgement is
-   * resent to the new leader.
-   */
+  /** With key ordering, a new leader keeps a record locked for its worker, so the acknowledgement is resent there. */
   async #followLeader(lock: number, verdict: Verdict, first: Outcome): Promise<Outcome> {
     const { clock, pause } = this.#session
     const timeoutMs = this.#options.newLeaderWaitMs?.() ?? 0

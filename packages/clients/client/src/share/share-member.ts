@@ -12,10 +12,7 @@ import type { ConsumerSession } from './deliveries.ts'
 /** Special values of the member epoch. */
 const JOINING = 0
 const LEAVING = -1
-/**
- * A new group's assignment is empty until its state is initialized. The member polls again after this delay, with
- * exponential backoff.
- */
+/** A new group's assignment is empty until its state is initialized, so members poll with backoff from this delay. */
 const FIRST_ASSIGNMENT_POLL_MS = 50
 
 export type ShareAssignment = readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
@@ -25,10 +22,7 @@ export interface ShareSubscription {
   readonly topics: readonly string[]
 }
 
-/**
- * A share group member (KIP-932). After joining, it sends heartbeats in the background and waits indefinitely for an
- * unavailable coordinator.
- */
+/** A share group member (KIP-932). Once joined, it sends heartbeats and waits indefinitely for a coordinator. */
 export class ShareMember {
   readonly id: string
   readonly #session: ConsumerSession
@@ -44,7 +38,6 @@ export class ShareMember {
   #failure: unknown
   #isLeaving = false
 
-  /** `onChange` is called after a new assignment or a fatal error. */
   constructor(session: ConsumerSession, subscription: ShareSubscription, onChange: () => void) {
     this.id = session.newId()
     this.#session = session
@@ -67,7 +60,6 @@ export class ShareMember {
     return this.#topics
   }
 
-  /** Changes the topics, and sends a heartbeat immediately. */
   subscribe(topics: readonly string[]): void {
     this.#topics = topics
     this.#assignmentPollMs = FIRST_ASSIGNMENT_POLL_MS
@@ -87,7 +79,6 @@ export class ShareMember {
     }
   }
 
-  /** Throws the fatal error, if the member has had one. */
   check(): void {
     if (this.#failure !== undefined) throw this.#failure
   }
@@ -143,7 +134,7 @@ export class ShareMember {
     const connection = await this.#coordinator.connection()
     // A member cannot join with an empty subscription.
     const topics = memberEpoch === JOINING && this.#topics.length === 0 ? this.#subscription.topics : this.#topics
-    // If the request includes the topics, the response always includes the assignment, so a lost response is harmless.
+    // If the request includes the topics, the response includes the assignment, so a lost response is harmless.
     const subscribedTopicNames = memberEpoch === LEAVING ? null : topics
     const message = { groupId: group, memberId: this.id, memberEpoch, subscribedTopicNames }
     const response = await connection.request(ShareGroupHeartbeatApi, message)

@@ -8,7 +8,6 @@ import type { Connection } from '../connection.ts'
 import type { SharePartition } from './deliveries.ts'
 import type { RecordPlace } from './locks.ts'
 
-/** The wire values of the acknowledgement types. */
 const acknowledgeTypes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
 
 export interface Acknowledgement extends RecordPlace {

@@ -11,7 +11,6 @@ import {
 } from '@gregor/metadata/acls'
 import type { AccessVerdict } from './responses.ts'
 
-/** The ACLs and settings that determine what a principal may do. */
 export interface Policy extends AclDefaults {
   readonly acls: readonly Acl[]
 }

@@ -22,7 +22,6 @@ export interface AccessVerdict {
   readonly allowed: boolean
   /** As in `User:alice may Write on topic orders.` */
   readonly sentence: string
-  /** The rule that decides. */
   readonly reason: string
   /** The addresses for which the result is the opposite. */
   readonly exceptFrom: readonly string[]
@@ -40,9 +39,7 @@ export interface AccessLossesResponse {
   /** The most recently used permissions that would be lost, newest first. */
   readonly losses: readonly AccessLoss[]
   readonly hasMore: boolean
-  /**
-   * The time since which callers have been recorded. Null without an authorizer, because the authorizer records them.
-   */
+  /** The time since which callers have been recorded. Null without an authorizer, which does the recording. */
   readonly sinceMs: number | null
   /** The brokers that did not report their callers. */
   readonly missing: readonly number[]

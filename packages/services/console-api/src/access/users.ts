@@ -11,10 +11,7 @@ const ofNewUsers = [
   { name: 'SCRAM-SHA-512', iterations: 4096 }
 ]
 
-/**
- * Adds a user or, with `replace`, sets a new password for all mechanisms of an existing user. The password appears only
- * in the response.
- */
+/** With `replace`, sets a new password for all of a user's mechanisms. The password appears only in the response. */
 export async function givePassword(request: HttpRequest): Promise<PasswordResponse> {
   const { session, caller } = request
   caller.require(permissions.cluster.alter)

@@ -3,7 +3,6 @@ export type BrokerState = 'up' | 'stopping' | 'silent' | 'fenced'
 
 export interface BrokerDir {
   readonly path: string
-  /** The reason why the directory is offline. */
   readonly failure: string | null
   readonly freeBytes: number | null
   readonly totalBytes: number | null

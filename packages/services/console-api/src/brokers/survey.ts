@@ -10,13 +10,12 @@ import type { LocalNode } from '../vitals/vitals.ts'
 import type { BrokerReport, BrokerRow, BrokerState } from './responses.ts'
 
 export interface ClusterSurvey {
-  /** All registered brokers, including those that are down. */
   readonly brokers: readonly BrokerRow[]
   readonly quorum: QuorumView
   readonly vitals: readonly ReportedVitals[]
 }
 
-/** Collects the state that both the overview and the broker pages show. The result is not filtered by permissions. */
+/** Collects the state for the overview and the broker pages. The result is not filtered by permissions. */
 export async function surveyCluster(node: HttpNode, local: LocalNode): Promise<ClusterSurvey> {
   const [quorum, vitals] = await Promise.all([readQuorum(node, local), node.part(clusterVitals).read()])
   const { image } = node.metadata
@@ -70,7 +69,6 @@ function reportOf(vitals: ReportedVitals): BrokerReport {
   }
 }
 
-/** Returns an address of this broker for use in suggested commands. */
 export function bootstrapOf({ metadata, nodeId }: HttpNode): string {
   const endpoint = metadata.image.brokers.get(nodeId)?.endpoints[0]
   return endpoint === undefined ? 'BROKER:9092' : addressText(endpoint)

@@ -24,7 +24,6 @@ export async function listConfigs(request: HttpRequest): Promise<ConfigList> {
   return { configs: await configRows(request, null), denied: { change } }
 }
 
-/** Returns the configs in `keys`, or all configs if `keys` is null. */
 export async function configRows(request: HttpRequest, keys: readonly string[] | null): Promise<ConfigRow[]> {
   const resource = resourceOf(request)
   request.caller.require(...permissionOn(resource, 'describeConfigs'))

@@ -24,7 +24,6 @@ export interface TopicChange {
 const harm = (text: string): ConfigEffect => ({ text, isHarmful: true })
 const remark = (text: string): ConfigEffect => ({ text, isHarmful: false })
 
-/** Predicts the effects of a topic config change on the topic's records and producers. */
 export function effectsOf(change: TopicChange): ConfigEffect[] {
   return [retention, tier, compaction, inSyncReplicas, durability, batchSize].flatMap((effect) => effect(change) ?? [])
 }

@@ -8,7 +8,6 @@ import { configOf, sourcesOf, topicOf } from '../topics/topic-of.ts'
 import type { ConfigEdit, ConfigEffect } from './responses.ts'
 import { effectsOf, type PartitionFacts } from './effects.ts'
 
-/** Measures the topic, and predicts the effects of the new configs on it. */
 export async function foreseeTopic(
   request: HttpRequest,
   name: string,

@@ -4,7 +4,6 @@ export interface ConfigRow {
   readonly value: string | null
   /** The source of the value: `topic`, `group`, `broker`, `all brokers`, `properties file` or `default`. */
   readonly source: string
-  /** True if the value is set on this topic, group or broker itself. */
   readonly isOwn: boolean
   /** The value that applies if the resource does not set one. */
   readonly fallback: { readonly value: string | null; readonly source: string }
@@ -36,7 +35,6 @@ export interface ConfigEffect {
 }
 
 export interface ConfigPreview {
-  /** The reason why the cluster would reject the change. */
   readonly refusal: string | null
   readonly effects: readonly ConfigEffect[]
 }

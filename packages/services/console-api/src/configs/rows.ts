@@ -25,10 +25,7 @@ export function isSameValue({ kind }: Resource, name: string, a: string | null, 
   return normal(a) === normal(b)
 }
 
-/**
- * Combines a broker's description of a config with the table of keys. A broker of another version may have different
- * keys.
- */
+/** The table of keys may not match the description, because a broker of another version may have different keys. */
 export function configRow(
   { kind, name }: Resource,
   config: DescribeConfigsResourceResult,

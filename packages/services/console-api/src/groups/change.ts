@@ -19,7 +19,7 @@ import {
 } from './moves.ts'
 import { storeOf } from './offset-store.ts'
 
-/** Applies the moves of a preview, unless the group has members or its offsets have changed since the preview. */
+/** Applies the previewed moves, unless the group has members or its offsets have changed since the preview. */
 export async function moveOffsets(request: HttpRequest, group: string): Promise<HttpResponse> {
   const body = await bodyOf(request, s.object(movesFields), MOVES_BYTES_MAX)
   const requested = movesIn(body)
@@ -59,10 +59,7 @@ export function deleteWithUndo(request: HttpRequest, group: string): Promise<Htt
 
 const groupsInChange: Part<Set<string>> = { open: () => new Set() }
 
-/**
- * Changes to a group run on its coordinator, one at a time, so that only one of two users with the same preview
- * succeeds.
- */
+/** Changes run one at a time on the coordinator, so that only one of two users with the same preview succeeds. */
 async function changeGroup(
   request: HttpRequest,
   group: string,
@@ -87,10 +84,7 @@ async function changeGroup(
   }
 }
 
-/**
- * Checks every partition up front, because a commit can succeed for only some partitions and leave the group partly
- * reset.
- */
+/** Checks every partition up front, because a partly successful commit would leave the group partly reset. */
 function requirePossible({ caller, node }: HttpRequest, group: string, moves: readonly Move[]): void {
   caller.require(permissions.group.read, group)
   for (const move of moves) {

@@ -20,7 +20,6 @@ type RequestContext = Pick<HttpRequest, 'node' | 'caller'>
 
 export const noReports: GroupReports = { partitions: [], missing: [] }
 
-/** Fetches the partition leaders' reports on a share group. */
 export const reportsOf = (request: RequestContext, question: ReportQuestion): Promise<GroupReports> =>
   askHere<GroupReports>(request, reportsUrl(question))
 

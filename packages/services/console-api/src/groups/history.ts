@@ -3,7 +3,7 @@ import { describeHistory, type GroupHistory } from '@gregor/admin/groups'
 import { KafkaError, partitionText } from '@gregor/client'
 import type { GroupEventRow } from './responses.ts'
 
-/** Returns undefined if the coordinator does not return the history, because the rest of the group's page is still useful. */
+/** Returns undefined on failure, because the rest of the group's page is still useful. */
 export const historyOf = (session: Session, group: string): Promise<GroupHistory | undefined> =>
   describeHistory.run(session, { group }).catch((error: unknown) => {
     if (error instanceof KafkaError) return undefined

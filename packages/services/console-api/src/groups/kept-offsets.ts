@@ -17,7 +17,6 @@ export interface OffsetsChange {
 const LISTED_MAX = 1000
 const keptRecord = s.object({ act: s.oneOf(['move', 'delete']), principal: s.name(), ...movesFields })
 
-/** Saves the old offsets. This runs before the change, so that every change can be undone. */
 export async function keepOffsets({ node, caller }: HttpRequest, { group, ...change }: OffsetsChange): Promise<void> {
   try {
     await appendUndo(node, group, JSON.stringify({ ...change, principal: caller.principal }))

@@ -2,7 +2,6 @@ import { type LagSummary, type PartitionLag, worstFirst } from '@gregor/admin/gr
 import type { GroupRow } from './responses.ts'
 
 export interface GroupPartitionLag extends PartitionLag {
-  /** The number of scheduled records in the lag of a share group. */
   readonly scheduled?: number
 }
 

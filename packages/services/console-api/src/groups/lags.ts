@@ -15,7 +15,7 @@ import { type Queue, timedShareLags } from './share-lags.ts'
 
 export interface GroupLag extends ListedGroup, LagSummary<GroupPartitionLag> {}
 
-/** The lag of all groups that the caller may see. `missing` explains why groups may be absent. `seconds: false` reads no records. */
+/** Omits groups that the caller may not see. `missing` explains other gaps. `seconds: false` reads no records. */
 export async function groupLags(
   request: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
   { seconds = true } = {}

@@ -43,7 +43,6 @@ export const moveRow = ({ topic, partition, from, to }: Move): OffsetMove => ({
 
 export const reversed = (move: Move): Move => ({ ...move, from: move.to, to: move.from })
 
-/** Returns the new offsets, skipping moves that remove an offset. */
 export const destinations = (moves: readonly Move[]): CommittedOffset[] =>
   moves.flatMap(({ topic, partition, to }) => (to === null ? [] : [{ topic, partition, offset: to }]))
 
@@ -60,6 +59,5 @@ export function requireUnmoved(moves: readonly Move[], committed: readonly Commi
   }
 }
 
-/** Formats the moves for the audit log. */
 export const movesText = (moves: readonly Move[]): string =>
   moves.map((move) => `${partitionText(move)} from ${move.from ?? 'none'} to ${move.to ?? 'none'}`).join(', ')

@@ -11,10 +11,7 @@ const EXCERPT_BYTES = 80
 
 type TopicRecord = KafkaRecord & { readonly topic: string }
 
-/**
- * Returns the record at each position, keyed by `partitionText`. Reads only the first PARTITIONS_MAX positions that the
- * caller may read.
- */
+/** Keyed by `partitionText`. Reads only the first PARTITIONS_MAX positions that the caller may read. */
 export async function nextRecords(
   request: HttpRequest,
   positions: readonly FetchPosition[]
@@ -42,10 +39,7 @@ async function shown(request: HttpRequest, record: TopicRecord): Promise<NextRec
   return { timestampMs: record.timestamp, key: await side('key'), value: await side('value') }
 }
 
-/**
- * Decodes a key or value to JSON if it refers to a matching schema. Rejects if the registry is unavailable or the
- * caller may not use it.
- */
+/** Decodes to JSON if the data has a matching schema. Rejects if the registry is unavailable or access is denied. */
 async function decoded(
   { node, caller }: HttpRequest,
   record: TopicRecord,
@@ -61,7 +55,6 @@ async function decoded(
   return json?.ok === true ? Buffer.from(json.value) : undefined
 }
 
-/** Returns the start of a text, or the size of binary data. */
 export function excerpt(bytes: Buffer | null): string | null {
   if (bytes === null) return null
   const isCut = bytes.length > EXCERPT_BYTES

@@ -12,7 +12,6 @@ import { DeleteShareGroupOffsetsApi } from '@gregor/protocol/messages/delete-sha
 import { OffsetDeleteApi } from '@gregor/protocol/messages/offset-delete'
 import { destinations, type Move } from './moves.ts'
 
-/** Reads and writes the offsets of one type of group. */
 export interface OffsetStore {
   readonly isShare: boolean
   read(coordinator: Connection, group: string): Promise<CommittedOffset[]>
@@ -20,7 +19,7 @@ export interface OffsetStore {
   apply(coordinator: Connection, group: string, moves: readonly Move[]): Promise<void>
 }
 
-/** `wasShare` determines the type of a group that does not exist, such as a deleted group that is being restored. */
+/** `wasShare` gives the type of a group that does not exist, such as a deleted group that is being restored. */
 export const storeOf = (state: GroupState | undefined, wasShare = false): OffsetStore =>
   (state === undefined ? wasShare : state.type === 'share') ? startOffsets : commits
 
@@ -59,10 +58,7 @@ const startOffsets: OffsetStore = {
   }
 }
 
-/**
- * Returns the topics in which no offset remains after the moves. A share group can delete offsets only for whole
- * topics.
- */
+/** Returns the topics left without offsets by the moves. A share group can delete offsets only for whole topics. */
 export function emptiedTopics(moves: readonly Move[], before: readonly CommittedOffset[]): string[] {
   const removed = new Set(moves.filter(({ to }) => to === null).map(partitionText))
   return [...groupBy([...moves, ...before], ({ topic }) => topic)]

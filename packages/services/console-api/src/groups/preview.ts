@@ -16,10 +16,7 @@ import { destinations, type Move, moveRow, reversed } from './moves.ts'
 import { nextRecords } from './next-records.ts'
 import { storeOf } from './offset-store.ts'
 
-/**
- * Previews an offset reset. The body has either `kept`, or `to` together with the field that `to` names and an optional
- * `topic` such as `orders:0,1`.
- */
+/** The body has either `kept`, or `to` with the field that it names and an optional `topic` such as `orders:0,1`. */
 export async function previewMoves(request: HttpRequest, group: string): Promise<OffsetPreviewResponse> {
   const { session } = request
   request.caller.require(permissions.group.describe, group)

@@ -2,9 +2,7 @@ import type { PartitionLag, UnreadTimes } from '@gregor/admin/groups'
 
 const ENTRIES_MAX = 20_000
 
-/**
- * Caches the timestamps of the oldest unread records. Timestamps never change, so an idle group costs only one read.
- */
+/** Caches the timestamps of the oldest unread records. They never change, so an idle group costs only one read. */
 export class RecordTimes implements UnreadTimes {
   readonly #times = new Map<string, { readonly timeMs: number; readonly endOffset: number | null }>()
   readonly #idOf: (topic: string) => string | undefined

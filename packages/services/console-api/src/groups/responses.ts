@@ -10,16 +10,12 @@ export interface GroupRow {
   readonly lagSeconds: number | null
   /** True if some partitions were not measured, so the lag is a lower bound. */
   readonly isPartial: boolean
-  /**
-   * The number of scheduled records in a share group's lag, as far as the leaders have read them. Null for other group
-   * types.
-   */
+  /** The scheduled records in a share group's lag, as far as the leaders have read. Null for other group types. */
   readonly scheduled: number | null
 }
 
 export interface GroupListResponse {
   readonly groups: readonly GroupRow[]
-  /** The reasons why groups or their offsets may be missing. */
   readonly missing: readonly string[]
   /** True if the list contains only the groups that the caller may describe. */
   readonly isFiltered: boolean
@@ -40,7 +36,6 @@ export interface GroupPartition {
   readonly member: string | null
 }
 
-/** The leader's description of one record of a share group. */
 export interface RecordDescription {
   readonly offset: string
   /** For example `a worker has it`. */
@@ -64,7 +59,6 @@ export interface PartitionDeliveries {
 /** Omits partitions from which no member has fetched recently. */
 export interface DeliveriesResponse {
   readonly partitions: readonly PartitionDeliveries[]
-  /** The reasons why leaders' reports may be missing. */
   readonly missing: readonly string[]
 }
 
@@ -138,11 +132,9 @@ export interface OffsetPreviewResponse {
 }
 
 export interface OffsetsMovedResponse {
-  /** The moves that revert the change. */
   readonly undo: readonly OffsetMove[]
 }
 
-/** The offsets of a group that were saved before a change. */
 export interface KeptOffsetsRow {
   readonly id: string
   readonly group: string

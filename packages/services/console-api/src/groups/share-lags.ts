@@ -7,7 +7,6 @@ import { deliverAtOf } from '@gregor/share'
 import { timingBy, withCachedSeconds } from './lag-seconds.ts'
 import type { GroupPartitionLag } from './lag-total.ts'
 
-/** A share group as its coordinator and its partition leaders report it. */
 export interface Queue {
   readonly group: string
   readonly partitions: readonly PartitionLag[]
@@ -40,10 +39,7 @@ function dueTime(records: FetchedRecords): number {
 
 const byDueTime = timingBy(dueTime)
 
-/**
- * The lag in seconds is the time that records have waited for a worker. It excludes the time spent scheduled, blocked
- * by a key or in backoff.
- */
+/** Counts only the time spent waiting for a worker, not time spent scheduled, blocked by a key or in backoff. */
 export async function timedShareLags(
   request: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
   queues: readonly Queue[]

@@ -2,10 +2,10 @@ import { HttpError } from '@gregor/http'
 import { BoundedWorker } from '@gregor/schemas'
 import type { Done, Task } from '../records/work/tasks.ts'
 
-/** The deadline allows for a machine that leaves little time to a worker of low priority. */
+/** The deadline is generous, because a low-priority worker gets little CPU time on a busy machine. */
 const limits = { deadlineMs: 30_000, waitMs: 60_000, idleMs: 60_000, heapMb: 256 }
 
-/** Decompresses, decodes and filters in a child process, which exists only while somebody reads. */
+/** Decompresses, decodes and filters in a child process, which runs only while records are being read. */
 export class RecordProcess {
   readonly #worker = new BoundedWorker<Task>(
     new URL(`./record-worker.${import.meta.url.endsWith('.cjs') ? 'cjs' : 'js'}`, import.meta.url),

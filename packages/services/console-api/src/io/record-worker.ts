@@ -7,7 +7,7 @@ const lowPriority = Math.min(getPriority() + PRIORITY_BELOW_NORMAL, PRIORITY_LOW
 
 serveTasks(async (task: Task) => {
   const done = await runTask(task)
-  // The first task loads code while somebody waits for a page. On a busy machine, that would take seconds at low priority.
+  // The first task loads code while a user is waiting. At low priority, that could take seconds on a busy machine.
   if (getPriority() < lowPriority) setPriority(lowPriority)
   return done
 })

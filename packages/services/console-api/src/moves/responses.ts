@@ -22,7 +22,6 @@ export interface ReassignmentsResponse {
   readonly denied: { readonly alter?: string | undefined }
 }
 
-/** The replicas of a partition, and the brokers that it could be moved to. */
 export interface PlacementResponse {
   readonly replicas: readonly number[]
   readonly minIsr: number

@@ -15,7 +15,6 @@ const chartNames: readonly ChartName[] = [
   'memory'
 ]
 
-/** Returns the last hour of each broker's metrics, as last reported. */
 export function chartsOf(node: HttpNode): ChartsResponse {
   const { histories } = node.part(clusterVitals)
   const timesMs = timesOf([...histories.values()], node.clock.wallMs())

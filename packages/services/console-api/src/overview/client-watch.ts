@@ -70,7 +70,7 @@ function watchOf(node: HttpNode, caller: Caller) {
 
 const watches: Part<LruMap<ReturnType<typeof watchOf>>> = { open: () => new LruMap(WATCHES_MAX) }
 
-/** The groups and transactions that a caller may see. Reading them takes many requests, so the result is cached per caller. */
+/** Reading the groups and transactions that a caller may see takes many requests, so they are cached per caller. */
 export async function clientFacts(node: HttpNode, caller: Caller): Promise<Omit<InternalFacts, 'vitals'>> {
   const byCaller = node.part(watches)
   const key = `${caller.address} ${caller.principal}`

@@ -12,7 +12,7 @@ import { clientFacts } from './client-watch.ts'
 
 const readings: Part<Map<string, CachedValue<unknown>>> = { open: () => new Map() }
 
-/** Runs a reader with the broker's own permissions, and shares the result between all viewers for `freshMs`. */
+/** Runs `read` with the broker's own permissions, and shares the result between all viewers for `freshMs`. */
 function cached<Value>(node: HttpNode, key: string, freshMs: number, read: (session: Session) => Promise<Value>) {
   const all = node.part(readings)
   if (!all.has(key)) all.set(key, new CachedValue(node, freshMs, () => asBroker(node, read)))

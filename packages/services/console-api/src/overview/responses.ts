@@ -1,7 +1,6 @@
 import type { HealthFinding } from '@gregor/admin/health'
 
 export interface ClusterFinding extends HealthFinding {
-  /** When the console first saw the finding. */
   readonly firstSeenMs: number
 }
 

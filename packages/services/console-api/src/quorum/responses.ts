@@ -6,7 +6,6 @@ export interface QuorumNode {
   readonly isVoter: boolean
   /** `unknown` if there is no leader, because only the leader knows the state of the members. */
   readonly state: 'leading' | 'following' | 'silent' | 'unknown'
-  /** The number of entries by which the node trails the leader. */
   readonly lag: string | null
   readonly heardMs: number | null
 }

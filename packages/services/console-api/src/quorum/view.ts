@@ -46,7 +46,6 @@ function lastKnown({ quorumMembers }: Image): QuorumNode[] {
   })).sort((a, b) => a.id - b.id)
 }
 
-/** Computes how many more voters can fail before the quorum loses its majority. */
 export function marginOf(
   members: readonly Pick<QuorumNode, 'isVoter' | 'state'>[]
 ): Pick<QuorumView, 'spare' | 'summary'> {

@@ -16,7 +16,6 @@ const PAUSE_MS = 1000
 const IDLE_PAUSE_MS = 300
 const nothing: TailProgress = { rows: [], notes: [], skipped: null }
 
-/** Streams records as they are written. */
 export async function follow(request: HttpRequest): Promise<HttpResponse> {
   const { session, signal } = request
   const topic = topicOf(request, permissions.topic.read)

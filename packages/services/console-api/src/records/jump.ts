@@ -40,7 +40,6 @@ function namesOf(partitions: readonly PartitionImage[]): string {
   return partitions.map(({ topic, partition }) => `${topic}-${partition}`).join(', ')
 }
 
-/** Returns the requested partition, the partition that the key hashes to, or all partitions. */
 export function chosenPartitions({ name, partitions }: TopicImage, view: View): readonly PartitionImage[] {
   const index = view.partition ?? hashedPartition(view, partitions.length)
   if (index === undefined) return partitions

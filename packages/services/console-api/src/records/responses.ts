@@ -1,13 +1,10 @@
-/** How the user wants keys or values to be decoded. */
 export type ReadAs = 'auto' | 'text' | 'hex'
 
 export type DatumFormat = 'null' | 'Avro' | 'Protobuf' | 'JSON Schema' | 'JSON' | 'text' | 'hex'
 
-/** A key, value or header value, rendered as text. */
 export interface Datum {
   readonly format: DatumFormat
   readonly text: string
-  /** True if the text is truncated. */
   readonly isCut: boolean
   readonly bytes: number
   readonly schemaId?: number | undefined
@@ -36,7 +33,6 @@ export interface OpenedRecord extends RecordRow {
 
 export type DraftEncoding = 'text' | 'json' | 'hex' | 'base64' | 'schema'
 
-/** A key or value as entered in the form. */
 export interface DatumDraft {
   readonly isNull: boolean
   readonly encoding: DraftEncoding
@@ -65,7 +61,6 @@ export interface ResentRecords {
 
 export type ScanOrder = 'newest' | 'oldest'
 
-/** The offset range that a jump resolves to. */
 export interface RecordRange {
   /** The start offset and exclusive end offset of each partition, as in `0:5-90,1:0-12`. */
   readonly range: string
@@ -76,7 +71,6 @@ export interface RecordRange {
 /** The reason why a scan stopped. A scan can be resumed after any reason except `end`. */
 export type ScanStop = 'end' | 'full' | 'budget' | 'unreadable' | 'replaced' | 'busy'
 
-/** A progress event of a scan. */
 export interface ScanProgress {
   /** The rows found since the previous event. */
   readonly rows: readonly RecordRow[]
@@ -86,12 +80,10 @@ export interface ScanProgress {
   /** The number of offsets scanned so far. The next field counts the offsets in `rest`. */
   readonly passed: string
   readonly left: string
-  /** The timestamp that the scan has reached. */
   readonly reachedMs: number | null
   readonly stop?: ScanStop | undefined
 }
 
-/** A progress event of a live tail. */
 export interface TailProgress {
   /** Newest first. */
   readonly rows: readonly RecordRow[]

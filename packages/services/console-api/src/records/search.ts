@@ -10,7 +10,7 @@ import { TopicReader } from './read/topic-reader.ts'
 import { filterOf, readOptionsOf, viewFields } from './view.ts'
 
 const REPORT_EVERY_MS = 200
-/** A scan needs no slot until it has read this much, so that browsing a topic never waits for other users' searches. */
+/** A scan needs no slot until it has read this much, so that browsing never waits for other users' searches. */
 const SLOTLESS_BYTES = 8 << 20
 
 const input = s.object({
@@ -21,7 +21,6 @@ const input = s.object({
   bytesMax: s.integer(undefined, { min: 1, max: 16 * 2 ** 30 })
 })
 
-/** Streams the records in a range that match a filter. */
 export async function search(request: HttpRequest): Promise<HttpResponse> {
   const topic = topicOf(request, permissions.topic.read)
   const { range = '', order, rowsMax, bytesMax, ...fields } = await bodyOf(request, input)

@@ -6,7 +6,6 @@ import { type Filter, filterScopes } from './work/filter.ts'
 const SEARCH_BYTES_MAX = 1000
 const readAs = s.optional(s.oneOf(['auto', 'text', 'hex']))
 
-/** The fields that choose which records are shown, and how. */
 export const viewFields = {
   keyAs: readAs,
   valueAs: readAs,

@@ -34,7 +34,6 @@ const input = s.object({
   timestamp: s.optional(long)
 })
 
-/** Writes the record submitted from the form. */
 export async function writeRecord(request: HttpRequest): Promise<RecordPlace> {
   const { name } = topicOf(request, permissions.topic.write)
   const fields = await bodyOf(request, input, configOf(request.node, name)['max.message.bytes'] + BODY_SPARE_BYTES)
@@ -98,10 +97,7 @@ async function encodeBySchema(request: HttpRequest, draft: Draft, name: string):
     : new HttpError(422, `${name} does not match schema ${id}: ${message}`)
 }
 
-/**
- * Returns the original payload if the draft was not edited. Another producer may have encoded the same value
- * differently.
- */
+/** Returns the original payload if the draft is unedited, because another producer may encode a value differently. */
 async function unchanged(
   { node }: HttpRequest,
   draft: Draft,
@@ -124,10 +120,7 @@ async function schemaOf({ node, caller, param }: HttpRequest, draft: Draft, name
   return found
 }
 
-/**
- * Suggests a few subjects for the form, shortest first. All subjects are candidates, because a subject may be named
- * after a record type rather than the topic.
- */
+/** Suggests a few subjects, shortest first. Any may match, because a subject can be named after a record type. */
 export async function suggestSubjects({ node, caller, query }: HttpRequest): Promise<string[]> {
   const search = (query.get('search') ?? '').toLowerCase()
   const subjects = (await registryOf(node).subjects(caller)).filter((subject) => subject.toLowerCase().includes(search))

@@ -11,14 +11,14 @@ export async function deleteSchema(request: HttpRequest): Promise<void> {
   await new RegistryClient(request).ask('DELETE', url`/subjects/${query.subject}` + `${version}?permanent=${permanent}`)
 }
 
-/** Sets the level of a subject or of the registry. Without a level, the default applies again. */
+/** Sets the compatibility level of a subject or of the registry. Omitting the level restores the default. */
 export async function changeLevel(request: HttpRequest): Promise<void> {
   const { subject } = queryOf(request, s.object({ subject: s.optional(s.name()) }))
   const { level } = await bodyOf(request, s.object({ level: s.optional(s.oneOf(compatibilityLevels)) }))
   const registry = new RegistryClient(request)
   const address = subject === undefined ? '/config' : url`/config/${subject}`
   if (level !== undefined) return registry.ask('PUT', address, { compatibility: level })
-  // The API removes only whole configs, so what else was set is set again.
+  // The API can only delete a whole config, so its other settings are written back afterwards.
   const { compatibilityLevel: _, ...others } = await registry.ask<Record<string, unknown>>('GET', address)
   await registry.ask('DELETE', address)
   if (Object.keys(others).length > 0) await registry.ask('PUT', address, others)

@@ -6,7 +6,7 @@ import { bodyOf, longText } from '../input.ts'
 import type { SchemaText, SchemaTrial, SubjectVersion } from './responses.ts'
 import { RegistryClient, url } from './registry-client.ts'
 
-/** A schema of 1 MiB, indented and escaped. */
+/** Enough for a 1 MiB schema after indentation and escaping. */
 const BODY_BYTES_MAX = 3 << 20
 
 type Draft = Pick<SchemaText, 'subject' | 'schema' | 'schemaType' | 'references'>
@@ -33,7 +33,7 @@ export async function registerDraft(request: HttpRequest): Promise<Pick<SchemaTe
   return { id, version }
 }
 
-/** A schema that is half typed is no failure of the request. */
+/** An incomplete or invalid schema is reported in the result, and does not fail the request. */
 export async function tryDraft(request: HttpRequest): Promise<SchemaTrial> {
   const draft = await draftOf(request)
   const registry = new RegistryClient(request)

@@ -1,11 +1,11 @@
 import { isJsonArray, isJsonObject, type Json, parseJson, printJson } from '@gregor/schemas'
 
 const LINE_LENGTH_MAX = 80
-/** Longer schemas would hold up the broker, and are shown as they are stored. */
+/** Indenting a longer schema would block the broker, so it is shown as stored. */
 const LENGTH_MAX = 128 << 10
 const DEPTH_MAX = 64
 
-/** JSON with a line for each field of a record, which is how people write schemas and what makes a diff short. */
+/** Formats JSON with one line per record field, which is how schemas are usually written and keeps diffs short. */
 export function indented(text: string): string {
   const parsed = text.length > LENGTH_MAX ? undefined : parseJson(text, DEPTH_MAX)
   return parsed?.ok === true ? layOut(parsed.value, '', true) : text

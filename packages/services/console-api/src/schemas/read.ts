@@ -28,7 +28,7 @@ export async function describeSubject(request: HttpRequest, subject: string): Pr
   const [live = [], level, { configs }, { mode }] = await Promise.all([
     registry.find<number[]>('GET', url`/subjects/${subject}/versions`),
     registry.levelInForce(subject),
-    // The API does not tell a level of the subject's own from one that it inherits.
+    // The API does not distinguish a subject's own compatibility level from an inherited one.
     registryOf(node).store.current(),
     registry.ask<{ mode: string }>('GET', url`/mode/${subject}?defaultToGlobal=true`)
   ])
@@ -57,7 +57,7 @@ export async function describeVersion(
   const text = await schemaText(registry, { subject, version })
   const referrers =
     (await registry.find<number[]>('GET', url`/subjects/${subject}/versions/${version}/referencedby`)) ?? []
-  // Ids are counted in each context.
+  // Each context has its own sequence of ids.
   const context = /^:\.[^:]*:/.exec(subject)?.[0] ?? ''
   const [own = [], ...referring] = await Promise.all(
     [text.id, ...referrers.slice(0, REFERRERS_MAX)].map((id) =>

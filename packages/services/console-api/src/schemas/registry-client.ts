@@ -4,11 +4,11 @@ const headers = { 'content-type': 'application/json', 'confluent-accept-unknown-
 
 /** A template tag that escapes names: url`/subjects/${subject}`. */
 export function url(texts: TemplateStringsArray, ...names: readonly (string | number)[]): string {
-  // The way through bytes replaces half a surrogate pair, which cannot be escaped.
+  // Converting to bytes and back replaces lone surrogates, which cannot be escaped.
   return String.raw(texts, ...names.map((name) => encodeURIComponent(Buffer.from(String(name)).toString())))
 }
 
-/** Uses the registry's own API as the caller, so the console can do nothing that a client could not. */
+/** Calls the registry's API on behalf of the caller, so the console can do nothing that a client could not. */
 export class RegistryClient {
   readonly #request: HttpRequest
 
@@ -31,7 +31,7 @@ export class RegistryClient {
     throw new HttpError(response.status, message, { code })
   }
 
-  /** Undefined in place of 404. */
+  /** Returns undefined for a 404 response. */
   async find<HttpResponse>(method: Method, url: string, body?: object): Promise<HttpResponse | undefined> {
     try {
       return await this.ask<HttpResponse>(method, url, body)

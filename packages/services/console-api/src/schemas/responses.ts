@@ -5,7 +5,6 @@ export interface SubjectVersion {
   readonly version: number
 }
 
-/** A subject with its latest version. */
 export interface SubjectRow extends SubjectVersion {
   readonly schemaType: SchemaKind
   readonly id: number
@@ -15,9 +14,9 @@ export interface SubjectRow extends SubjectVersion {
 
 export interface SubjectsResponse {
   readonly subjects: readonly SubjectRow[]
-  /** Of subjects without a level of their own. */
+  /** The default compatibility level, for subjects that do not set their own. */
   readonly level: string
-  /** The caller may not see all subjects. */
+  /** True if the caller may not see all subjects. */
   readonly isFiltered: boolean
   readonly denied: { readonly configure?: string | undefined }
 }
@@ -26,7 +25,7 @@ export interface SchemaText extends SubjectVersion {
   readonly id: number
   readonly guid: string | undefined
   readonly schemaType: SchemaKind
-  /** Indented. */
+  /** The indented schema text. */
   readonly schema: string
   readonly references: readonly (SubjectVersion & { readonly name: string })[]
 }
@@ -35,7 +34,7 @@ export interface SubjectResponse {
   readonly subject: string
   /** Oldest first. */
   readonly versions: readonly { readonly version: number; readonly deleted: boolean }[]
-  /** All versions are soft-deleted. */
+  /** True if all versions are soft-deleted. */
   readonly deleted: boolean
   readonly latest: SchemaText
   readonly level: string
@@ -52,7 +51,6 @@ export interface SchemaVersionResponse extends SchemaText {
   readonly sameAs: readonly SubjectVersion[]
 }
 
-/** What would come of registering a schema. */
 export interface SchemaTrial {
   readonly outcome: 'first' | 'compatible' | 'incompatible' | 'invalid' | 'known'
   readonly level: string

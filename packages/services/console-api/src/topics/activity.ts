@@ -1,4 +1,3 @@
-/** The last observed state of a partition. */
 export interface Activity {
   readonly end: number
   readonly atMs: number

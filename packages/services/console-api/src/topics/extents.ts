@@ -4,10 +4,7 @@ import { type HttpRequest, permissions } from '@gregor/http'
 import type { PartitionImage } from '@gregor/metadata'
 import { offsetsAt } from './offsets.ts'
 
-/**
- * Returns the log sizes on the brokers that are up. If the caller lacks the permission, no request is sent, because the
- * denials would fill the audit log.
- */
+/** Sends no request if the caller lacks the permission, because the denials would fill the audit log. */
 export function sizesOf(
   { node, caller, session }: HttpRequest,
   partitions: readonly PartitionImage[],

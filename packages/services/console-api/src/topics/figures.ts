@@ -16,7 +16,6 @@ const activities: Part<WeakMap<PartitionImage, Activity>> = { open: () => new We
 
 type Measured = Partial<Activity> & { readonly bytes: number | undefined }
 
-/** Returns the size, rate, last write and consumer groups of the topics that the caller may describe. */
 export async function topicFigures(request: HttpRequest, topics: readonly TopicImage[]): Promise<TopicFiguresList> {
   const [measured, { groups, missing }] = await Promise.all([
     measureAll(

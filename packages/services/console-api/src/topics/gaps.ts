@@ -2,7 +2,6 @@ import { sizeText } from '@gregor/base'
 import type { LogSizes } from '@gregor/admin/moves'
 import type { MetadataImage, PartitionImage } from '@gregor/metadata'
 
-/** Explains why each out-of-sync replica is not in sync. */
 export function gapsOf(
   partition: PartitionImage,
   image: Pick<MetadataImage, 'brokers' | 'reassignment'>,

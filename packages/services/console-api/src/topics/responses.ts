@@ -1,12 +1,10 @@
 export type TopicHealth = 'inSync' | 'underReplicated' | 'underMinIsr' | 'offline'
 
-/** The metadata of a topic. */
 export interface TopicRow {
   readonly name: string
   readonly isInternal: boolean
   readonly partitions: number
   readonly replicas: number
-  /** The health of the topic's worst partition. */
   readonly health: TopicHealth
 }
 
@@ -23,7 +21,7 @@ export interface TopicFigures {
   /** The size of one replica. */
   readonly bytes: number | null
   readonly recordsPerSecond: number | null
-  /** The largest timestamp; -1 without records. */
+  /** The largest timestamp, or -1 if there are no records. */
   readonly lastWriteMs: number | null
   /** Sorted by lag, largest first. Null if no group is known and a coordinator did not respond. */
   readonly groups: readonly { readonly group: string; readonly lag: string | null }[] | null
@@ -37,7 +35,6 @@ export interface TopicFiguresList {
 export interface TopicTier {
   /** The sizes of one replica. Null unless all leaders reported them. */
   readonly sizes: { readonly remoteBytes: number | null; readonly toUploadBytes: number } | null
-  /** Each problem with its cause and the recommended action. */
   readonly troubles: readonly string[]
   readonly denied?: string
 }

@@ -20,10 +20,7 @@ export async function describeTier(request: HttpRequest): Promise<TopicTier> {
   }
 }
 
-/**
- * Estimates the size that `retention.bytes` limits for each partition: the bytes in the bucket plus those not uploaded
- * yet. Unknown sizes are undefined.
- */
+/** Estimates what `retention.bytes` limits: the bytes in the bucket plus those to upload. Undefined if unknown. */
 export async function tieredSizes(
   request: HttpRequest,
   topic: string

@@ -8,10 +8,7 @@ import {
 import { HttpError, type HttpNode, type HttpRequest, type Permission } from '@gregor/http'
 import type { TopicImage } from '@gregor/metadata'
 
-/**
- * Returns the topic of a request. The permission is checked first, so that unauthorized callers cannot learn whether
- * the topic exists.
- */
+/** Checks the permission first, so that unauthorized callers cannot learn whether the topic exists. */
 export function topicOf(request: HttpRequest, permission: Permission, name = request.param('topic')): TopicImage {
   request.caller.require(permission, name)
   const topic = request.node.metadata.image.topicByName(name)

@@ -3,10 +3,7 @@ import type { TopicPartition } from '@gregor/client'
 import { type HttpNode, type HttpRequest, permissions } from '@gregor/http'
 import { asBroker } from '../as-broker.ts'
 
-/**
- * Returns the open transactions that the caller could see over the Kafka protocol, oldest first. `missing` explains why
- * some may be absent.
- */
+/** Returns the open transactions that the caller may see, oldest first. `missing` says why some may be absent. */
 export async function openTransactions({
   node,
   caller

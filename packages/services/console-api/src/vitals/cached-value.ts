@@ -2,15 +2,12 @@ import type { Fact } from '@gregor/admin/health'
 import { asError } from '@gregor/base'
 import type { HttpNode } from '@gregor/http'
 
-/** How long a page waits for a reading before it continues without one. */
+/** How long a page waits for a value before it continues without one. */
 const WAIT_MS = 2500
 /** How long the previous value is still served while a refresh is slow. */
 const STALE_MS = 15_000
 
-/**
- * A cached reading shared by all viewers. Ten open tabs cost no more than one, and an unresponsive broker does not
- * block the page.
- */
+/** A value cached for all viewers, so extra tabs cost nothing and an unresponsive broker does not block the page. */
 export class CachedValue<Value> {
   readonly #node: Pick<HttpNode, 'clock' | 'scheduler'>
   readonly #freshMs: number

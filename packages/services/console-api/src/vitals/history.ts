@@ -4,10 +4,7 @@ const HOUR_MS = 3_600_000
 
 type Values = (number | null)[]
 
-/**
- * Returns the sample times of the last hour, starting at the first sample. Omits the newest time until all brokers can
- * have reported it.
- */
+/** Returns the sample times of the last hour. Omits the newest until all brokers have had time to report it. */
 export function timesOf(histories: readonly History[], nowMs: number): number[] {
   const lastMs = Math.floor((nowMs - 3000) / STEP_MS) * STEP_MS
   const firstMs = Math.max(

@@ -26,10 +26,7 @@ export const vitalsRoutes = (local: LocalNode): readonly Route[] => [
   }
 ]
 
-/**
- * The vitals of all brokers. They are read with the broker's own permissions, so show them only to callers who may
- * describe the cluster.
- */
+/** Vitals are read with the broker's own permissions, so show them only to callers who may describe the cluster. */
 class ClusterVitals {
   /** Includes brokers that have since died, so that the cluster's history does not change when a broker fails. */
   readonly histories = new Map<number, History>()
@@ -40,7 +37,6 @@ class ClusterVitals {
     this.#node = node
   }
 
-  /** Returns the vitals of the brokers that respond. */
   async read(): Promise<ReportedVitals[]> {
     const { metadata, nodeId } = this.#node
     const live = [...metadata.image.brokers.values()].filter(({ id, fenced }) => !fenced || id === nodeId)

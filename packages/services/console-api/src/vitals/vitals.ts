@@ -10,9 +10,7 @@ interface QueueStall {
   readonly partitions: number
 }
 
-/**
- * State that only the broker itself knows. Brokers of other versions read it, so fields may be added but never changed.
- */
+/** State that only the broker itself knows. Other versions read it, so fields may be added but never changed. */
 export interface Vitals {
   readonly id: number
   readonly version: string
@@ -28,10 +26,7 @@ export interface Vitals {
   readonly commitMs: number
   readonly certificateDays: readonly (readonly [listener: string, days: number])[]
   readonly followerLags: readonly (readonly [follower: string, records: number])[]
-  /**
-   * The topics for which this broker delivers no new records to a share group. Only brokers of older versions read this
-   * field.
-   */
+  /** The topics for which this broker delivers no new records to a share group. Only older brokers read this. */
   readonly stalls?: readonly QueueStall[]
   /**
    * For each share group that this broker coordinates, the age of the oldest unfinished record as a fraction of
@@ -51,7 +46,6 @@ export interface PartitionOnset {
   readonly worseMs?: number
 }
 
-/** The local node's state that the console needs and that no Kafka request returns. */
 export interface LocalNode {
   readonly vitals: () => Promise<Vitals>
   readonly knowsController: () => boolean

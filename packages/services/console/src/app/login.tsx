@@ -5,7 +5,6 @@ import { Brand } from './brand.tsx'
 
 interface LoginProps {
   readonly onDone: () => void
-  /** True if the cluster also allows anonymous access. */
   readonly isOptional: boolean
 }
 

@@ -4,7 +4,6 @@ import { areaOf, navigation } from './areas.ts'
 import { Brand } from './brand.tsx'
 import { isHelpOpen } from './keys.ts'
 
-/** On a narrow screen, the sidebar becomes a top bar with a collapsible menu. */
 export function Sidebar({ onLogIn }: { readonly onLogIn: () => void }) {
   const isOpen = useSignal(false)
   const current = areaOf(currentPath.value)

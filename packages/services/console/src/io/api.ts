@@ -13,7 +13,7 @@ export class ApiError extends Error {
 /** Counts the changes made from this tab. The displayed data is reloaded after each change. */
 export const changes = signal(0)
 
-/** Resolves a path of the admin API, or a path below `/console/api/`. The URL is relative, so it works below any proxy prefix. */
+/** The URL is relative, so that it works behind a proxy with any path prefix. */
 export const apiUrl = (path: string): string => (path.startsWith('/admin/v1/') ? `..${path}` : `api/${path}`)
 
 /** Returns the response without reading its body, for streaming. Throws an ApiError unless the request succeeded. */

@@ -1,6 +1,5 @@
 import { signal } from '@preact/signals'
 
-/** Runs `task` once after the delay. Returns a function that cancels it. */
 export function after(delayMs: number, task: () => void): () => void {
   const timer = setTimeout(task, delayMs)
   return () => clearTimeout(timer)

@@ -12,10 +12,7 @@ interface Session {
   readonly version: string
 }
 
-/**
- * The interval and the timeout add up to less than 2 s, the time within which the page must report an unresponsive
- * broker.
- */
+/** The interval plus the timeout must stay below 2 s, within which the page must report an unresponsive broker. */
 const PAUSE_MS = 500
 const TIMEOUT_MS = 1200
 /** Longer than the timeout for the notice, so that a slow response still clears the notice. */
@@ -29,10 +26,7 @@ export const lostSinceMs = signal<number | undefined>(undefined)
 
 export const isConnected = computed(() => lostSinceMs.value === undefined)
 
-/**
- * Polls the session, which also detects an expired login. A stream would occupy one of the six connections that all
- * tabs share.
- */
+/** Polling also detects an expired login. A stream would occupy one of the six connections that all tabs share. */
 export function watchConnection(): void {
   effect(() => {
     // Logins and logouts count as changes, so they are shown immediately.

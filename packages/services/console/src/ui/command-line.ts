@@ -1,9 +1,6 @@
 type Word = string | number | false | undefined
 
-/**
- * Builds a shell command. Names are quoted, so that pasting a malicious name executes nothing. False and undefined are
- * omitted.
- */
+/** Quotes names, so that pasting a malicious name into a shell executes nothing. Omits false and undefined. */
 export function commandLine(...words: readonly Word[]): string {
   return words.flatMap((word) => (word === false || word === undefined ? [] : quoted(String(word)))).join(' ')
 }

@@ -43,7 +43,6 @@ export function Dialog({ title, wide = false, onClose, children }: DialogProps) 
 }
 
 interface ActDialogProps extends DialogProps, Omit<FormProps, 'changes' | 'onCancel'> {
-  /** The equivalent command line. */
   readonly command: string
   /** A name that the user must type to confirm. */
   readonly confirmName?: string | undefined
@@ -79,7 +78,6 @@ export function ActDialog(props: ActDialogProps) {
   )
 }
 
-/** A button that opens a dialog. */
 export function DialogButton(props: ButtonProps & { readonly dialog: (close: () => void) => ComponentChildren }) {
   const { dialog, ...button } = props
   const isOpen = useSignal(false)

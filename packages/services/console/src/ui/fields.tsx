@@ -11,7 +11,6 @@ interface FieldProps<Value> {
   readonly hint?: ComponentChildren
   readonly error?: string | undefined
   readonly disabled?: boolean
-  /** Shows the label only to screen readers. */
   readonly hideLabel?: boolean
 }
 
@@ -47,7 +46,6 @@ interface TextFieldProps extends FieldProps<string> {
   readonly numeric?: boolean
   readonly secret?: boolean
   readonly autocomplete?: string
-  /** Makes the field multi-line. */
   readonly rows?: number
   readonly suggestions?: readonly string[]
 }
@@ -85,7 +83,6 @@ export function TextField(props: TextFieldProps) {
   )
 }
 
-/** The search field, which the `/` key focuses. */
 export function SearchField(props: Pick<TextFieldProps, 'label' | 'value' | 'onChange' | 'placeholder'>) {
   const { label, value, onChange, placeholder = label } = props
   return (
@@ -123,7 +120,6 @@ export function Select<Value extends string>(props: ChoiceProps<Value>) {
   )
 }
 
-/** A segmented control, which shows all of its few options at once. */
 export function Segments<Value extends string>(props: Omit<ChoiceProps<Value>, 'hint' | 'error'>) {
   const name = useId()
   return (

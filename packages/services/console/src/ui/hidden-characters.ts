@@ -1,12 +1,7 @@
-/**
- * Invisible characters, and characters that change how adjacent text is displayed. Joiners are excluded, because emoji
- * and Persian need them.
- */
+/** Invisible characters and those that affect adjacent text, except the joiners that emoji and Persian need. */
 const hidden = /((?![\u200C\u200D])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}])/gu
 
-/**
- * Returns a symbol such as `␀` for an ASCII control character, and a code such as `⟨U+202E⟩` for any other character.
- */
+/** Returns a symbol such as `␀` for an ASCII control character, and otherwise a code such as `⟨U+202E⟩`. */
 function signOf(character: string): string {
   const code = character.codePointAt(0) ?? 0
   if (code < 0x20) return String.fromCodePoint(0x2400 + code)

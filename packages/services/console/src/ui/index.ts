@@ -1,4 +1,3 @@
-// The shared UI that the areas import.
 export * from '../app/paths.ts'
 export * from '../io/api.ts'
 export * from '../io/clock.ts'

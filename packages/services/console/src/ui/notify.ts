@@ -4,7 +4,6 @@ import type { Tone } from './status.tsx'
 
 interface NoticeOptions {
   readonly tone?: Tone
-  /** Undoes the action. */
   readonly undo?: (() => Promise<unknown>) | undefined
   readonly undoLabel?: string
 }
@@ -18,10 +17,7 @@ const UNDO_MS = 600_000
 
 export const notices = signal<readonly Notice[]>([])
 
-/**
- * Shows a notice about a completed action. A notice with `undo` or about a failure stays for ten minutes, even across
- * pages.
- */
+/** A notice with `undo`, or about a failure, stays for ten minutes, even across pages. */
 export function notify(text: string, options: NoticeOptions = {}): void {
   const notice = { text, ...options }
   notices.value = [...notices.value.filter((earlier) => earlier.undo !== undefined), notice]

@@ -20,7 +20,6 @@ interface Link {
 
 interface Titled {
   readonly title: string
-  /** One sentence below the title. */
   readonly summary?: ComponentChildren
   readonly actions?: ComponentChildren
   readonly children?: ComponentChildren
@@ -73,7 +72,7 @@ export function Section({ title, summary, actions, children }: Titled) {
   )
 }
 
-/** Links to the pages of one resource. The tab that matches the URL is highlighted, unless `current` overrides that. */
+/** The tab that matches the URL is highlighted, unless `current` overrides that. */
 export function Tabs(props: { readonly label: string; readonly tabs: readonly (Link & { current?: boolean })[] }) {
   return (
     <nav class="tabs" aria-label={props.label}>
@@ -102,7 +101,6 @@ export function Facts(props: { readonly facts: Readonly<Record<string, Component
   )
 }
 
-/** An empty state, which explains how to add content. */
 export function Empty({ title, children }: Pick<Titled, 'title' | 'children'>) {
   return (
     <div class="empty">

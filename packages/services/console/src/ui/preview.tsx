@@ -27,7 +27,6 @@ export function usePreview<HttpResponse>(path: string, body: object | undefined)
 
 interface PreviewedProps<HttpResponse> {
   readonly preview: Preview<HttpResponse>
-  /** The text to show while there is nothing to preview. */
   readonly idle?: string
   readonly children: (data: HttpResponse) => ComponentChildren
 }

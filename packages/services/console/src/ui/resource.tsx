@@ -32,10 +32,7 @@ interface ResourceOptions {
 /** How late a response may be before the displayed data is marked as stale. */
 const GRACE_MS = 7000
 
-/**
- * Data of components that were just unmounted. The next tab of the same page starts with it, so that the shared heading
- * does not flicker.
- */
+/** Data of components that were just unmounted. The next tab reuses it, so the shared heading does not flicker. */
 const handedOver = new Map<string | undefined, Reading<unknown>>()
 
 function handOver(path: string, reading: Reading<unknown>): void {

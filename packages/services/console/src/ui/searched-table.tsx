@@ -8,7 +8,6 @@ type SearchedTableProps<Row> = ComponentProps<typeof Table<Row>> & {
   /** The noun for one row, such as `group`. */
   readonly noun: string
   readonly hint: string
-  /** Returns the searchable texts of a row. */
   readonly words: (row: Row) => readonly string[]
 }
 

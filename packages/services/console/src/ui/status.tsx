@@ -8,7 +8,6 @@ interface Props {
   readonly children: ComponentChildren
 }
 
-/** Shows a state with an icon, text and colour. */
 export function Status({ tone = 'neutral', children }: Props) {
   return (
     <span class={`status ${tone}`}>
@@ -18,7 +17,6 @@ export function Status({ tone = 'neutral', children }: Props) {
   )
 }
 
-/** A small label, such as `internal` or `JSON`. */
 export function Badge({ tone = 'neutral', children }: Props) {
   return <span class={`badge ${tone}`}>{children}</span>
 }

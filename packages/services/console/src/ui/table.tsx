@@ -9,7 +9,6 @@ import { sortRows, type SortValue } from './sort-rows.ts'
 export interface Column<Row> {
   readonly title: string
   readonly cell: (row: Row) => ComponentChildren
-  /** Lets the user sort by this column. */
   readonly sortBy?: (row: Row) => SortValue
   /** `number` is right-aligned, `narrow` never wraps, `wide` takes the remaining space, and `actions` has no title. */
   readonly kind?: 'number' | 'narrow' | 'wide' | 'actions'
@@ -20,7 +19,6 @@ interface TableProps<Row> {
   readonly columns: readonly Column<Row>[]
   readonly rows: readonly Row[]
   readonly rowKey: (row: Row) => string | number
-  /** Shown instead of the table if there are no rows. */
   readonly empty?: ComponentChildren
   /** Renders the content below an expanded row. Returns nothing for other rows. */
   readonly detail?: (row: Row) => ComponentChildren
@@ -29,10 +27,7 @@ interface TableProps<Row> {
 
 type Order = { readonly title: string; readonly isDescending: boolean } | undefined
 
-/**
- * A paginated table whose rows become cards on a phone. `j` and `k` focus the first link or button of the next or
- * previous row.
- */
+/** Rows become cards on a phone. `j` and `k` focus the first link or button of the next or previous row. */
 export function Table<Row>({ label, columns, rows, rowKey, empty, detail, pageSize = 200 }: TableProps<Row>) {
   const order = useSignal<Order>(undefined)
   const page = useSignal(0)

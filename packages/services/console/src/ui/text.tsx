@@ -1,14 +1,10 @@
 import { visible } from './hidden-characters.ts'
 
-/**
- * Renders a name or value from a client as plain text. Hidden characters are made visible, and the text cannot change
- * the direction of the text around it.
- */
+/** Renders untrusted text. Hidden characters are made visible, and cannot change the direction of adjacent text. */
 export function Text({ value, mono = false }: { readonly value: string; readonly mono?: boolean }) {
   return <bdi class={mono ? 'mono' : undefined}>{visible(value)}</bdi>
 }
 
-/** Like `Text`, for multiple lines. */
 export function TextBlock({ value, label }: { readonly value: string; readonly label: string }) {
   return (
     <pre class="text-block" role="group" aria-label={label} tabIndex={0}>

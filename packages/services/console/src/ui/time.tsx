@@ -2,29 +2,22 @@ import { durationText } from '@gregor/base/format'
 import { now } from '../io/clock.ts'
 import { timeZone } from '../io/preferences.ts'
 
-/**
- * Formats a time as `2026-03-01 14:05:09.123` in the selected time zone. A timestamp that is not a valid date is shown
- * as a number.
- */
+/** Formats as `2026-03-01 14:05:09.123` in the selected time zone, or as a number if it is not a valid date. */
 export function timeText(ms: number): string {
   const offsetMs = timeZone.value === 'utc' ? 0 : new Date(ms).getTimezoneOffset() * 60_000
   const shifted = new Date(ms - offsetMs)
   return Number.isNaN(shifted.getTime()) ? String(ms) : shifted.toISOString().replace('T', ' ').slice(0, -1)
 }
 
-/** `UTC` or `local time`, for the label of a field or column. */
 export const zoneText = (): string => (timeZone.value === 'utc' ? 'UTC' : 'local time')
 
-/**
- * Shows a time to the second, with the date unless it is today. `exact` always includes the date and the milliseconds.
- */
+/** Shows a time to the second, with the date unless it is today. `exact` adds the date and the milliseconds. */
 export function Time({ ms, exact = false }: { readonly ms: number; readonly exact?: boolean }) {
   const full = timeText(ms)
   const today = timeText(now.peek()).slice(0, 11)
   return <time title={`${full} ${zoneText()}`}>{exact ? full : full.replace(today, '').replace(/\.\d+$/, '')}</time>
 }
 
-/** Shows a relative time such as `4 min ago`, and keeps it up to date. */
 export function Ago({ ms }: { readonly ms: number }) {
   const ageMs = now.value - ms
   if (ageMs < -5000) return <Time ms={ms} />

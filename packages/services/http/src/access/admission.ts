@@ -11,10 +11,8 @@ import { Cookies } from './cookies.ts'
 import { type Arrival, certifiedUser, type KafkaListener, listenersFor } from './listeners.ts'
 import { passwordMechanisms, Passwords } from './passwords.ts'
 
-/** The identity of the client that sent a request. */
 export interface Visit {
   readonly client: Client
-  /** True if the client has not logged in yet. */
   readonly isGuest: boolean
   /** Returns whether the login is still valid. Undefined if there is no login that could expire. */
   readonly isValid: (() => boolean) | undefined
@@ -31,10 +29,8 @@ interface AdmissionOptions {
   readonly listeners: readonly KafkaListener[]
 }
 
-/** A client that is not authenticated yet. */
 interface Peer {
   readonly arrival: Arrival
-  /** The listeners that the client is allowed to use. */
   readonly listeners: readonly KafkaListener[]
   readonly isConsole: boolean
 }
@@ -47,7 +43,6 @@ interface Identity {
 
 const NAME_LENGTH_MAX = 200
 
-/** Authenticates a client with the methods that the Kafka listeners allow. */
 export class Admission {
   readonly #options: AdmissionOptions
   readonly #passwords: Passwords
@@ -177,7 +172,7 @@ function howToLogIn(peer: Peer): string {
     : 'Log in with a token: send the header Authorization: Bearer TOKEN.'
 }
 
-/** The console gets no challenge, because the browser would show its own login dialog instead of the console's form. */
+/** The console gets no challenge, because the browser would show its own login dialog instead of the form. */
 function unauthorized(peer: Peer, message: string): HttpError {
   const challenge = takesPasswords(peer) ? 'Basic realm="Gregor", charset="UTF-8"' : 'Bearer realm="Gregor"'
   return new HttpError(401, message, {

@@ -43,10 +43,7 @@ export function checkBrowserRules(
   if (!isReading && (isAdminApi(route) || isFromConsole(route, headers))) checkChange(route, headers, node)
 }
 
-/**
- * Prevents DNS rebinding: an attacker can point their own host name at this broker, and the browser then treats it as
- * the same site.
- */
+/** Prevents DNS rebinding, in which an attacker points a host name at this broker so that it counts as same-site. */
 function checkHost(host: string, node: Settings): void {
   const name = withoutPort(host)
   if (name === 'localhost' || /^(?:\d+\.\d+\.\d+\.\d+|\[[\da-f:.]+\])$/.test(name)) return
@@ -71,17 +68,14 @@ function hasEffect({ consumes, joinsBy }: Route, url: string): boolean {
   return consumes === true || (joinsBy !== undefined && queryOf(url).has(joinsBy))
 }
 
-/**
- * Without TLS, a browser does not report the origin of a GET, such as an image request. In that case only the Referer
- * can show that the request is same-site.
- */
+/** Without TLS, browsers send no origin for a GET, such as for an image, so only the Referer can prove same-site. */
 function mayBeForeign(headers: Headers, node: Settings): boolean {
   const isBrowser = headers['user-agent']?.startsWith('Mozilla/') === true && headers['accept-language'] !== undefined
   if (!isBrowser || headers['origin'] !== undefined || headers['sec-fetch-site'] !== undefined) return false
   return isForeign({ ...headers, origin: /^\w+:\/\/[^/]+/.exec(headers['referer'] ?? '')?.[0] ?? 'null' }, node)
 }
 
-/** A form on another site can send a POST, but it cannot set a custom header or the content type application/json. */
+/** A form on another site can send a POST, but cannot set a custom header or the content type application/json. */
 function checkChange(route: Route, headers: Headers, { config }: Settings): void {
   const hasHeader = headers['x-gregor-console'] !== undefined
   if (!hasHeader && !isAdminApi(route)) {

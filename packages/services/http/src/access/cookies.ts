@@ -20,13 +20,11 @@ export class Cookies {
     this.#ownSecret = ports.random.bytes(32)
   }
 
-  /** Returns the Set-Cookie header for a login. */
   issue(user: string, version: string, isSecure: boolean): string {
     const claim = `${Buffer.from(user).toString('base64url')}.${Math.floor(this.#ports.clock.wallMs()) + LIFETIME_MS}`
     return this.#header(`${claim}.${this.#sign(claim, version).toString('base64url')}`, LIFETIME_MS, isSecure)
   }
 
-  /** Returns the Set-Cookie header for a logout. */
   withdraw(isSecure: boolean): string {
     return this.#header('', 0, isSecure)
   }

@@ -2,10 +2,7 @@ import { isAnyHost } from '@gregor/base'
 import type { SaslSettings } from '@gregor/config'
 import { HttpError } from '../http-error.ts'
 
-/**
- * A listener for Kafka clients. HTTP has no access rules of its own, and admits a client if one of these listeners
- * would.
- */
+/** A Kafka client listener. HTTP has no access rules of its own, and admits a client if one of these would. */
 export interface KafkaListener {
   readonly name: string
   /** The IP address that the listener binds to. It may be a wildcard address. */
@@ -15,14 +12,13 @@ export interface KafkaListener {
   readonly sasl: SaslSettings | undefined
 }
 
-/** The connection over which a client reached the node. */
 export interface Arrival {
   readonly remoteAddress: string
   readonly remotePort: number
   readonly localAddress: string
   /** True for `schema.registry.port` and `rest.port`, which are never opened just for metrics. */
   readonly isAtClientPort: boolean
-  /** The listener whose certificates were used, and the user in the client's certificate. Undefined for plaintext. */
+  /** The listener whose certificates were used, and the user in the client certificate. Undefined for plaintext. */
   readonly tls?: { readonly listener: string; readonly user: string | undefined } | undefined
 }
 

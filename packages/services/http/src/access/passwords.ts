@@ -22,7 +22,6 @@ export function passwordMechanisms({ sasl }: KafkaListener): PasswordMechanism[]
   return sasl?.mechanisms.filter((mechanism) => mechanism.name !== 'OAUTHBEARER') ?? []
 }
 
-/** Checks passwords of SCRAM and PLAIN users. */
 export class Passwords {
   readonly #users: Users | undefined
   readonly #key: Uint8Array
@@ -30,10 +29,7 @@ export class Passwords {
   readonly #thread = new Semaphore(1)
   /** The client addresses of the attempts that are waiting for the thread. */
   readonly #waiting: string[] = []
-  /**
-   * Running and successful checks, keyed by a digest of user, password and credential. Basic authentication sends the
-   * password with every request.
-   */
+  /** Keyed by a digest of user, password and credential. Cached because every basic-auth request has the password. */
   readonly #checks = new Map<string, Promise<boolean>>()
 
   constructor(users: Users | undefined, random: Random) {

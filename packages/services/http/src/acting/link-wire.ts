@@ -10,7 +10,6 @@ interface LinkWireOptions {
   readonly open: (handlers: LinkHandlers) => Link
 }
 
-/** Matches the responses on a link to their requests by order. */
 export class LinkWire implements Wire {
   readonly clientId: string
   readonly #options: LinkWireOptions

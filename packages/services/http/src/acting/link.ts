@@ -1,4 +1,3 @@
-/** The client on whose behalf requests are made. */
 export interface Client {
   readonly principal: string
   readonly remoteAddress: string

@@ -69,10 +69,7 @@ export class LocalLink implements Link {
     this.#memory.close()
   }
 
-  /**
-   * Each request runs in its own event-loop iteration, so that a handler that sends requests in a loop cannot starve
-   * other clients.
-   */
+  /** Each request gets its own event-loop iteration, so that a looping handler cannot starve other clients. */
   #schedule(): void {
     if (this.#isWaiting || this.#frames.length === 0) return
     this.#isWaiting = true

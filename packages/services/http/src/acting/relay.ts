@@ -43,7 +43,6 @@ export class Relay {
     this.#options = options
   }
 
-  /** Opens a connection for Kafka requests. */
   link(broker: number, client: Client, handlers: LinkHandlers): Link {
     if (broker === this.#options.node.nodeId || this.#isClosed) return this.#linkHere(client, handlers)
     const stream = this.#options.openRelay(broker)
@@ -74,7 +73,6 @@ export class Relay {
     return answer
   }
 
-  /** Serves a relay stream opened by another broker. */
   accept(stream: AcceptedRelay): void {
     const end = new AbortController()
     const handlers: LinkHandlers = {

@@ -25,9 +25,7 @@ const ADMIN_TIMEOUT_MS = 4000
 /** Opens sessions for the operations and Kafka clients that run inside the broker. */
 export class Sessions {
   readonly #ports: SessionPorts
-  /**
-   * The cached API versions of each broker, which save most requests a round trip. They change only with the metadata.
-   */
+  /** Each broker's API versions, cached to save a round trip. They change only with the metadata. */
   readonly #versions = new Map<number, ApiVersionsResponse>()
 
   constructor(ports: SessionPorts) {

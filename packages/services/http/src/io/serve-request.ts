@@ -8,17 +8,13 @@ import type { Incoming } from '../serving/exchange.ts'
 import type { HttpService } from '../serving/service.ts'
 import { onAbort } from '../waiting.ts'
 
-/** A request of Node's HTTP server. */
 export interface NodeExchange {
   readonly request: IncomingMessage
   readonly response: ServerResponse
   readonly arrival: Arrival
 }
 
-/**
- * A client that stops reading is disconnected after this time if other requests are waiting for the memory of its
- * response.
- */
+/** A client that stops reading is disconnected after this time if other requests are waiting for its memory. */
 const STALLED_MS = 5000
 
 /** Passes a request to the service and sends the response. Never rejects. */
@@ -74,10 +70,7 @@ async function send({ status, headers, body }: HttpResponse, target: Target): Pr
   response.end()
 }
 
-/**
- * Resolves when the connection can take more data, or the request has ended. Until then, the bytes count as used
- * memory.
- */
+/** Resolves when the connection can take more data or the request ends. The bytes count as memory until then. */
 async function write(bytes: Buffer, { response, node, signal }: Target): Promise<void> {
   if (response.writableEnded || response.destroyed) return
   let resume!: () => void

@@ -7,13 +7,9 @@ import { onAbort } from '../waiting.ts'
 export const BODY_BYTES_BY_DEFAULT = 1024 * 1024
 const ARRIVAL_MS = 10_000
 const JSON_LEVELS_MAX = 100
-/**
- * The fraction of the request memory that HTTP bodies may use. The rest is reserved for Kafka requests, including those
- * that these bodies produce.
- */
+/** The fraction of request memory for HTTP bodies. The rest is for Kafka requests, including those they produce. */
 const SHARE_OF_MEMORY = 1 / 4
 
-/** Reads complete request bodies within the broker's memory budget. */
 export class Bodies {
   readonly #pool: BrokerMemory['requests']
   readonly #scheduler: Scheduler
@@ -70,7 +66,7 @@ export function requirePlainBody({ 'content-encoding': encoding = '' }: Headers)
   })
 }
 
-/** Undefined when the body is empty. */
+/** Returns undefined for an empty body. */
 export function parseJsonBody(body: Buffer): unknown {
   if (body.length === 0) return undefined
   const text = body.toString()

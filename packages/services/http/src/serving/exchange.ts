@@ -8,7 +8,6 @@ import { onAbort } from '../waiting.ts'
 import { type Bodies, BODY_BYTES_BY_DEFAULT, parseJsonBody } from './bodies.ts'
 import type { Match } from './router.ts'
 
-/** An incoming request from a client or from another broker. */
 export interface Incoming {
   readonly method: string
   readonly url: string
@@ -19,7 +18,6 @@ export interface Incoming {
   readonly end: AbortController
 }
 
-/** Builds the request object for a route handler. */
 export function requestOf(
   { url, origin, headers, chunks, end: { signal } }: Incoming,
   known: Match & {

@@ -1,7 +1,6 @@
 import { HttpError } from '../http-error.ts'
 import type { HttpNode, Part } from '../http-node.ts'
 
-/** The state that routes keep in one node. */
 export class Parts {
   readonly #states = new Map<Part<unknown>, unknown>()
 

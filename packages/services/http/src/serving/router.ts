@@ -18,7 +18,6 @@ interface Pattern {
   readonly segments: readonly Segment[]
 }
 
-/** Finds the route of a request. */
 export class Router {
   readonly #patterns: readonly Pattern[]
 

@@ -34,12 +34,12 @@ export interface HttpServiceOptions {
   readonly streamsMax: number
 }
 
-/** The time that requests, and then parts, have to finish when the node shuts down. */
+/** The grace period at shutdown, first for requests to finish and then for parts to close. */
 const GRACE_MS = 1000
 /** The interval at which a running request checks whether its login has expired. */
 const LOGIN_CHECK_MS = 1000
 
-/** Serves the routes of one node: finds the route, admits the client, calls the handler. */
+/** Serves one node's routes: finds the route, admits the client and calls the handler. */
 export class HttpService {
   readonly node: HttpNode
   readonly #options: HttpServiceOptions
@@ -96,7 +96,6 @@ export class HttpService {
     })
   }
 
-  /** Accepts requests that another broker relays on behalf of a client. */
   acceptRelay(stream: AcceptedRelay): void {
     this.#relay.accept(stream)
   }

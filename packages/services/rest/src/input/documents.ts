@@ -4,10 +4,7 @@ const [quote, backslash, openBrace, closeBrace, openBracket, closeBracket, space
 
 const DOCUMENTS_PER_TURN = 500
 
-/**
- * Splits a stream into JSON documents, and yields those of each chunk together. Documents before an error are yielded
- * before it is thrown.
- */
+/** Yields the JSON documents of each chunk together. Documents before an error are yielded before it is thrown. */
 export async function* documentsOf(chunks: AsyncIterable<Buffer>, bytesMax: number): AsyncGenerator<Buffer[]> {
   const splitter = new DocumentSplitter(bytesMax)
   for await (const chunk of chunks) {

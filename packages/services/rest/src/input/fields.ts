@@ -73,10 +73,7 @@ export class Fields {
     throw this.wrong(name, 'a single value, not a list or an object')
   }
 
-  /**
-   * Reads a string for a Kafka request, where strings are limited to 32 KiB. The string is copied, because a slice
-   * would keep the whole body in memory.
-   */
+  /** Kafka limits strings to 32 KiB. The string is copied, because a slice would keep the whole body in memory. */
   name(name: string): string | undefined {
     const text = this.text(name)
     if (text === undefined) return undefined

@@ -18,9 +18,7 @@ import { requirePermissions } from './take.ts'
 /** The limit is large because the body may contain complete take lines, including the record values. */
 const BODY_BYTES_MAX = 16 << 20
 
-/** The result of acknowledging a group of receipts. */
 interface Result {
-  /** The number of receipts that succeeded. */
   readonly records: number
   /** The new lock duration, set only for a renewal. */
   readonly lockMs?: number | undefined
@@ -32,8 +30,7 @@ interface Result {
 export async function acknowledge(request: HttpRequest, verdict: Verdict): Promise<HttpResponse> {
   const group = request.param('group')
   request.caller.require(permissions.group.read, group)
-  // Check this here, because a leader would return the same error as for a lost lock, although the receipt is still
-  // valid.
+  // A leader would return the same error as for a lost lock, although the receipt is still valid, so check here.
   if (verdict === 'renew' && !shareConfigOf(request.node, group)['share.renew.acknowledge.enable'])
     throw refusal(
       RestCode.conflict,

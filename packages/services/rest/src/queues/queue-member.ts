@@ -7,17 +7,11 @@ import { type Taker, Takers, type TakeRequest } from './takers.ts'
 export const RECORDS_PER_TAKE_MAX = 500
 /** The size limit of a fetch from one leader. A larger batch is still returned in full. */
 const FETCH_BYTES_MAX = 1 << 20
-/**
- * A round fetches for the requests that were waiting when it started. Rounds are short, because those clients may
- * disconnect.
- */
+/** A round fetches for the requests that were waiting at its start. It is short, because clients may disconnect. */
 const ROUND_MS_MAX = 250
-/** A member with no waiting requests and no locks leaves after this time, so that the group can be reset or deleted. */
+/** A member with no waiting requests or locks leaves after this time, so that the group can be reset or deleted. */
 const IDLE_MS_MAX = 5000
-/**
- * How long a partition may be unavailable before an empty take returns an error. A new group needs a moment to
- * initialize its state.
- */
+/** How long a partition may be unavailable before an empty take fails. A new group needs a moment to initialize. */
 const UNAVAILABLE_MS_MAX = 5000
 const LOOK_EVERY_MS = 1000
 
@@ -29,7 +23,6 @@ export type Consumer = Pick<
 export interface MemberOptions {
   readonly node: Pick<HttpNode, 'clock' | 'scheduler'>
   readonly topics: readonly string[]
-  /** Returns the group's share.topic.priority. */
   readonly priority: () => readonly string[]
   /** Called before the member joins. */
   readonly prepare: () => Promise<void>

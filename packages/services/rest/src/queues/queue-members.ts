@@ -29,7 +29,6 @@ export interface Membership extends Queue {
   readonly close: () => Promise<void>
 }
 
-/** The share group members that a broker maintains for HTTP workers. */
 class QueueMembers {
   readonly #node: HttpNode
   readonly #byKey = new Map<string, Membership>()
@@ -44,7 +43,6 @@ class QueueMembers {
     return found?.principal === principal && found.group === group ? found : undefined
   }
 
-  /** Returns the member for a caller, creating it if necessary. */
   of(caller: Caller, { group, topics }: Omit<Queue, 'principal'>): Membership {
     const all = [...this.#byKey.values()]
     if (all.reduce((sum, { member }) => sum + member.locksHeld, 0) >= LOCKS_MAX)
@@ -69,10 +67,7 @@ class QueueMembers {
     await Promise.all(Array.from(this.#byKey.values(), ({ close }) => close()))
   }
 
-  /**
-   * Returns this broker's share of a limit. Half of the limit is reserved for Kafka clients, and the brokers split the
-   * other half.
-   */
+  /** This broker's share of a limit. Half is reserved for Kafka clients, and the brokers split the other half. */
   #partOf(limit: number): number {
     return Math.max(1, Math.floor(limit / 2 / this.#node.metadata.image.brokers.size))
   }

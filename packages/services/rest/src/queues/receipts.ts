@@ -3,9 +3,7 @@ import type { HttpError } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { documentsOf } from '../input/documents.ts'
 
-/**
- * Identifies one delivery of a record. It is not a secret, because it is valid only for the user who owns the member.
- */
+/** Identifies one delivery of a record. It is not a secret, because only the member's owner can use it. */
 export interface Receipt {
   readonly broker: number
   /** The member key: `MEMBER_KEY_BYTES` random bytes in hex. */
@@ -28,9 +26,7 @@ export function receiptText({ broker, member, lock }: Receipt): string {
   return bytes.toString('base64url')
 }
 
-/**
- * Returns the distinct receipts in a body, which contains either bare receipts or the JSON lines returned by a take.
- */
+/** Returns the distinct receipts in a body of bare receipts, or of the JSON lines returned by a take. */
 export async function receiptsIn(body: Buffer): Promise<Receipt[]> {
   const texts = new Set<unknown>()
   for await (const text of textsIn(body))

@@ -31,14 +31,13 @@ export async function take(request: HttpRequest): Promise<HttpResponse> {
   const membership = node.part(queueMembers).of(caller, queue)
   const deliveries = await membership.member.take({ recordsMax, endMs, signal: untilStop(request) }).catch(explain)
   if (deliveries.length === 0 && node.stopping.aborted) throw stops(node)
-  // If this fails, the locks are left to expire. Releasing them would let a retrying worker use up all delivery
-  // attempts immediately.
+  // If this fails, let the locks expire. If they were released, a retrying worker would use up all attempts.
   const lines = await linesOf(request, membership, { deliveries, format })
   if (signal.aborted) await membership.member.release(deliveries)
   return lines === '' || signal.aborted ? noContent : content('application/x-ndjson', lines)
 }
 
-/** The member's Kafka requests carry the address of its first worker, so each HTTP request is authorized separately. */
+/** The member's Kafka requests use its first worker's address, so each HTTP request is authorized separately. */
 export function requirePermissions({ caller }: HttpRequest, queue: Pick<Membership, 'group' | 'topics'>): void {
   caller.require(permissions.group.read, queue.group)
   for (const topic of queue.topics) caller.require(permissions.topic.read, topic)
@@ -50,7 +49,6 @@ function topicsOf({ query }: HttpRequest): string[] {
   return [...topics].sort()
 }
 
-/** Returns a signal that aborts when the request ends or the broker starts to shut down. */
 function untilStop({ node, signal }: HttpRequest): AbortSignal {
   const end = new AbortController()
   const forget = onAbort(node.stopping, () => end.abort())

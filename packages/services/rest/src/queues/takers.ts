@@ -14,7 +14,6 @@ export interface Taker extends TakeRequest {
   readonly reject: (error: unknown) => void
 }
 
-/** The requests that are waiting for records from one member, oldest first. */
 export class Takers {
   readonly #waiting = new Set<Taker>()
 

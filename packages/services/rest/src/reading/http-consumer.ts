@@ -17,7 +17,7 @@ import { readAhead } from './read-ahead.ts'
  * bytes in a batch, but about a hundred as an object.
  */
 export const unpackLimits = { bytesMax: 16 << 20, headersMax: 10_000 }
-/** The most work in one event-loop iteration. */
+/** The maximum amount of work in one event-loop iteration. */
 const slice = { records: 500, bytes: 256 << 10 }
 const settings = { fetchBytesMax: 512 << 10, bufferedMsMax: 1000, leadersAgeMsMax: 1000, waitsForLeaders: true }
 

@@ -1,14 +1,9 @@
 import { isUtf8 } from 'node:buffer'
 
-/**
- * Larger data is treated as binary, because parsing and escaping it would take many times its size in memory and block
- * the event loop.
- */
+/** Larger data is treated as binary. Parsing and escaping it would take too much memory and block the event loop. */
 export const TEXT_BYTES_MAX = 4 << 20
 
-/**
- * Returns the bytes as a single line if they are JSON. Number formatting, duplicate keys and key order are preserved.
- */
+/** Returns the bytes as one line if they are JSON, preserving number formatting, duplicate keys and key order. */
 export function asJsonLine(bytes: Buffer): string | undefined {
   if (bytes.length > TEXT_BYTES_MAX || !isUtf8(bytes)) return undefined
   const text = bytes.toString()

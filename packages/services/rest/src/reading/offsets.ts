@@ -15,7 +15,6 @@ import {
 import { ErrorCode } from '@gregor/protocol'
 import { refusal, RestCode } from '../errors.ts'
 
-/** Returns the start positions for partitions. */
 export type Begin = (places: readonly TopicPartition[]) => Promise<FetchPosition[]>
 
 /** Returns the positions for a timestamp or a `logPlace`, with retries. */

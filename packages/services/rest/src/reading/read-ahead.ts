@@ -19,10 +19,7 @@ export class ReadAhead {
     this.#bytesMax = bytesMax
   }
 
-  /**
-   * Records a holder's current size, and evicts other holders if necessary. This holder is never evicted, whatever its
-   * size.
-   */
+  /** Records a holder's size, and evicts other holders if necessary. This holder is never evicted. */
   hold(holder: Holder, bytes: number): void {
     this.release(holder)
     if (bytes === 0) return

@@ -52,10 +52,7 @@ interface Framed {
   readonly payload: Payload
 }
 
-/**
- * Decodes keys and values that have a schema id to JSON. Throws while the registry is unavailable, because falling back
- * would change the format of the data.
- */
+/** Throws while the registry is unavailable, because falling back would change the format of the data. */
 export class Decoder {
   readonly #context: Pick<HttpRequest, 'caller' | 'node'>
   readonly #schemas = new LruMap<Result<KnownSchema, string>>(SCHEMAS_MAX)
@@ -75,9 +72,7 @@ export class Decoder {
     })
   }
 
-  /**
-   * Decodes to JSON that can be encoded back to the same bytes. An entry is undefined if no schema can decode the data.
-   */
+  /** Decodes to JSON that encodes back to the same bytes. An entry is undefined if no schema can decode the data. */
   async decodeExactly(records: readonly Encoded[], field: Field): Promise<(NotedJson | undefined)[]> {
     const results = await this.#each(records, field, (source, payloads) =>
       registryOf(this.#context.node).formats.decodeAndCheck(source, payloads)

@@ -4,10 +4,8 @@ import { type EncodeOptions, framePayload, type Payload, readPayload, readSchema
 import { faultCodes, refusal, RestCode } from '../errors.ts'
 import { findSchema, type SchemaChoice } from './find-schema.ts'
 
-/** Describes the location of an item in the request, for error messages. */
 type NameOf = (index: number) => string
 
-/** A key or value as JSON. */
 interface Unencoded {
   readonly text: string | null
   /** The record header that identifies the schema instead of a prefix, if the record has one. */

@@ -5,10 +5,7 @@ import { faultCodes, refusal, RestCode } from '../errors.ts'
 
 export const subjectStrategies = ['TOPIC_NAME', 'RECORD_NAME', 'TOPIC_RECORD_NAME'] as const
 
-/**
- * A client's choice of schema. In order of precedence: an `id`, a `text` to register, a `version` of the subject, or
- * the latest version.
- */
+/** In order of precedence: an `id`, a `text` to register, a `version` of the subject, or the latest version. */
 export interface SchemaChoice {
   readonly field: 'key' | 'value'
   readonly type?: SchemaType | undefined
@@ -19,7 +16,6 @@ export interface SchemaChoice {
   readonly strategy?: (typeof subjectStrategies)[number] | undefined
 }
 
-/** Resolves the schema for records of the topic in the request path. */
 export async function findSchema(request: HttpRequest, choice: SchemaChoice): Promise<ResolvedSchema> {
   const { field, type, id } = choice
   const subject = choice.subject ?? (await subjectOf(request, choice))

@@ -27,7 +27,6 @@ export interface LineRecord extends OutgoingRecord {
   readonly pending: Readonly<Partial<Record<Field, Pending | undefined>>>
 }
 
-/** Encodes the keys and values of lines, using the schema from the query string or the one that a line specifies. */
 export class LineEncoder {
   readonly #request: HttpRequest
   readonly #ofQuery: Encoder | undefined
@@ -44,10 +43,7 @@ export class LineEncoder {
     return this.#ofQuery !== undefined
   }
 
-  /**
-   * Returns undefined if no schema applies. Null is a tombstone, unless the line shows that it was decoded with a
-   * schema.
-   */
+  /** Returns undefined if no schema applies. Null is a tombstone, unless the line was decoded with a schema. */
   pendingIn(line: Fields, field: Field): Pending | undefined {
     const json = line.json(field) ?? null
     const note = line.object(`${field}Schema`)?.only(['id', 'message', 'base64', 'skippedRules'])
@@ -82,10 +78,7 @@ export class LineEncoder {
     return records.map((record) => (encoded.has(record) ? { ...record, [field]: encoded.get(record) } : record))
   }
 
-  /**
-   * Returns the records whose original bytes still decode to the JSON in their line. Edited lines have to be encoded
-   * again.
-   */
+  /** Returns the records whose original bytes still decode to the line's JSON. Edited lines must be encoded again. */
   async #unchanged(records: readonly LineRecord[], field: Field, encoder: Encoder): Promise<LineRecord[]> {
     if (encoder.ruleProblem !== undefined) return []
     const topic = this.#request.param('topic')

@@ -11,9 +11,7 @@ function asJsonOrText(bytes: Buffer): string {
   return (containerStart.test(bytes.toString('latin1', 0, 16)) ? asJsonLine(bytes) : undefined) ?? asText(bytes)
 }
 
-/**
- * Stored JSON of the form `{"base64":…}` is shown as text, because that object would otherwise be read as binary data.
- */
+/** Stored JSON of the form `{"base64":…}` is shown as text, because it would otherwise be read as binary data. */
 function asUnambiguous(bytes: Buffer): string {
   const shown = asJsonOrText(bytes)
   return base64Start.test(shown) && Object.keys(JSON.parse(shown) as object).length === 1 ? asText(bytes) : shown
@@ -27,7 +25,6 @@ const formats = {
   base64: orNull(asBase64)
 }
 
-/** Returns one line of JSON for each record. */
 export async function recordsAsJson(
   decoder: Decoder,
   records: readonly ConsumerRecord[],

@@ -4,7 +4,7 @@ import { readTimeHeader } from '@gregor/protocol'
 import { refusal, RestCode } from '../errors.ts'
 import type { Fields } from '../input/fields.ts'
 
-/** Maps each scheduling header of share groups to the query parameter that sets it relative to the current time. */
+/** Maps each scheduling header to the query parameter that sets it relative to the current time. */
 const fromNow = { 'deliver-at': 'delay', 'expires-at': 'expires-in' } as const
 /** Leaders accept timestamps with up to 15 digits. */
 const TIME_MS_MAX = 10 ** 15 - 1
@@ -13,7 +13,6 @@ const headerValueOf = (ms: number): Buffer => Buffer.from(String(Math.min(Math.r
 
 export const scheduleParameters = Object.entries(fromNow).flat()
 
-/** Returns the headers that control when a share group may deliver a record. */
 export function scheduleHeaders(query: Fields, nowMs: number): { key: string; value: Buffer }[] {
   const times = { 'deliver-at': timeOf(query, 'deliver-at', nowMs), 'expires-at': timeOf(query, 'expires-at', nowMs) }
   if ((times['expires-at'] ?? Infinity) <= (times['deliver-at'] ?? -Infinity))
@@ -21,10 +20,7 @@ export function scheduleHeaders(query: Fields, nowMs: number): { key: string; va
   return Object.entries(times).flatMap(([key, ms]) => (ms === undefined ? [] : { key, value: headerValueOf(ms) }))
 }
 
-/**
- * Rejects a job that retention would delete before it is due. The check is skipped if the caller may not read the
- * topic's configs.
- */
+/** Rejects a job that retention would delete before it is due, if the caller may read the topic's configs. */
 export async function checkDelay({ caller, node, param, session }: HttpRequest, query: Fields): Promise<void> {
   const nowMs = node.clock.wallMs()
   const dueMs = timeOf(query, 'deliver-at', nowMs)

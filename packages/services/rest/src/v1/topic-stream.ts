@@ -18,10 +18,7 @@ import { recordsAsJson } from './record-json.ts'
 
 /** How often a stream checks for new partitions, and whether its topic still exists. */
 const TOPIC_AGE_MS_MAX = 1000
-/**
- * Each event id lists all partitions, so fewer records are processed per event-loop iteration for a topic with many
- * partitions.
- */
+/** Each event id lists all partitions, so topics with more partitions get fewer records per event-loop iteration. */
 const ID_OFFSETS_PER_TURN = 20_000
 
 export interface StreamPlan extends ReadOptions {
@@ -122,10 +119,7 @@ export class TopicStream {
     })
   }
 
-  /**
-   * Keeps applying rebalances while the send is blocked, so that a stalled client cannot hold partitions that were
-   * reassigned.
-   */
+  /** Applies rebalances while the send is blocked, so that a stalled client cannot hold reassigned partitions. */
   async #syncGroupUntil(sent: Promise<void>): Promise<void> {
     for (let isSent = false; !isSent;) {
       const assigned = new Promise<false>((resolve) => (this.#onAssignment = () => resolve(false)))

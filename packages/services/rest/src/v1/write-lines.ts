@@ -30,9 +30,7 @@ interface Block {
   readonly bytes: number
 }
 
-/**
- * Writes a body of any length as it arrives. After an error, the response reports exactly which lines were not written.
- */
+/** Writes a body of any length as it arrives. After an error, the response lists exactly the unwritten lines. */
 export async function writeLines(request: HttpRequest, writing: LineWriting): Promise<HttpResponse> {
   if (Number(request.headers['content-length'] ?? Infinity) >= UPLOAD_BYTES_MIN) countUpload(request)
   const tally = new Tally()

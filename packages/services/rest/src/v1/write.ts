@@ -13,7 +13,6 @@ import { writeLines } from './write-lines.ts'
 const linesTypes = new Set(['application/x-ndjson', 'application/ndjson', 'application/jsonl'])
 const parameters = ['key', 'partition', 'timestamp', 'header', 'schema', ...scheduleParameters]
 
-/** Writes the body as the value of one record, or as one record per line. */
 export async function writeTopic(request: HttpRequest): Promise<HttpResponse> {
   const hasLines = linesTypes.has(request.contentType)
   const query = queryOf(request).only([...parameters, hasLines ? 'lines' : 'tombstone'])

@@ -154,10 +154,7 @@ export class ConsumerInstance {
     this.#syncWhileIdle()
   }
 
-  /**
-   * `confirmed` is true if the client requested the deletion. A client that has disappeared may not have processed its
-   * last records, so they are not committed.
-   */
+  /** Commits only if the client `confirmed` the deletion. A lost client may not have processed its last records. */
   async close({ confirmed }: { readonly confirmed: boolean }): Promise<void> {
     this.#isClosed = true
     this.#endRead()
@@ -167,7 +164,6 @@ export class ConsumerInstance {
     })
   }
 
-  /** Returns a signal that aborts when the client disconnects or the instance is deleted. */
   #signalOfRead({ signal }: HttpRequest): AbortSignal {
     const reading = new AbortController()
     this.#endRead = () => reading.abort()
@@ -196,10 +192,7 @@ export class ConsumerInstance {
     for (const position of positions) this.#committed.delete(partitionText(position))
   }
 
-  /**
-   * Applies a rebalance between reads, so that new members do not have to wait. If this fails, the next read tries
-   * again.
-   */
+  /** Applies a rebalance between reads, so that new members need not wait. If this fails, the next read retries. */
   #syncWhileIdle(): void {
     this.exclusively(async () => (this.#isProcessing ? undefined : this.#subscription?.sync())).catch(this.#logFailure)
   }

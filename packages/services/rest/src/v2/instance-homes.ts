@@ -108,10 +108,7 @@ async function forwardHome(request: HttpRequest): Promise<HttpResponse | undefin
   return forward(home)
 }
 
-/**
- * Finds the other broker that hosts the instance. Brokers that do not respond are ignored, because their instances
- * would be unusable anyway.
- */
+/** Brokers that do not respond are ignored, because their instances would be unusable anyway. */
 async function findHost(request: HttpRequest, name: string): Promise<number | undefined> {
   const question = { method: 'GET', url: `${pathOf(request, name)}/presence`, timeoutMs: ASK_MS } as const
   const brokers = await otherBrokers(request)

@@ -2,7 +2,6 @@ import { type HttpResponse, content, type HttpRequest, noContent } from '@gregor
 import { refusal, RestCode } from '../errors.ts'
 import { preferred } from '../input/accept.ts'
 
-/** The encodings of keys and values in JSON requests and responses. */
 export const formats = ['binary', 'json', 'avro', 'jsonschema', 'protobuf'] as const
 export type Format = (typeof formats)[number]
 
@@ -35,10 +34,7 @@ export function responseType({ headers }: HttpRequest, offers = [...plainTypes, 
   return type
 }
 
-/**
- * Wraps a handler whose result is sent as JSON, or as 204 if it is undefined. The Accept header is checked before the
- * handler runs.
- */
+/** Checks the Accept header before the handler runs. Sends the result as JSON, or 204 if it is undefined. */
 export const answering =
   (handle: (request: HttpRequest) => unknown) =>
   async (request: HttpRequest): Promise<HttpResponse> => {

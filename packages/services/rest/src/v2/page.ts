@@ -35,7 +35,6 @@ export class Page {
     return `[${this.#items.join(',')}]`
   }
 
-  /** The first record of each partition. */
   get firsts(): FetchPosition[] {
     return [...this.#firsts.values()]
   }

@@ -22,9 +22,7 @@ export interface PollOptions {
   readonly prepare?: () => Promise<void> | undefined
 }
 
-/**
- * Returns the next records as a JSON array. The consumer is always left positioned just after the last returned record.
- */
+/** Returns the next records as a JSON array, and leaves the consumer positioned just after the last of them. */
 export async function poll(request: HttpRequest, consumer: HttpConsumer, options: PollOptions): Promise<string> {
   const { clock } = request.node
   const { signal } = options

@@ -7,7 +7,6 @@ import { partitionOf } from '../topics.ts'
 import { TopicWriter, type WriteResult } from '../writing/topic-writer.ts'
 import { type Format, formatOf, schemaTypeOf } from './media-types.ts'
 
-/** The keys or the values of all records. */
 interface Column {
   readonly data: readonly (Buffer | null)[]
   readonly schemaId: number | null
@@ -19,9 +18,7 @@ interface Body {
   readonly records: readonly Fields[]
 }
 
-/**
- * Nothing is written unless all records can be encoded. Errors from the leader are reported per record in `offsets`.
- */
+/** Nothing is written unless all records can be encoded. Leader errors are reported per record in `offsets`. */
 export async function produce(request: HttpRequest, fixedPartition?: number): Promise<object> {
   const format = formatOf(request.contentType)
   const writer = await TopicWriter.open(request, request.param('topic'))

@@ -24,7 +24,6 @@ const sources = [
   'DEFAULT_CONFIG'
 ]
 
-/** A type of resource that has configs. */
 interface Owner {
   readonly kind: string
   readonly path: string

@@ -22,10 +22,7 @@ export const v3LagRoutes: readonly Route[] = [
   )
 ]
 
-/**
- * Returns the largest lag first. Fails if a partition has no leader, because a total without that partition could look
- * healthy.
- */
+/** Returns the largest lag first. Fails if a partition has no leader, because a partial total could look healthy. */
 async function lags(request: HttpRequest, cluster: ResourcePath) {
   const { session } = request
   const { id, members } = await groupInPath(request)

@@ -84,7 +84,6 @@ interface Collection<Item> {
   readonly all: Handler<readonly Item[]>
 }
 
-/** The routes for a list, and for one of its items. */
 export function collectionRoutes<Item extends object>({
   kind,
   path,

@@ -18,7 +18,6 @@ export type WriteResult = RecordMetadata | { readonly error: HttpError }
 
 type Context = Pick<HttpRequest, 'caller' | 'node' | 'session' | 'signal'>
 
-/** Writes the records of an HTTP request to one topic: checks the permission, selects partitions and converts errors. */
 export class TopicWriter {
   readonly topic: Topic
   readonly #context: Context
@@ -71,7 +70,6 @@ export class TopicWriter {
   }
 }
 
-/** Writes records on behalf of the caller. Throws if the topic does not exist or the caller may not write to it. */
 export async function writeRecords(
   context: Context,
   topic: string,

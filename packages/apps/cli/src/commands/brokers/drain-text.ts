@@ -19,7 +19,6 @@ export function drainLine(status: DrainStatus, { bytesPerSecond, secondsLeft }: 
   return parts.filter((part) => part !== undefined).join(', ')
 }
 
-/** Describes the state of a drain and the next step for the user. */
 export function drainText(status: DrainStatus): string {
   const { broker, state, up, replicas, moving, stuck } = status
   if (state === 'drained') {
@@ -35,7 +34,6 @@ export function drainText(status: DrainStatus): string {
 
 const REASONS_MAX = 20
 
-/** Returns a heading and one line for each replica that cannot be moved. */
 export function stuckText(stuck: readonly StuckReplica[]): string[] {
   if (stuck.length === 0) return []
   const more = stuck.length - REASONS_MAX

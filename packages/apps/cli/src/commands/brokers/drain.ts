@@ -55,7 +55,6 @@ const report = (status: DrainStatus, { samples }: DrainWatch): Report => ({
   text: drainText(status)
 })
 
-/** Shows the progress until the broker has no replicas left. */
 async function follow(session: TerminalSession, id: number, watch: DrainWatch): Promise<Report> {
   const { clock, pause, status: show, stopping } = session
   let movedMs = clock.monotonicMs()
@@ -84,7 +83,6 @@ function stuckReport(status: DrainStatus, watch: DrainWatch): Report {
   return { json, text: `${text}\nThe drain will continue automatically once these problems are fixed.`, healthy: false }
 }
 
-/** Polls the status of a drain, and keeps the samples from which its rate is computed. */
 class DrainWatch {
   readonly #session: Session
   readonly #id: number

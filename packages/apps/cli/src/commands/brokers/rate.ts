@@ -1,6 +1,5 @@
 import type { DrainRate } from './drain-text.ts'
 
-/** The number of bytes that were left to copy at a point in time. */
 export interface Sample {
   readonly atMs: number
   readonly bytes: number
@@ -9,7 +8,6 @@ export interface Sample {
 /** The rate fluctuates as replicas start and finish copying, so it is averaged over this window. */
 const AVERAGE_MS = 30_000
 
-/** Computes the recent copy rate and the estimated time until the drain completes. */
 export function rateOf(samples: readonly Sample[]): DrainRate {
   const last = samples.at(-1)
   const first = samples.find(({ atMs }) => last !== undefined && last.atMs - atMs <= AVERAGE_MS)

@@ -2,7 +2,7 @@ import type { Choice, CommandNode } from './nodes.ts'
 
 const wordsOf = (choices: readonly Choice[]): string => choices.map(({ word }) => word).join(' ')
 
-/** For bash 3.2 and newer, without the package bash-completion. File names are completed where nothing else is known. */
+/** Works in bash 3.2 and newer, without the bash-completion package. Falls back to completing file names. */
 export function bashScript(nodes: readonly CommandNode[]): string {
   const paths = nodes.filter(({ path }) => path !== '').map(({ path }) => `'${path}'`)
   const values = nodes.flatMap(({ path, optionValues }) =>

@@ -1,25 +1,22 @@
 import type { Command } from 'commander'
 import { defaultCommand } from '../../program/default-command.ts'
 
-/** A possible next word. */
 export interface Choice {
   readonly word: string
   readonly description: string
 }
 
-/** What can follow a command. */
 export interface CommandNode {
-  /** Names below the program, separated by blanks; empty for the program itself. */
+  /** The subcommand names, separated by spaces. Empty for the program itself. */
   readonly path: string
   readonly description: string
-  /** Its subcommands, or the choices of its arguments. */
+  /** The subcommands, or the valid values of the arguments. */
   readonly words: readonly Choice[]
   readonly options: readonly Choice[]
-  /** Options with a fixed set of values, by each of their flags. */
+  /** The options that have a fixed set of values, with one entry for each flag. */
   readonly optionValues: readonly { readonly flag: string; readonly values: readonly string[] }[]
 }
 
-/** The tree of commands as a list, parents before their children. */
 export function commandNodes(program: Command, above = ''): CommandNode[] {
   const { commands, registeredArguments } = program
   const options = [...program.options, ...(defaultCommand(program)?.options ?? [])]

@@ -12,5 +12,4 @@ const scripts: Readonly<Record<Shell, (nodes: readonly CommandNode[]) => string>
   fish: fishScript
 }
 
-/** The completion script of a program for a shell, without the last line break. */
 export const completionScript = (program: Command, shell: Shell): string => scripts[shell](commandNodes(program))

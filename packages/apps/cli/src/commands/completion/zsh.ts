@@ -1,6 +1,5 @@
 import type { Choice, CommandNode } from './nodes.ts'
 
-/** An item of _describe: the word, a colon and its description. */
 const item = ({ word, description }: Choice): string => quoted(`${word.replaceAll(':', '\\:')}:${description}`)
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`
 

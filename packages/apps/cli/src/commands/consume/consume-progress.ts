@@ -1,9 +1,6 @@
 import { type FetchPosition, partitionText } from '@gregor/client'
 
-/**
- * The progress of `gregor consume` in records. With a known start and end it counts offsets, so that records removed by
- * compaction count as done; otherwise it counts printed records.
- */
+/** Counts offsets if the range is known, so that compacted records count as done, and otherwise printed records. */
 export class ConsumeProgress {
   readonly total: number | undefined
   readonly #positions: Map<string, number> | undefined
@@ -26,7 +23,6 @@ export class ConsumeProgress {
     return this.#done
   }
 
-  /** Records that `printed` more records were printed, and that their partition is now at `position`. */
   reached(position: FetchPosition, printed: number): void {
     const name = partitionText(position)
     const before = this.#positions?.get(name)

@@ -20,10 +20,6 @@ export interface ConsumeOptions extends Omit<PrintOptions, 'terminal'> {
   readonly count?: number
 }
 
-/**
- * `gregor consume TOPIC`: prints records until the current end of the partitions, until the count is reached, or
- * forever.
- */
 export async function consume(session: TerminalSession, topic: string, options: ConsumeOptions): Promise<void> {
   const { group } = options
   if (group !== undefined && options.partition !== undefined)

@@ -11,7 +11,6 @@ import {
 } from '@gregor/client'
 import { CommandError } from '../../errors.ts'
 
-/** The minimum interval between two commits while records arrive. */
 const COMMIT_INTERVAL_MS = 1000
 
 interface GroupOptions {
@@ -26,7 +25,6 @@ export class GroupCommitter {
   readonly #context: ClientContext
   readonly #consumer: Consumer
   readonly #options: GroupOptions
-  /** The last offset of each partition that is committed or in `#uncommitted`. */
   readonly #known = new Map<string, number>()
   readonly #uncommitted = new Map<string, FetchPosition>()
   #subscription: Subscription | undefined
@@ -58,7 +56,7 @@ export class GroupCommitter {
     })
   }
 
-  /** Applies rebalances and commits if due. Returns whether there is more to read. A member without partitions keeps waiting. */
+  /** Applies rebalances, and commits if due. Returns false when done; a member without partitions keeps waiting. */
   async sync(): Promise<boolean> {
     await this.#subscription!.sync()
     if (this.#context.clock.monotonicMs() - this.#committedAtMs >= COMMIT_INTERVAL_MS) await this.#commit()
@@ -66,7 +64,6 @@ export class GroupCommitter {
     return consumer.positions.length === 0 || !consumer.isFinished || !(await this.#subscription!.isCurrent())
   }
 
-  /** Records that everything before this position has been printed. */
   printed(position: FetchPosition): void {
     const name = partitionText(position)
     if (this.#known.get(name) === position.offset) return
@@ -88,7 +85,7 @@ export class GroupCommitter {
     const { start } = this.#options
     const added = await offsetsAt(this.#context.cluster, without(places, start), logPlace.earliest)
     const positions = [...without(start, without(start, places)), ...added]
-    // The start is committed before anything is read, so that the next member does not start at a later end.
+    // Commit the start offsets first, so that the next member does not start at a later end offset and skip records.
     for (const position of positions) this.printed(position)
     return positions
   }

@@ -4,7 +4,6 @@ import { EARLIEST_PLAUSIBLE_MS } from '@gregor/admin'
 /** Numbers up to this value are always treated as offsets. */
 export const SMALL_OFFSET_MAX = 999_999_999
 
-/** The offset range of a partition. */
 export interface OffsetSpan {
   readonly start: number
   readonly end: number

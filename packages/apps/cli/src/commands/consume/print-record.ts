@@ -9,17 +9,13 @@ export interface PrintOptions {
   readonly keys?: boolean
   readonly headers?: boolean
   readonly format?: string
-  /** If the output is a terminal, control characters in records are escaped. */
   readonly terminal: boolean
 }
 
-/** Renders one part of a record's output line. */
 type Part = (place: TopicPartition, record: KafkaRecord) => Buffer
 
-/** Appends a record's output line to `output` without re-encoding its bytes. */
 type PrintRecord = (place: TopicPartition, record: KafkaRecord, output: PrintBuffer) => void
 
-/** Returns a function that formats records as lines. */
 export function recordPrinter(options: PrintOptions): PrintRecord {
   const parts = partsOf(options)
   return (place, record, output) => {

@@ -3,10 +3,9 @@ import { type KafkaRecord, type SkimmedRecord, visitRecords } from '@gregor/prot
 import { PrintBuffer } from '../../format/print-buffer.ts'
 import { type PrintOptions, recordPrinter } from './print-record.ts'
 
-/** Approximate size of one write. The command can notice a closed pipe (`| head`) only between writes. */
+/** The approximate size of one write. A closed pipe (`| head`) is noticed only between writes. */
 const PRINT_BYTES_MAX = 64 * 1024
 
-/** Lines that are printed in one write. */
 export interface PrintedLines {
   readonly bytes: Buffer
   readonly records: number
@@ -14,13 +13,11 @@ export interface PrintedLines {
   readonly nextOffset: number
 }
 
-/** Limits which records are printed. */
 export interface PrintLimits {
   readonly endOffset: number
   readonly recordsMax: number
 }
 
-/** Returns a function that converts fetched records to lines in the requested format. */
 export function linePrinter(
   options: PrintOptions
 ): (place: TopicPartition, fetched: FetchedRecords, limits: PrintLimits) => Iterable<PrintedLines> {
@@ -59,10 +56,7 @@ function* recordLines(
 const LINE_FEED = 0x0a
 const nothing = Buffer.from('null')
 
-/**
- * Converts only the values to lines. The values are compacted in place, which costs a fifth as much as copying each
- * one, but overwrites the fetched bytes.
- */
+/** Packs the values in place, which is five times faster than copying each one but overwrites the fetched bytes. */
 function* valueLines(
   { bytes: fetched, batches, fromOffset }: FetchedRecords,
   { endOffset, recordsMax }: PrintLimits
@@ -87,10 +81,7 @@ function* valueLines(
   }
 }
 
-/**
- * Moves a record's value to `start` and appends a line break. An encoded record is at least two bytes longer than its
- * line, so the line always fits.
- */
+/** The line always fits at `start`, because an encoded record is at least two bytes longer than its line. */
 function moveLine(bytes: Buffer, start: number, { valueStart, valueBytes }: SkimmedRecord): number {
   let end = start
   if (valueBytes < 0) end += nothing.copy(bytes, start)

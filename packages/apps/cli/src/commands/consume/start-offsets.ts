@@ -11,10 +11,7 @@ import {
 } from '@gregor/client'
 import { meaningOf, SMALL_OFFSET_MAX } from './offset-or-time.ts'
 
-/**
- * Resolves `from` to an offset in each partition. It is `beginning`, `end`, a time, or an offset with an optional
- * `offset:` prefix.
- */
+/** `from` is `beginning`, `end`, a time, or an offset with an optional `offset:` prefix. */
 export async function startOffsets(
   { cluster }: { readonly cluster: Cluster },
   partitions: readonly TopicPartition[],

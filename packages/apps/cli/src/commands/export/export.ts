@@ -23,10 +23,7 @@ interface Range extends FetchPosition {
   readonly readCommitted: boolean
 }
 
-/**
- * `gregor export TOPIC --parquet`. Partitions are read sequentially, so memory use does not depend on the partition
- * count.
- */
+/** Partitions are read sequentially, so memory use does not depend on the partition count. */
 export async function exportTopic(
   session: TerminalSession,
   { topic, ...destination }: Destination & { readonly topic: string },
@@ -54,7 +51,6 @@ export async function exportTopic(
   }
 }
 
-/** Returns the offset range of each partition that has records between `from` and `to`. */
 async function rangesOf(session: TerminalSession, topic: string, options: ExportOptions): Promise<Range[]> {
   const { from = 'beginning', to = 'end' } = options
   const places = wantedPartitions(await session.cluster.topic(topic), topic, options.partition)

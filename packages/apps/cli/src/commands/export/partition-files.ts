@@ -31,7 +31,6 @@ interface OpenFile {
   file: ExportedFile
 }
 
-/** Whether the file name belongs to an export of this partition. */
 export const isFileOf = (place: TopicPartition, name: string): boolean =>
   name.replace(/-\d{20}\.parquet$/, '') === partitionText(place) && name.endsWith('.parquet')
 
@@ -62,7 +61,6 @@ export class PartitionFiles {
     }
   }
 
-  /** Writes the remaining records and closes the file. */
   async finish(): Promise<void> {
     if (this.#rows.length > 0) await this.#writeRows()
     const open = this.#open
@@ -76,7 +74,6 @@ export class PartitionFiles {
     this.finished.push(open.file)
   }
 
-  /** Deletes the incomplete file, if there is one. */
   async discard(): Promise<void> {
     if (this.#open === undefined) return
     await this.#open.handle.close().catch(() => {})

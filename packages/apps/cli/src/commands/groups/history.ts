@@ -12,7 +12,6 @@ export async function history(session: Session, ids: readonly string[]): Promise
   return { json: { groups }, text: groups.map(historyText).join('\n\n') }
 }
 
-/** Formats one line for each event, oldest first. */
 export function historyText({ group, coordinator, sinceMs, events }: GroupHistory): string {
   const since = new Date(sinceMs).toISOString()
   const head = `${group}: ${count(events.length, 'event')}; broker ${coordinator} has been its coordinator since ${since}`

@@ -5,7 +5,6 @@ import { type DumpedFile, readAll } from './dumped-file.ts'
 import { type Cell, table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
 
-/** A field that must be ascending in an index. */
 interface IndexForm<Entry> {
   readonly kind: string
   readonly entryBytes: number
@@ -15,7 +14,6 @@ interface IndexForm<Entry> {
   readonly rises: (before: Entry, entry: Entry) => boolean
 }
 
-/** `.index`: offsets and their positions in the segment. */
 export function dumpOffsetIndex(file: DumpedFile, baseOffset: number): Promise<Report> {
   return dumpIndex(file, {
     kind: 'offset index',
@@ -30,7 +28,7 @@ export function dumpOffsetIndex(file: DumpedFile, baseOffset: number): Promise<R
   })
 }
 
-/** `.timeindex`: up to an offset no batch has a later timestamp. */
+/** In a `.timeindex`, no batch up to an entry's offset has a later timestamp than the entry. */
 export function dumpTimeIndex(file: DumpedFile, baseOffset: number): Promise<Report> {
   return dumpIndex(file, {
     kind: 'time index',
@@ -47,7 +45,7 @@ export function dumpTimeIndex(file: DumpedFile, baseOffset: number): Promise<Rep
 
 const ABORTED_ENTRY_BYTES = 34
 
-/** `.txnindex`: aborted transactions (KIP-98): an int16 version and four int64. */
+/** A `.txnindex` lists aborted transactions (KIP-98). Each entry is an int16 version and four int64 fields. */
 export function dumpTransactionIndex(file: DumpedFile): Promise<Report> {
   const int64 = (bytes: Buffer, at: number): number => Number(bytes.readBigInt64BE(at))
   return dumpIndex(file, {
@@ -92,7 +90,7 @@ async function dumpIndex<Entry>(file: DumpedFile, form: IndexForm<Entry>): Promi
   }
 }
 
-/** Size without the preallocated zeros at the end: Kafka preallocates the index of an active segment. */
+/** Returns the size without trailing zeros, because Kafka preallocates the index of an active segment. */
 function withoutPadding(bytes: Buffer, entryBytes: number): number {
   let end = bytes.length
   while (end >= entryBytes && bytes.subarray(end - entryBytes, end).every((byte) => byte === 0)) end -= entryBytes

@@ -21,7 +21,7 @@ import { recordJson } from '../consume/print-record.ts'
 import type { DumpedFile } from './dumped-file.ts'
 import type { Report } from '../../report.ts'
 
-/** Larger than any valid batch; larger sizes are shown as damage. */
+/** No valid batch is this large, so a larger one is reported as corrupt. */
 const DECOMPRESSED_BYTES_MAX = 1 << 30
 
 const codecNames = Object.fromEntries(Object.entries(CompressionCodec).map(([name, id]) => [id, name.toLowerCase()]))
@@ -44,13 +44,12 @@ interface DumpedBatch {
   readonly baseSequence: number
   readonly crc: number
   readonly crcValid: boolean
-  /** With --records: null when they cannot be decoded. */
+  /** Present with --records. Null if the records cannot be decoded. */
   readonly records?: readonly DumpedRecord[] | null
 }
 
 type DumpedRecord = Pick<KafkaRecord, 'offset' | 'timestamp' | 'key' | 'value' | 'headers'>
 
-/** The batches of a segment with their positions, and whether their CRCs are correct. */
 export async function dumpSegment(dumped: DumpedFile, options: { readonly records: boolean }): Promise<Report> {
   await prepareZstd()
   const batches: DumpedBatch[] = []
@@ -121,7 +120,7 @@ function batchAt(
   }
 }
 
-/** Copied, because the buffer is reused for the next part of the file. */
+/** The records are copied, because the buffer is reused for the next part of the file. */
 function recordsAt(buffer: Buffer, at: number): DumpedRecord[] | null {
   try {
     return Array.from(recordsOf(buffer, { at, decompressedBytesMax: DECOMPRESSED_BYTES_MAX }), (record) => ({

@@ -5,7 +5,6 @@ import { type DumpedFile, readAll } from './dumped-file.ts'
 import { table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
 
-/** `.snapshot`: the state of the producers at that offset. */
 export async function dumpSnapshot(file: DumpedFile): Promise<Report> {
   const producers = decodeProducerSnapshot(await readAll(file))
   if (producers === undefined)

@@ -23,7 +23,7 @@ const dumps: Readonly<Record<string, Dump>> = {
   [SNAPSHOT_SUFFIX]: dumpSnapshot
 }
 
-/** `gregor log dump FILE`: the name of the file, twenty digits and an extension, tells its offset and type. */
+/** The file name consists of the base offset in twenty digits, and an extension that gives the file type. */
 export async function dumpFile(file: DumpedFile, options: { readonly records: boolean }): Promise<Report> {
   try {
     for (const [suffix, dump] of Object.entries(dumps)) {

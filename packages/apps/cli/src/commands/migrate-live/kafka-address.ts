@@ -2,10 +2,7 @@ import { addressText, isAnyHost, parseAddress } from '@gregor/base'
 import { InvalidInputError } from '@gregor/client'
 import { parseProperties } from '@gregor/config'
 
-/**
- * Returns the client address in a broker's `server.properties`, preferring the first listener that is not used between
- * nodes.
- */
+/** Returns the client address in a `server.properties`, preferring the first listener not used between nodes. */
 export function clientAddress(file: string, text: string): string {
   const settings = new Map(parseProperties(text).map(({ key, value }) => [key, value.trim()]))
   const listOf = (key: string): string[] => (settings.get(key) ?? '').split(/\s*,\s*/).filter((item) => item !== '')

@@ -9,9 +9,7 @@ export interface KafkaTopic {
   readonly configs: readonly Pick<ConfigEntry, 'name' | 'value' | 'source'>[]
 }
 
-/**
- * These configs are specific to Kafka's brokers, or would make Gregor reject old records or overwrite their timestamps.
- */
+/** These configs are specific to Kafka's brokers, or would make Gregor reject or re-timestamp old records. */
 const neverCopied = [
   'follower.replication.throttled.replicas',
   'leader.replication.throttled.replicas',
@@ -23,10 +21,7 @@ const neverCopied = [
   'unclean.leader.election.enable'
 ]
 
-/**
- * Returns the topic configs that MirrorMaker must not copy. If Gregor rejected a config, MirrorMaker could not create
- * the topic.
- */
+/** MirrorMaker could not create a topic if Gregor rejected one of its configs. */
 export function excludedConfigs(topics: readonly KafkaTopic[]): string[] {
   const refused = topics
     .flatMap(({ configs }) => configs)
@@ -37,7 +32,6 @@ export function excludedConfigs(topics: readonly KafkaTopic[]): string[] {
 /** MirrorMaker translates only the offsets of consumer groups. */
 export const hasOffsets = ({ type }: Pick<ListedGroup, 'type'>): boolean => type !== 'share'
 
-/** Returns one sentence for each thing that the user must migrate manually. */
 export function leftBehind(
   topics: readonly KafkaTopic[],
   groups: readonly Pick<ListedGroup, 'id' | 'type'>[]
@@ -64,6 +58,5 @@ export function leftBehind(
 
 const NAMED_MAX = 10
 
-/** Lists the first names and counts the rest. */
 export const some = (names: readonly string[]): string =>
   names.slice(0, NAMED_MAX).join(', ') + (names.length > NAMED_MAX ? ` and ${names.length - NAMED_MAX} more` : '')

@@ -1,7 +1,6 @@
 import { parseProperties } from '@gregor/config'
 import { CommandError } from '../../errors.ts'
 
-/** The settings with which MirrorMaker connects to a cluster. */
 interface MirrorEnd {
   readonly bootstrap: string
   /** Kafka client settings, in the format of `--command-config`. */
@@ -15,14 +14,10 @@ export interface MirrorSettings {
   readonly replicas: number
   /** The largest `max.message.bytes` of Kafka's topics. */
   readonly batchBytesMax: number
-  /** Topic configs that must not be copied. */
   readonly excludedConfigs: readonly string[]
 }
 
-/**
- * The topic in Gregor where MirrorMaker stores its source offsets. The name is derived from the alias `kafka` in the
- * file.
- */
+/** The topic in Gregor where MirrorMaker stores its source offsets. `kafka` is the cluster alias in its file. */
 export const positionsTopic = 'mm2-offsets.kafka.internal'
 
 const flow = 'kafka->gregor.'
@@ -97,10 +92,7 @@ const line = (key: string, value: string): string =>
     .replaceAll('\\', '\\\\')
     .replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)}`
 
-/**
- * Returns a predicate for the topics or groups that MirrorMaker copies according to its file, which the user may have
- * edited.
- */
+/** Matches the topics or groups that MirrorMaker copies according to its file, which the user may have edited. */
 export function selection(file: string, kind: 'topics' | 'groups'): (name: string) => boolean {
   const settings = new Map(parseProperties(file).map(({ key, value }) => [key, value]))
   const pattern = (key: string, otherwise: string): RegExp => {

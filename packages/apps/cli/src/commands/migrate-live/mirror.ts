@@ -21,10 +21,7 @@ const REPLICAS_MAX = 3
 /** The default of `max.request.size` in Java's producer. */
 const REQUEST_BYTES_MIN = 1 << 20
 
-/**
- * Prepares the MirrorMaker 2 configuration, and reports the progress once MirrorMaker has run. It does not write to
- * either cluster.
- */
+/** Prepares MirrorMaker 2's configuration, and reports its progress once it has run. Writes to neither cluster. */
 export async function migrateLive(sides: Sides, options: MirrorOptions): Promise<Report> {
   const { kafka, gregor } = sides
   const { path, existing, create } = options

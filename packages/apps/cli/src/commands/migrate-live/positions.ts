@@ -12,10 +12,7 @@ import {
 import type { KafkaRecord } from '@gregor/protocol'
 import { positionsTopic } from './mirror-file.ts'
 
-/**
- * Returns an offset for each partition, keyed by `partitionText`. Throws if any is unknown, because the progress report
- * needs all of them.
- */
+/** Throws if any offset is unknown, because the progress report needs all of them. */
 export async function offsetsAt(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
@@ -34,10 +31,7 @@ export async function offsetsAt(
 
 const noLeader = (name: string): KafkaError => new KafkaError(`${name} has no leader; try again in a moment`)
 
-/**
- * Yields the committed records from a position up to `end`. Returns the offset that it reached, which is before `end`
- * if a transaction is open.
- */
+/** Returns the offset that was reached, which is before `end` if a transaction is open. */
 async function* committedRecords(
   cluster: Cluster,
   from: FetchPosition,
@@ -53,19 +47,13 @@ async function* committedRecords(
   return offset
 }
 
-/**
- * Returns true if only transaction markers and aborted records remain before `end`. MirrorMaker's position never
- * advances past those.
- */
+/** True if only markers and aborted records remain before `end`. MirrorMaker's position never advances past them. */
 export async function isNothingLeft(cluster: Cluster, from: FetchPosition, end: number): Promise<boolean> {
   const first = await committedRecords(cluster, from, { end, bytesMax: 64 << 10 }).next()
   return first.done === true && first.value >= end
 }
 
-/**
- * Returns, for each Kafka partition, the offset after the last record that Gregor has acknowledged. Keyed by
- * `partitionText`.
- */
+/** Maps the `partitionText` of each Kafka partition to the offset after the last record that Gregor acknowledged. */
 export async function mirrorPositions(gregor: Cluster, partitionCount: number): Promise<ReadonlyMap<string, number>> {
   const partitions = Array.from({ length: partitionCount }, (_, partition) => ({ topic: positionsTopic, partition }))
   const starts = await offsetsAt(gregor, partitions, 'earliest')
@@ -80,7 +68,7 @@ export async function mirrorPositions(gregor: Cluster, partitionCount: number): 
   return positions
 }
 
-/** Kafka Connect stores `[connector, {topic, partition}]` with `{offset}`, and a tombstone for an offset that was reset. */
+/** Kafka Connect stores `[connector, {topic, partition}]` with `{offset}`, or a tombstone after a reset. */
 function notePosition(positions: Map<string, number>, { key, value }: KafkaRecord): void {
   const [connector, place] = JSON.parse(String(key)) as [string, TopicPartition]
   if (connector !== 'MirrorSourceConnector') return

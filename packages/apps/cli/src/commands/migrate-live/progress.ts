@@ -9,10 +9,7 @@ export interface TopicProgress {
   readonly name: string
   readonly partitions: number
   readonly missingPartitions: number
-  /**
-   * The number of Kafka offsets that are not known to be copied. This includes markers, aborted records and gaps left
-   * by compaction.
-   */
+  /** The number of Kafka offsets not known to be copied, including markers, aborted records and compaction gaps. */
   readonly behind: number
 }
 
@@ -20,7 +17,7 @@ export interface GroupProgress {
   readonly id: string
   readonly runsInKafka: boolean
   readonly runsInGregor: boolean
-  /** The number of partitions that the group has consumed from in Kafka, but for which it has no offset in Gregor. */
+  /** The number of partitions in which the group has an offset in Kafka but not in Gregor. */
   readonly missingOffsets: number
   readonly lagInKafka: number
   readonly lagInGregor: number
@@ -36,10 +33,8 @@ export interface Sides extends Pick<Session, 'pause'> {
   readonly gregor: Cluster
 }
 
-/** Offsets keyed by `partitionText`. */
 type Offsets = ReadonlyMap<string, number>
 
-/** The topics and groups of the two clusters. */
 export interface Inventory {
   readonly topics: readonly KafkaTopic[]
   readonly groups: readonly ListedGroup[]
@@ -51,9 +46,7 @@ export interface Inventory {
 const partitionsOf = (topic: string, length: number): TopicPartition[] =>
   Array.from({ length }, (_, partition) => ({ topic, partition }))
 
-/**
- * Measures the mirror's progress. Offsets differ between the clusters, so this uses MirrorMaker's own source offsets.
- */
+/** Offsets differ between the clusters, so progress is measured with MirrorMaker's own source offsets. */
 export async function mirrorProgress(sides: Sides, inventory: Inventory): Promise<Progress> {
   const { kafka, gregor } = sides
   const { copies } = inventory

@@ -35,11 +35,10 @@ interface Written {
   lastOffset: number | null
 }
 
-/** `gregor produce TOPIC`. Records with the same key keep their order. */
+/** Records with the same key keep their order. */
 export async function produce(session: TerminalSession, topic: string, options: ProduceOptions): Promise<Report> {
   const partitions = (await session.cluster.topic(topic)).partitions.length
   checkPartition(topic, options.partition, partitions)
-  /** Filled as batches are acknowledged. */
   const written = new Map<number, Written>()
   const messageBytesMax = await messageBytesMaxOf(session, topic)
   const producer = new Producer(session, {
@@ -105,7 +104,6 @@ function explained(error: LongLineError, topic: string, { lines, compression }: 
   )
 }
 
-/** Parses the input and appends its records to the producer, which sends them later. */
 async function* queued(session: TerminalSession, writing: Writing): AsyncGenerator<Block> {
   const { topic, partitions, producer, options } = writing
   const parser = new LineParser(options)

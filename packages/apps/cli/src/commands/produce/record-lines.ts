@@ -5,7 +5,6 @@ import { itemsOf, membersOf } from './json-members.ts'
 
 export interface LineForm {
   readonly keySeparator?: string
-  /** The key for lines that do not specify one. */
   readonly key?: string
   readonly nullValue?: boolean
   readonly header?: readonly (readonly [string, string])[]
@@ -14,15 +13,11 @@ export interface LineForm {
   readonly lines: 'text' | 'json'
 }
 
-/** A record, with the partition that its line specifies. */
 export interface LineRecord extends NewRecord {
   readonly partition: number | undefined
 }
 
-/**
- * Parses lines into records without re-encoding their bytes. Throws a CommandError with the 1-based number of an
- * invalid line.
- */
+/** Does not re-encode bytes. Throws a CommandError with the 1-based number of an invalid line. */
 export class LineParser {
   readonly #form: LineForm
   readonly #separator: Buffer | undefined

@@ -2,15 +2,12 @@ import { isUtf8 } from 'node:buffer'
 import { headersJson } from '@gregor/admin/queues'
 import type { Delivery } from '@gregor/client'
 
-/**
- * Operating systems limit the size of the environment, and a large record must not prevent the command from starting.
- */
+/** The size of the environment is limited, and a large record must not prevent the command from starting. */
 const BYTES_MAX = 32 << 10
 
 /** A worker started from within a job must not pass that job's variables on to its own commands. */
 export const isJobVariable = (name: string): boolean => /^GREGOR_(?:KEY|KEY_BASE64|HEADERS|HEADER_.*)$/.test(name)
 
-/** Returns the environment variables that describe a job to its command. */
 export function jobVariables(group: string, delivery: Delivery): Record<string, string> {
   const { topic, partition, offset, timestamp, deliveryCount } = delivery
   return {

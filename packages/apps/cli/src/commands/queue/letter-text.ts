@@ -4,7 +4,6 @@ import { table } from '../../format/table.ts'
 
 const CHARACTERS_MAX = 50
 
-/** If `notes` is given, the table gets an extra column. */
 export function lettersTable(letters: readonly LetterJson[], notes?: readonly string[]): string {
   const rows = letters.map(({ record, ...letter }, index) => {
     const content = record === null ? [null, '(gone)'] : [excerpt(record.key), excerpt(record.value)]

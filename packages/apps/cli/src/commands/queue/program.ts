@@ -13,7 +13,6 @@ export type Ending =
   | { readonly kind: 'time-limit' }
   | { readonly kind: 'not-started'; readonly why: string }
 
-/** The command that a worker runs for each job. */
 export interface Program {
   readonly name: string
   /** Never rejects. */

@@ -26,7 +26,6 @@ const NO_OFFSET = -1
  * finds a checkpoint reads from there to learn which jobs were already sent.
  */
 export class RedriveProgress {
-  /** The names of the jobs that interrupted runs have already sent. */
   readonly sentBefore = new Set<string>()
   readonly #session: Session
   readonly #mailbox: DeadLetterReader
@@ -56,10 +55,7 @@ export class RedriveProgress {
     for (const end of ends) this.#checkpoints.set(partitionText(end), end)
   }
 
-  /**
-   * Removes the checkpoints. Call this once the dead letters of all sent jobs are marked, including those of earlier
-   * runs.
-   */
+  /** Removes the checkpoints. Call this once all sent jobs, also those of earlier runs, are marked as redriven. */
   async finish(): Promise<void> {
     const cleared = Array.from(this.#checkpoints.values(), (at) => ({ ...at, offset: NO_OFFSET }))
     if (cleared.length > 0) await this.#mailbox.save(cleared)
@@ -81,10 +77,7 @@ export class RedriveProgress {
   }
 }
 
-/**
- * Waits until everything in the leader's log is readable, and returns the end offset. The last write of a killed run
- * may still be replicating.
- */
+/** Waits until the whole log is readable, because the last write of a killed run may still be replicating. */
 function settledEnd(session: Session, place: TopicPartition): Promise<number> {
   let awaited = Infinity
   return retry(session, async () => {

@@ -46,7 +46,7 @@ interface Planned {
 interface Sums extends Record<NonNullable<Planned['skipped']> | 'sent', number> {
   readonly topics: Set<string>
   readonly shown: Planned[]
-  /** The reason why the first rejected job was rejected. */
+  /** The error for the first rejected job. */
   refusal: string | undefined
 }
 
@@ -54,7 +54,6 @@ interface Sums extends Record<NonNullable<Planned['skipped']> | 'sent', number> 
 const lotMax = { letters: 500, bytes: 8 << 20 }
 const SHOWN_MAX = 20
 
-/** `gregor queue redrive GROUP`. */
 export async function redrive(session: Session, group: string, options: RedriveOptions): Promise<Report> {
   const mailbox = await DeadLetterReader.open(session, group)
   const executed = options.execute === true
@@ -81,7 +80,6 @@ export async function redrive(session: Session, group: string, options: RedriveO
   }
 }
 
-/** The state of one redrive run. */
 class Redrive {
   readonly sums: Sums = {
     sent: 0,
@@ -154,7 +152,6 @@ class Redrive {
     return this.#retentions.get(topic) ?? Infinity
   }
 
-  /** Appends the jobs to their original partitions. */
   async #send(lot: readonly Planned[]): Promise<void> {
     const timestamp = this.#session.clock.wallMs()
     const outgoing = []

@@ -18,7 +18,6 @@ interface Schedule {
 
 export type SendOptions = Omit<ProduceOptions, 'acks' | 'headersAt'> & Schedule
 
-/** `gregor queue send TOPIC [JOB...]`. */
 export async function sendJobs(
   session: TerminalSession,
   { topic, jobs }: { readonly topic: string; readonly jobs: readonly string[] },

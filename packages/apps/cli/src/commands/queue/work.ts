@@ -24,10 +24,7 @@ export interface WorkOptions extends WorkerOptions {
   readonly json?: boolean
 }
 
-/**
- * `gregor queue work TOPIC -- COMMAND`. Failed jobs do not affect the exit code. Only the job command writes to
- * standard output.
- */
+/** Failed jobs do not affect the exit code. Only the job command writes to standard output. */
 export async function work(
   session: Session,
   { topics, program }: { readonly topics: readonly string[]; readonly program: Program },

@@ -33,9 +33,7 @@ export interface WorkerParts {
   readonly isEmpty: () => Promise<boolean>
 }
 
-/**
- * Counts of attempts by result. `unconfirmed` means that the broker rejected the acknowledgement or did not respond.
- */
+/** Attempts by result. `unconfirmed` means that the broker rejected the acknowledgement or did not respond. */
 export type Tally = Record<'accepted' | 'released' | 'rejected' | 'unconfirmed', number>
 
 type WorkerSession = Pick<Session, 'clock' | 'pause' | 'remark' | 'stopping'>
@@ -46,10 +44,7 @@ const IDLE_CHECK_MS = 500
 /** A lock is renewed this many times per lock duration, so that one late renewal does not lose it. */
 const RENEWALS_PER_LOCK = 3
 
-/**
- * Acquires as many jobs as it can run concurrently, renews their locks while they run, and acknowledges each job when
- * it finishes.
- */
+/** Acquires only as many jobs as it can run concurrently, and renews their locks while they run. */
 export class Worker {
   readonly tally: Tally = { accepted: 0, released: 0, rejected: 0, unconfirmed: 0 }
   readonly #session: WorkerSession

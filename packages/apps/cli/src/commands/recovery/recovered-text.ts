@@ -3,7 +3,6 @@ import { printable, time } from '@gregor/base/format'
 import type { RecoveredTopic } from '@gregor/tier'
 import { table } from '../../format/table.ts'
 
-/** Renders one row for each partition. */
 export function partitionsTable(topics: readonly RecoveredTopic[]): string {
   const rows = topics.flatMap(({ name, partitions }) =>
     partitions.map(({ partition, startOffset, endOffset, bytes, newestMs }) => [

@@ -8,7 +8,6 @@ export interface WhyOptions {
   readonly group?: string
 }
 
-/** Explains a partition, a share group, or one record of a share group. */
 export async function explain(session: Session, name: string | undefined, { group }: WhyOptions): Promise<Report> {
   if (name === undefined) {
     if (group !== undefined) return whyQueue(session, { group })

@@ -23,7 +23,6 @@ export async function whyRecord(session: Session, question: InputOf<typeof expla
   return reportOf(json, [`${recordText(json)} in group ${json.group}: ${json.status}`, ...json.details])
 }
 
-/** Appends the missing reports and the findings to the text. */
 function reportOf(json: Pick<Queue, 'findings' | 'missing'>, lines: readonly string[]): Report {
   const { findings, missing } = json
   const gaps = missing.map((why) => `The leaders' reports are incomplete: ${why}`)

@@ -1,10 +1,7 @@
 import { SLICE_BYTES } from './slices.ts'
 
 interface ThrottlePolicy {
-  /**
-   * The fraction of the time that all console readers on a broker may use together. The rest is reserved for Kafka
-   * clients.
-   */
+  /** The fraction of time that all console readers on a broker may use together. The rest is for Kafka clients. */
   readonly share: number
   /** How much work is allowed before throttling starts. */
   readonly burstMs: number
@@ -13,15 +10,9 @@ interface ThrottlePolicy {
 
 /** The burst lets one page load unthrottled. */
 const alone: ThrottlePolicy = { share: 1 / 5, burstMs: 150, sliceBytes: SLICE_BYTES }
-/**
- * Applies while producers are active. Each slice delays concurrent requests, so slices must be rare enough not to
- * affect their p99 latency.
- */
+/** While producers are active, slices must be rare enough not to affect the p99 latency of their requests. */
 const withProducers: ThrottlePolicy = { ...alone, share: 1 / 30 }
-/**
- * A search runs for a long time, so it gets no burst, and slices small enough that their delay is lost in normal
- * latency variation.
- */
+/** A search runs for a long time, so it gets no burst, and slices too small to affect latency noticeably. */
 const searchWithProducers: ThrottlePolicy = { ...withProducers, burstMs: 0, sliceBytes: SLICE_BYTES / 4 }
 /** A slice that takes longer than this was waiting rather than working. */
 const SLICE_MS_MAX = 50
@@ -29,22 +20,17 @@ const SLICE_MS_MAX = 50
 export interface Worked {
   readonly startMs: number
   readonly endMs: number
-  /** The total number of records that the broker has received. */
   readonly recordsIn: number
   /** True if the reader has a filter. A reader without one stops after one page. */
   readonly isSearch: boolean
 }
 
-/** The delay and size for a reader's next slice. */
 export interface Pacing {
   readonly delayMs: number
   readonly sliceBytes: number
 }
 
-/**
- * Throttles readers in proportion to their work. Slices take longer on a busy broker, so readers are throttled more
- * there.
- */
+/** Throttles readers in proportion to their work, and therefore more on a busy broker, where slices take longer. */
 export class Throttle {
   /** The work allowed before the next delay. Negative if readers have exceeded their share. */
   #creditMs = alone.burstMs
@@ -70,9 +56,7 @@ export class ScanSlots {
   readonly #byUser = new Map<string, object>()
   readonly #replaced = new WeakSet<object>()
 
-  /**
-   * Acquires or keeps a slot, or returns the reason why the scan must stop. A user's newer scan replaces the older one.
-   */
+  /** Acquires or keeps a slot, or returns why the scan must stop. A user's newer scan replaces the older one. */
   claim(user: string, scan: object): 'replaced' | 'busy' | undefined {
     if (this.#replaced.has(scan)) return 'replaced'
     const seated = this.#byUser.get(user)

@@ -1,7 +1,6 @@
 import type { RecordRow, ScanOrder } from '../responses.ts'
 import { isEmpty, type Span } from './range.ts'
 
-/** The result of reading one end of a span. */
 export interface Finding {
   /** The matching rows, in scan order. */
   readonly rows: readonly RecordRow[]
@@ -33,10 +32,7 @@ interface Lane {
 export class Merge {
   readonly #lanes: ReadonlyMap<number, Lane>
   readonly #order: ScanOrder
-  /**
-   * The row limit for one read: twice a partition's even share, so that few rows are held back regardless of the
-   * partition count.
-   */
+  /** The row limit for one read: twice a partition's even share, so that few rows are held back. */
   readonly #share: number
   #room: number
   #reachedMs: number | undefined
@@ -66,7 +62,6 @@ export class Merge {
     })
   }
 
-  /** The span to read next, or undefined if the scan is complete. */
   wanted(): Wanted | undefined {
     const lane = this.isFull ? undefined : this.#first(hasMore)
     return lane && { span: lane.unread, rowsMax: Math.min(this.#room, this.#share + lane.shown) }

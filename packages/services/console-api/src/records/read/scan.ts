@@ -19,16 +19,13 @@ export interface Sifted extends Finding {
   readonly notes: readonly string[]
 }
 
-/** Reads and filters one slice. */
 export type Sift = (wanted: Wanted, order: ScanOrder) => Promise<Sifted>
 
 /** The minimum cost of a slice. Charging for empty slices guarantees that every scan ends. */
 const SLICE_COST_MIN = 1024
 const NOTES_MAX = 5
 
-/**
- * Scans a range slice by slice. It can be abandoned after any step, because each report contains the remaining range.
- */
+/** Scans a range slice by slice. It can be abandoned after any step, because each report has the remaining range. */
 export class Scan {
   readonly #plan: ScanPlan
   readonly #sift: Sift

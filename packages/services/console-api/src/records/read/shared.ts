@@ -3,15 +3,11 @@ import type { Part } from '@gregor/http'
 import { RecordProcess } from '../../io/record-process.ts'
 import { Throttle, ScanSlots } from './limits.ts'
 
-/** The state that all console readers on a broker share. */
 export interface Shared {
   readonly worker: RecordProcess
   readonly throttle: Throttle
   readonly slots: ScanSlots
-  /**
-   * Limits the slices in memory. Each principal has its own semaphore, so that a user who is throttled by a quota does
-   * not block other users.
-   */
+  /** Limits the slices in memory per principal, so that a user who is throttled by a quota does not block others. */
   readonly slices: KeyedSemaphore<string>
 }
 

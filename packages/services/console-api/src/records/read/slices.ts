@@ -2,10 +2,7 @@ import type { BatchHeader } from '@gregor/protocol'
 import type { ScanOrder } from '../responses.ts'
 import type { Span } from './range.ts'
 
-/**
- * The maximum size of one fetch, which the event loop handles in well under 5 ms. A larger batch is still returned in
- * full.
- */
+/** The event loop handles a fetch of this size in well under 5 ms. A larger batch is still returned in full. */
 export const SLICE_BYTES = 256 << 10
 
 interface Fetched {
@@ -20,7 +17,6 @@ interface Fetched {
 
 export type FetchBatches = (partition: number, offset: number, bytesMax: number) => Promise<Fetched>
 
-/** The raw batches that contain the records of a span. */
 export interface Slice {
   readonly span: Span
   readonly bytes: Buffer
@@ -33,7 +29,6 @@ const FIRST_STEP = 64
 const FILL = 0.8
 const GROWTH_MAX = 8
 
-/** Reads spans in slices, from either end. */
 export class Slicer {
   readonly #fetch: FetchBatches
   /** The estimated number of offsets per fetched byte, by partition. */
@@ -52,10 +47,7 @@ export class Slicer {
     return sliceOf(fetched, { ...span, to: Math.min(span.to, fetched.nextOffset) })
   }
 
-  /**
-   * Logs can only be read forwards, so this steps back by an estimate, and retries with a smaller step if the fetch
-   * does not reach the end of the span.
-   */
+  /** Logs are read forwards, so step back by an estimate, and retry with a smaller step if the fetch falls short. */
   async #last(span: Span, bytesMax: number): Promise<Slice> {
     const { partition, to } = span
     for (let step = (this.#stepsPerByte.get(partition) ?? FIRST_STEP / bytesMax) * bytesMax; ;) {

@@ -5,9 +5,7 @@ import { Scan, type Sift } from './scan.ts'
 const ROWS_MAX = 50
 const BYTES_MAX = 4 << 20
 
-/**
- * Follows the ends of partitions. For a burst, it returns only the newest records and the range of the skipped ones.
- */
+/** Follows the ends of partitions. In a burst, it returns only the newest records and the range that it skipped. */
 export class Tail {
   readonly #positions: Map<number, number>
   readonly #sift: Sift
@@ -23,7 +21,6 @@ export class Tail {
     return positionsText(this.#positions)
   }
 
-  /** Follows a new partition from its first record. */
   add(partition: number): void {
     if (!this.#positions.has(partition)) this.#positions.set(partition, 0)
   }

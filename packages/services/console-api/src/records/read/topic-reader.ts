@@ -23,10 +23,7 @@ const SCHEMAS_MAX = 500
 const BATCH_BYTES_MAX = 128 << 20
 const unthrottled: Pacing = { delayMs: 0, sliceBytes: SLICE_BYTES }
 
-/**
- * Reads a topic's records for one request. It fetches slices, decodes them in the worker thread, and throttles between
- * slices.
- */
+/** Reads a topic for one request: fetches slices, decodes them in the worker, and throttles between them. */
 export class TopicReader {
   readonly #request: HttpRequest
   readonly #topic: string
@@ -34,10 +31,7 @@ export class TopicReader {
   readonly #readAs: Task['readAs']
   readonly #slicer: Slicer
   readonly #schemas = new Map<string, KnownSchema>()
-  /**
-   * The partitions that were read at least once. First reads are not throttled, because no row can be shown until all
-   * of them are done.
-   */
+  /** The partitions read so far. First reads are not throttled, because no row can be shown until all are done. */
   readonly #begun = new Set<number>()
   #pacing = unthrottled
 
@@ -67,7 +61,7 @@ export class TopicReader {
     return this.#shared.slices.of(caller.principal).run(async () => {
       const startMs = node.clock.monotonicMs()
       const slice = await this.#slicer.next(span, order, this.#pacing.sliceBytes)
-      // The slice is held both here and in the worker thread.
+      // The slice is held both here and in the worker process.
       const heldBytes = 2 * slice.bytes.length
       node.memory.answers.take(heldBytes)
       try {
@@ -90,10 +84,7 @@ export class TopicReader {
     })
   }
 
-  /**
-   * Only the worker sees which schemas the records refer to, so the job is repeated as long as it discovers schemas
-   * that the registry has.
-   */
+  /** Only the worker sees which schemas the records use, so the job is repeated until it finds no new ones. */
   async #work(job: Job, slice: Slice): Promise<JobResults[Job['kind']]> {
     if (this.#schemas.size > SCHEMAS_MAX) this.#schemas.clear()
     const bytesMax = Math.min(BATCH_BYTES_MAX, this.#request.node.memory.answers.bytesMax)

@@ -13,7 +13,6 @@ export interface Decoded extends Pick<Datum, 'schemaId' | 'note'> {
   readonly data: Buffer
   /** Empty for hex, which is generated on demand up to the required length. */
   readonly text: string
-  /** The name of the Protobuf message type. */
   readonly message?: string | undefined
   /** The base64 payload, if encoding `text` would produce different bytes. */
   readonly original?: string | undefined

@@ -9,7 +9,6 @@ export interface Filter {
   /** Case-insensitive text, `"text"`, `field.path = value` or `/pattern/`. An empty string matches everything. */
   readonly search: string
   readonly scope: (typeof filterScopes)[number]
-  /** Matches only records with exactly this key. */
   readonly key?: string | undefined
 }
 

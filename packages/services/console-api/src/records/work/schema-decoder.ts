@@ -5,7 +5,6 @@ import type { Decoded } from './decode.ts'
 
 export type Engine = Pick<typeof SchemaEngine, 'compileCodec' | 'inspectSchema'>
 
-/** A schema from the registry, or the reason why it is unavailable. */
 export type KnownSchema = Result<
   {
     readonly id: number
@@ -58,7 +57,6 @@ export class Codecs {
 
 const WANTED_MAX = 16
 
-/** Decodes with the known schemas, and records which unknown schemas it needs. */
 export class SchemaDecoder {
   readonly #known: KnownSchemas
   readonly #codecs: Codecs | undefined
@@ -70,10 +68,7 @@ export class SchemaDecoder {
     this.#codecs = codecs
   }
 
-  /**
-   * Only the most frequently referenced unknown schemas, because binary numbers can look like a different schema id in
-   * every record.
-   */
+  /** Only the most frequent unknown schemas, because binary numbers can look like a new schema id in every record. */
   get wanted(): SchemaTag[] {
     const missed = [...this.#missed.values()].toSorted((a, b) => b.times - a.times)
     return missed.slice(0, WANTED_MAX).map(({ tag }) => tag)

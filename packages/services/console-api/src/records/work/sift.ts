@@ -19,7 +19,6 @@ const HEADERS_MAX = 10_000
 export interface SiftOptions {
   readonly order: ScanOrder
   readonly rowsMax: number
-  /** The limit for the decompressed size of one batch. */
   readonly batchBytesMax: number
   readonly decode: Decode
   readonly matches: Matches
@@ -65,7 +64,6 @@ export function sift(slice: Slice, { order, rowsMax, batchBytesMax, decode, matc
 export const batchesIn = ({ bytes, positions }: Slice): BatchHeader[] =>
   positions.map((at) => readBatchHeader(bytes, at))
 
-/** Returns the records of a batch that are within the slice's span. */
 export function recordsIn({ bytes, span }: Slice, batch: BatchHeader, bytesMax: number): ReturnType<typeof openBatch> {
   const opened = openBatch(bytes, batch, { bytesMax, headersMax: HEADERS_MAX })
   return { bytes: opened.bytes, records: within(opened.records, span) }

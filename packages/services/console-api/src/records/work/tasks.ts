@@ -40,13 +40,10 @@ export interface Done {
 
 let codecs: Codecs | undefined
 
-/**
- * Runs any job that decodes records. Producers control how long decoding takes, so this must run in a worker thread.
- */
+/** Producers control how long decoding takes, so this must run in the worker. */
 export async function runTask(task: Task): Promise<Done> {
   await prepareZstd()
-  // Load the schema formats only if needed, because loading takes longer than decoding a page of records without
-  // schemas.
+  // Load the schema formats only if needed, because that takes longer than decoding a page without schemas.
   if ([...task.schemas.values()].some((schema) => schema.ok))
     codecs ??= new Codecs(await import('@gregor/schemas/engine'))
   const schemas = new SchemaDecoder(task.schemas, codecs)

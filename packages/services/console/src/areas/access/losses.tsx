@@ -18,10 +18,7 @@ interface Change {
   readonly user?: string
 }
 
-/**
- * `isPending` blocks the action until the lost permissions are shown, or until it is clear that they cannot be
- * determined.
- */
+/** `isPending` blocks the action until the lost permissions are shown, or the request for them has failed. */
 export function useLosses(change: Change | undefined): Preview<AccessLossesResponse> & { readonly isPending: boolean } {
   const preview = usePreview<AccessLossesResponse>('access/losses', change)
   return { ...preview, isPending: !preview.isCurrent && preview.error === undefined }

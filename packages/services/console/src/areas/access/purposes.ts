@@ -11,10 +11,7 @@ export interface Need extends Permission {
   readonly isOptional?: true
 }
 
-/**
- * The minimum permissions for each purpose. Read and Write imply Describe, and idempotence needs no separate permission
- * (KIP-679).
- */
+/** The minimum permissions for each purpose. Read and Write imply Describe, and idempotence needs none (KIP-679). */
 export const needs: Readonly<Record<Exclude<Purpose, 'custom'>, readonly Need[]>> = {
   reads: [
     { operation: 'Read', resource: 'topic' },
@@ -28,7 +25,6 @@ export const needs: Readonly<Record<Exclude<Purpose, 'custom'>, readonly Need[]>
   ]
 }
 
-/** The form's values as typed. */
 export interface GrantForm {
   readonly who: string
   readonly names: Readonly<Partial<Record<AclResourceKind, string>>>

@@ -5,7 +5,6 @@ import type { Permission } from './purposes.ts'
 import { PermissionFields } from './right-fields.tsx'
 import { knownPrincipals } from './rules.ts'
 
-/** Checks a single permission, such as whether alice may write to orders. */
 export function Question({ access }: { readonly access: AccessResponse }) {
   const who = useSignal('')
   const permission = useSignal<Permission>({ operation: 'Write', resource: 'topic' })

@@ -6,7 +6,6 @@ import { kinds } from './rules.ts'
 
 const resources = Object.entries(kinds).map(([kind, { words }]) => [kind as AclResourceKind, words] as const)
 
-/** Selects a resource type and one of its operations. */
 export function PermissionFields({
   permission,
   withAll = false

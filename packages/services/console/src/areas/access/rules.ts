@@ -78,7 +78,6 @@ export function aclCommands(verb: 'add' | 'remove', acls: readonly AclRow[]): st
   })
 }
 
-/** Returns all principals named by users or ACLs, in the form that a user would type. */
 export function knownPrincipals({ users, acls }: AccessResponse): string[] {
   const principals = new Set([...users.map(({ name }) => `User:${name}`), ...acls.map(({ principal }) => principal)])
   return Array.from(principals, (principal) => principal.replace(/^User:(?!.*:)/s, '')).sort()

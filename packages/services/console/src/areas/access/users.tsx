@@ -98,10 +98,7 @@ function Permissions({ access, name }: { readonly access: AccessResponse; readon
 
 interface DeletedUser {
   readonly name: string
-  /**
-   * The ACLs that can be deleted with the user. Empty for the caller's own user, who can make no further changes once
-   * deleted.
-   */
+  /** The ACLs that can be deleted with the user. Empty for the caller, who can change nothing once deleted. */
   readonly acls: readonly AclRow[]
 }
 

@@ -2,7 +2,6 @@ import type { ConfigRow } from '@gregor/console-api/responses'
 import { Text } from '../../ui/index.ts'
 import { amountText } from './amounts.ts'
 
-/** Shows the exact value and its human-readable form. */
 export function ConfigValue({ config, value }: { readonly config: ConfigRow; readonly value: string | null }) {
   if (config.isSecret) return <span class="muted">hidden</span>
   if (value === null || value === '') return <span class="muted">{value === null ? 'not set' : 'empty'}</span>

@@ -1,6 +1,5 @@
 import { Callout, Sentence } from '../../ui/index.ts'
 
-/** Explains why a list that is gathered from all brokers may be missing rows. */
 export function Incomplete({ reasons }: { readonly reasons: readonly string[] }) {
   if (reasons.length === 0) return null
   return (

@@ -16,7 +16,6 @@ import {
 import { partitionName } from './offsets.ts'
 import { PartitionStory } from './share.tsx'
 
-/** Shows the state of one record in a share group. The query is stored in the URL. */
 export function LookUp({ group: { id, partitions } }: { readonly group: GroupResponse }) {
   const chosen = partitions.find((row) => partitionName(row) === query.value.get('partition')) ?? partitions[0]
   const typed = query.value.get('offset') ?? ''

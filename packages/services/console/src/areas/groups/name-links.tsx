@@ -1,6 +1,5 @@
 import { countText, path, Text } from '../../ui/index.ts'
 
-/** Links to the first few topics or groups of a list. */
 export function NameLinks({
   area,
   names,

@@ -10,7 +10,6 @@ const states = Object.entries({
   archiving: 'Being dead-lettered'
 }) as [keyof DeliveryCounts, string][]
 
-/** Shows the delivery state of a share group's records across all leaders, and the group's dead-letter topic. */
 export function Deliveries({ partitions, missing, deadLetters }: ShareGroupFacts) {
   const total = (state: keyof DeliveryCounts) =>
     partitions.length === 0 ? <Dash /> : countText(partitions.reduce((sum, { counts }) => sum + counts[state], 0))

@@ -36,9 +36,7 @@ function Lag({ lag, scheduled }: BehindProps) {
   )
 }
 
-/**
- * The age of the oldest unread record. For a share group, the age of the oldest record that is waiting for a worker.
- */
+/** The age of the oldest unread record or, for a share group, of the oldest record waiting for a worker. */
 export function Behind({ lag, lagSeconds, isPartial = false, scheduled }: BehindProps) {
   if (lag === null) return <Dash />
   if (lagSeconds === null || (lagSeconds === 0 && isPartial)) return <span class="muted">Unknown</span>

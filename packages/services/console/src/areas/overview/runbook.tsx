@@ -6,10 +6,7 @@ declare const RUNBOOKS: readonly [name: string, markdown: string][]
 
 const runbooks = new Map(RUNBOOKS)
 
-/**
- * Markdown libraries produce HTML, which the content security policy rejects. Runbooks use only the syntax handled
- * here.
- */
+/** Markdown libraries produce HTML, which the content security policy rejects. Runbooks use only this subset. */
 export function Runbook({ name }: { readonly name: string }) {
   const text = runbooks.get(name)
   if (text === undefined) return <p>There is no such runbook.</p>

@@ -47,7 +47,6 @@ function Trend({ measure, values }: { readonly measure: Measure; readonly values
   )
 }
 
-/** Splits the values into runs of points without gaps. */
 function runsOf(values: Values, top: number): [x: number, y: number][][] {
   const runs: [number, number][][] = [[]]
   for (const [index, value] of values.entries()) {

@@ -19,7 +19,6 @@ export function DatumText({ datum, keepLines = false }: { readonly datum: Datum;
 /** Highlighting longer texts would create too many DOM elements. */
 const MARKED_LENGTH_MAX = 30_000
 
-/** Highlights the names of JSON fields. */
 function withNames(json: string) {
   if (json.length > MARKED_LENGTH_MAX) return json
   return json
@@ -27,7 +26,6 @@ function withNames(json: string) {
     .map((part) => (/^".*":$/.test(part) ? <span class="json-name">{part}</span> : part))
 }
 
-/** Shows a key or value on one line, with the reason if it could not be decoded. */
 export function DatumLine({ datum }: { readonly datum: Datum }) {
   return (
     <>

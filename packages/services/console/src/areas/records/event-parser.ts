@@ -4,10 +4,7 @@ export interface StreamEvent {
   readonly data: string
 }
 
-/**
- * Parses the broker's server-sent events, whose data is always one line. `EventSource` can neither POST nor report why
- * it failed.
- */
+/** Parses the broker's one-line server-sent events. `EventSource` can neither POST nor report why it failed. */
 export class EventParser {
   #begun = ''
 

@@ -31,7 +31,6 @@ const pauses: Partial<Record<NonNullable<SearchState['stop']>, string>> = {
   busy: 'paused because two other searches are running on this broker'
 }
 
-/** Shows one page of the records in a range. */
 export function Found({ topic, question, range }: Props) {
   const identity = JSON.stringify([question, range])
   const search = useMemo(() => new Search(topic.name, question, range ?? ''), [identity])

@@ -16,9 +16,7 @@ interface TailState {
 
 const LINES_MAX = 1000
 
-/**
- * Shows records as they arrive. A paused or hidden tab closes its connection, and later resumes from the same position.
- */
+/** A paused or hidden tab closes its connection, and later resumes from the same position. */
 export function Live({ topic, question }: { readonly topic: TopicSummary; readonly question: Question }) {
   const identity = JSON.stringify(question)
   const state = useMemo(() => signal<TailState>({ lines: [], notes: [], seen: 0 }), [identity])

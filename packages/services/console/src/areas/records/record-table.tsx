@@ -25,13 +25,11 @@ import { Resend } from './resend.tsx'
 
 type Skipped = NonNullable<TailProgress['skipped']>
 
-/** A record, or a marker for the records that a live tail skipped. */
 export type Line = RecordRow | Skipped
 
 interface Props {
   readonly topic: TopicSummary
   readonly rows: readonly Line[]
-  /** Called when a row is opened or selected. */
   readonly onTouch?: () => void
 }
 

@@ -7,9 +7,7 @@ interface Streams {
   readonly tail: TailProgress
 }
 
-/**
- * Yields the events of a stream. The reader stops after the last event, so reaching the end of the stream is a failure.
- */
+/** The caller stops after the last event, so reaching the end of the stream is a failure. */
 export async function* eventsOf<Kind extends keyof Streams>(
   kind: Kind,
   topic: string,

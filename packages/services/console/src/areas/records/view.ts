@@ -41,7 +41,6 @@ export const formatsOf = (topic: string) => ({
   valueAs: readAs(topic, 'value').value
 })
 
-/** Converts the view to the parameters of the range, scan and tail routes. */
 export function questionOf(topic: string, view: View) {
   const { from, at } = view
   return {

@@ -13,7 +13,6 @@ const CONTEXT_LINES = 8
 /** The cost is quadratic in this number. Beyond it, the whole schema is shown as replaced. */
 const MAX_EDIT_LENGTH = 1000
 
-/** Returns a line diff of two schemas, with long runs of unchanged lines collapsed. */
 export function changedLines(before: Compared, after: Compared): ChangedLine[] {
   const [older, newer] = [linesOf(before), linesOf(after)]
   const changes = diffArrays(older, newer, { maxEditLength: MAX_EDIT_LENGTH, comparator: isSame })

@@ -16,7 +16,6 @@ import {
 
 const HOUR_MS = 3_600_000
 
-/** The config that each choice sets. */
 const keeping = [
   ['', 'Cluster default'],
   [`retention.ms=${HOUR_MS}`, 'For an hour'],

@@ -52,7 +52,6 @@ export function LastWrite({ figures }: Props) {
   return ms < 0 ? <span class="muted">no records</span> : <Ago ms={ms} />
 }
 
-/** Links to the groups that are furthest behind. */
 export function Readers({ figures, max }: Props & { readonly max: number }) {
   const groups = figures?.groups
   if (groups == null) return <Unknown />

@@ -24,7 +24,6 @@ interface Props {
   readonly children: (topic: TopicSummary) => ComponentChildren
 }
 
-/** The header and tabs that all pages of a topic share. */
 export function TopicPage({ name, children }: Props) {
   const resource = useResource<TopicSummary>(path`topics/${name}`)
   const topic = resource.data
