@@ -11,7 +11,7 @@ const batchAt = (offset: number): Buffer => {
 
 test.each([
   ['a value', (batch: Buffer) => (batch[batch.length - 2]! ^= 8)],
-  ['the flag of control batches', (batch: Buffer) => (batch[BATCH.ATTRIBUTES + 1]! ^= 0x20)]
+  ['the control flag', (batch: Buffer) => (batch[BATCH.ATTRIBUTES + 1]! ^= 0x20)]
 ])('returns the records before a batch with a flipped bit in %s, and then fails', async (_, flip) => {
   const batches = [0, 1, 2].map(batchAt)
   flip(batches[1]!)

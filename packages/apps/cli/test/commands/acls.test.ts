@@ -110,7 +110,7 @@ describe('gregor acls', () => {
     [['fly'], onOrders, 'operation fly: expected one of All, Read'],
     [['read'], { host: '*' }, 'name one resource'],
     [['read'], { ...onOrders, group: 'g' }, 'name one resource']
-  ])('rejects %j on %j', async (operations, options, problem) => {
+  ])('rejects the operations %j with the options %j', async (operations, options, problem) => {
     await expect(addAcls(fakeSession(), 'alice', operations, options)).rejects.toThrow(problem)
   })
 })

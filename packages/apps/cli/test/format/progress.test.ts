@@ -10,6 +10,6 @@ test.each([
   [{ done: 12, total: 10, elapsedMs: 1000 }, '[########################] 100 %, 12 of 10 records, 12/s'],
   [{ done: 3000, total: undefined, elapsedMs: 1500 }, '3,000 records, 2,000/s'],
   [{ done: 3000, total: 0, elapsedMs: 1500 }, '3,000 records, 2,000/s']
-])('%o reads', (progress, line) => {
+])('formats the progress %o as a line', (progress, line) => {
   expect(progressLine(progress)).toBe(line)
 })

@@ -11,23 +11,23 @@ const open = (...words: string[]) => openProgram(words, { keepsOutputFree: false
 const job = { value: Buffer.alloc(0), variables: {}, timeLimitMs: undefined }
 const shell = async (line: string, input = {}) => (await open('sh', '-c', line)).run({ ...job, ...input })
 
-test('a command gets the value byte for byte, and its variables', async () => {
+test('passes the value unchanged on standard input, and the variables in the environment', async () => {
   const value = Buffer.from([0, 10, 255])
   const variables = { OUT: join(directory, 'value') }
   expect(await shell('cat >"$OUT"', { value, variables })).toEqual({ kind: 'exit', status: 0 })
   expect(readFileSync(variables.OUT)).toEqual(value)
 })
 
-test('a command need not read its input', async () => {
+test('reports the exit status of a command that does not read its input', async () => {
   expect(await shell('exit 65', { value: Buffer.alloc(1 << 20) })).toEqual({ kind: 'exit', status: 65 })
 })
 
-test('a signal and the time limit are told apart', async () => {
+test('distinguishes a signal from the time limit', async () => {
   expect(await shell('kill -KILL $$')).toEqual({ kind: 'signal', signal: 'SIGKILL' })
   expect(await shell('trap "exit 0" TERM; sleep 30 & wait', { timeLimitMs: 100 })).toEqual({ kind: 'time-limit' })
 })
 
-test('what cannot be started is refused before any job', async () => {
+test('rejects a program that cannot be started before it runs any job', async () => {
   const script = join(directory, 'script')
   await expect(open('no-such-program')).rejects.toThrow('there is no program "no-such-program" in PATH')
   await expect(open('echo hello')).rejects.toThrow("write -- sh -c '…'")
@@ -38,7 +38,7 @@ test('what cannot be started is refused before any job', async () => {
   await expect(open(`${script}.dos`)).rejects.toThrow(String.raw`names "/bin/sh\r"`)
 })
 
-test('a program that has vanished is not a job that has failed', async () => {
+test('reports a deleted program as not started rather than as a failed job', async () => {
   const script = join(directory, 'vanishing')
   writeFileSync(script, '#!/bin/sh\n', { mode: 0o755 })
   const program = await open(script)

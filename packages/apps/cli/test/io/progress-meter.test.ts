@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { ProgressMeter } from '../../src/io/progress-meter.ts'
 
-test('a meter says nothing of what is over soon, redraws now and then, and leaves nothing behind', () => {
+test('the meter appears only after a second, limits its redraw rate, and clears its line', () => {
   let nowMs = 0
   const written: string[] = []
   const meter = new ProgressMeter({ write: (text: string) => written.push(text) > 0 }, () => nowMs)

@@ -8,7 +8,7 @@ function statusLine(isTTY: boolean) {
   return { written, clock, line: new StatusLine(output, () => clock.nowMs) }
 }
 
-test('in a terminal each line replaces the one before, and fits the width', () => {
+test('in a terminal, each status replaces the previous one and is truncated to the width', () => {
   const { written, line } = statusLine(true)
   line.show('0123456789')
   line.show('next')
@@ -17,7 +17,7 @@ test('in a terminal each line replaces the one before, and fits the width', () =
   expect(written).toEqual(['\r\u001B[K012345678', '\r\u001B[Knext', '\r\u001B[K'])
 })
 
-test('elsewhere there is a line a minute', () => {
+test('outside a terminal, one status line is printed per minute', () => {
   const { written, line, clock } = statusLine(false)
   for (clock.nowMs = 0; clock.nowMs < 120_000; clock.nowMs += 2000) line.show(`at ${clock.nowMs}`)
   line.clear()

@@ -65,7 +65,7 @@ describe('missing facts', () => {
     )
   })
 
-  test('include the metrics of a running broker that reports no vitals', () => {
+  test('are reported for a running broker that sends no vitals', () => {
     const status = { clock: { aheadMs: 0, uncertainMs: 500 }, shortages: [], certificateDays: [] }
     const brokers = [1, 2, 3, 4].map((id) => broker(id, { status }))
     expect(reported({ brokers })).toEqual([
@@ -176,7 +176,7 @@ describe('brokers', () => {
     })
   })
 
-  test('names the brokers whose port for other nodes is open', () => {
+  test('names the brokers whose inter-node listener is not secured', () => {
     expect(reported(withBroker(probe({ hasOpenNodePort: true })))).toEqual([
       expect.stringMatching(/^remark: client listeners are secured, .* broker 1 in plaintext:/)
     ])
@@ -315,7 +315,7 @@ describe('quorum', () => {
     ])
   })
 
-  test('remarks on an even number of voters', () => {
+  test('reports an even number of voters as a remark', () => {
     expect(reported(withQuorum(member(1), member(2)))).toEqual([
       expect.stringMatching(/^remark: the quorum has 2 voters/)
     ])
@@ -371,7 +371,7 @@ describe('groups', () => {
     ['ignores a group that was abandoned days ago', { growth: 500, lagSeconds: 300_000, state: 'Empty' }, []]
   ])('%s', (_, change, expected) => expect(titles(of({ ...billing, ...change }))).toEqual(expected))
 
-  test('does not pass a group whose unread records have an unknown age', () => {
+  test('does not report a group as healthy if the age of its unread records is unknown', () => {
     expect(incomplete(of({ ...billing, lagSeconds: null }))).toEqual(['remark: not-checked groups'])
   })
 

@@ -66,7 +66,7 @@ If this attempt fails, the record is delivered again.`)
     expect(explanation(from(report(status)))).toContain(words)
   })
 
-  test('covers offsets outside the log', () => {
+  test('explains offsets that are outside the log', () => {
     expect(explanation({}, { logEnd: 17 })).toContain('there is no such record yet')
     expect(explanation({}, { logStart: 18 })).toContain('it is deleted')
   })
@@ -82,7 +82,7 @@ If this attempt fails, the record is delivered again.`)
 
   test('says that no worker holds the record only if the leader responded', () => {
     expect(explanation({})).toContain('No worker holds it')
-    expect(explanation({ reports: { partitions: [], missing: ['no answer'] } })).not.toContain('No worker holds it')
+    expect(explanation({ reports: { partitions: [], missing: ['no response'] } })).not.toContain('No worker holds it')
   })
 })
 

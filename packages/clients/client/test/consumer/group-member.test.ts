@@ -77,7 +77,6 @@ function scripted(script: readonly Answer[], { served = [ConsumerGroupHeartbeatA
   return { member, beats, remarks, suspend }
 }
 
-/** Lets pending callbacks run. */
 const settled = () => new Promise((resolve) => setImmediate(resolve))
 
 describe('GroupMember', () => {

@@ -21,7 +21,7 @@ test.each<[Values, Partial<PartitionFacts>, string]>([
   [{ 'min.insync.replicas': 3 }, { inSync: 2 }, '1 partition will reject writes'],
   [{ 'min.insync.replicas': 3 }, {}, 'as soon as one replica is unavailable'],
   [{ 'unclean.leader.election.enable': true }, {}, 'then lost']
-])('%j on %j says "%s"', (change, facts, text) => {
+])('the change %j to a topic with %j is previewed as "%s"', (change, facts, text) => {
   expect(told(change, facts)).toContain(text)
 })
 

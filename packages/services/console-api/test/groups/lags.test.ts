@@ -15,7 +15,7 @@ test('an unknown lag is never reported as up to date', () => {
   expect(groupRow({ id: 'g', state: 'Empty', type: 'classic', ...total })).toMatchObject({ lag: '0', isPartial: true })
 })
 
-test("a topic's readers are listed with their lag in that topic only", () => {
+test("a topic's consumer groups are listed with their lag in that topic only", () => {
   const readers = readersByTopic([
     { id: 'billing', partitions: [behind('orders', 1, 1), behind('refunds', 50, 900)] },
     { id: 'search', partitions: [behind('orders', 7, 30)] }

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { indented } from '../../src/schemas/indented.ts'
 
-test('each field gets a line, and numbers and the order of keys stay as written', () => {
+test('puts each field on its own line, and preserves numbers and key order', () => {
   expect(
     indented('{"fields":[{"type":["long","null"],"default":9007199254740993},{"b":1.10,"1":{}}]}').split('\n')
   ).toEqual([
@@ -14,6 +14,6 @@ test('each field gets a line, and numbers and the order of keys stay as written'
   ])
 })
 
-test('what is no JSON, or too deep, stays as it is', () => {
+test('leaves text unchanged if it is not JSON or is nested too deeply', () => {
   for (const text of ['{"a"', '['.repeat(5000) + ']'.repeat(5000)]) expect(indented(text)).toBe(text)
 })

@@ -12,7 +12,7 @@ test.each([
   ['/a/x%2Fy%20z/versions', '/a/{name}/versions', { name: 'x/y z' }],
   ['/a/..', '/a/{name}', { name: '..' }],
   ['/a/x%2Fy/z', '/a/{rest*}', { rest: 'x%2Fy/z' }]
-])('%s matches %s', (path, pattern, values) => {
+])('the path %s matches the route %s', (path, pattern, values) => {
   const { route, params } = router.find('GET', path)
   expect([route.path, Object.fromEntries(params)]).toEqual([pattern, values])
 })
@@ -22,7 +22,7 @@ test.each([
   ['GET', '/a', { status: 404 }],
   ['PUT', '/a/x', { status: 405, headers: { allow: 'GET' } }],
   ['GET', '/a/100%', { status: 400 }]
-])('%s %s is rejected', (method, path, error) => {
+])('rejects the request %s %s', (method, path, error) => {
   expect(() => router.find(method, path)).toThrow(expect.objectContaining(error))
 })
 

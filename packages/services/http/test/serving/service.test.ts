@@ -42,7 +42,7 @@ test('a broker that is not ready serves only the console, and only if the cluste
   })
 })
 
-describe('a body', () => {
+describe('a request body', () => {
   const nested = (levels: number): string => '['.repeat(levels) + ']'.repeat(levels)
 
   test('that is compressed is rejected instead of being treated as data', async () => {
@@ -98,7 +98,7 @@ describe('a stream', () => {
     const [first] = await Promise.all([openHttp(`${url}/tail`), openHttp(`${url}/tail`)])
     expect(await ask('/tail')).toMatchObject({ status: 503, headers: { 'retry-after': '1' } })
     first.destroy()
-    await until('there is room', async () => (await status('/tail', { method: 'HEAD' })) === 200)
+    await until('a stream slot is free', async () => (await status('/tail', { method: 'HEAD' })) === 200)
   })
 
   test('waits for a client that does not read, and counts unsent data as used memory', async () => {

@@ -29,7 +29,6 @@ class FakeCluster {
   offsets: Readonly<Record<number, number>> = {}
   /** The replicas for which the controller finds no target. */
   stuck: readonly object[] = []
-  /** Runs during each pause. */
   onPause = (): void => {
     if (!this.moves) return
     this.copied += 250

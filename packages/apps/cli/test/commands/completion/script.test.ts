@@ -7,7 +7,7 @@ import { addOperatorCommands } from '../../../src/index.ts'
 const program = new Command('gregor').description('all').option('--version')
 addOperatorCommands(program)
 
-/** What bash offers for a line of words, the last one not finished. */
+/** Returns bash's completions for a command line whose last word is incomplete. */
 function offered(...words: readonly string[]): string[] {
   const script = `${completionScript(program, 'bash')}
 COMP_WORDS=(${words.map((word) => `'${word}'`).join(' ')}); COMP_CWORD=${words.length - 1}; _gregor
@@ -36,14 +36,14 @@ test.each([
   [['gregor', 'why', 'orders-0', '--j'], ['--json']],
   [['gregor', 'brokers', '--j'], ['--json']],
   [['gregor', 'log', 'dump', 'x'], []]
-])('bash: after %j come %j', (words, expected) => {
+])('bash completes %j with %j', (words, expected) => {
   expect(offered(...words)).toEqual(expected)
 })
 
-/** Whether a shell is on this machine; where it is not, says so. */
+/** Returns whether a shell is installed, and logs a notice if it is not. */
 function hasShell(shell: string): boolean {
   const present = spawnSync(shell, ['--version'], { stdio: 'ignore' }).error === undefined
-  if (!present) console.info(`${shell} is not on this machine: its completion was not tried`)
+  if (!present) console.info(`${shell} is not installed, so its completion was not tested`)
   return present
 }
 
@@ -53,7 +53,7 @@ function said(shell: string, script: string): string[] {
   return stdout.split('\n').filter(Boolean)
 }
 
-test('fish offers the same', () => {
+test('fish completes commands, options and option values', () => {
   if (!hasShell('fish')) return
   const offers = (line: string) =>
     said('fish', `${completionScript(program, 'fish')}\ncomplete -C '${line}'`).map((item) => item.split('\t')[0] ?? '')
@@ -63,9 +63,9 @@ test('fish offers the same', () => {
   expect(offers('gregor produce --compression ').toSorted()).toEqual(['gzip', 'lz4', 'none', 'snappy', 'zstd'])
 })
 
-test('zsh offers the same', () => {
+test('zsh completes commands, options and option values', () => {
   if (!hasShell('zsh')) return
-  // The two functions of its completion system that the script calls print what they would offer.
+  // Stubs for the functions of zsh's completion system print the candidates.
   const offers = (...words: readonly string[]) =>
     said(
       'zsh',
@@ -80,7 +80,7 @@ _gregor`
   expect(offers('gregor', 'produce', '--compression', '')).toEqual(['none', 'gzip', 'snappy', 'lz4', 'zstd'])
 })
 
-test('quotes and colons in a description do not break out of it', () => {
+test('escapes quotes and colons in descriptions', () => {
   const odd = new Command('gregor')
   odd
     .command('a')

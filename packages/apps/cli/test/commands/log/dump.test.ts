@@ -44,8 +44,8 @@ const commit = buildEndTransactionBatch({
 setBaseOffset(commit, 0, 2)
 const segment = Buffer.concat([first, commit])
 
-describe('a segment', () => {
-  test('batch by batch, with what each header says', async () => {
+describe('dumping a segment', () => {
+  test('lists each batch with its header fields', async () => {
     const { json, text, healthy } = await dump('00000000000000000000.log', segment)
     expect(healthy).toBe(true)
     expect(json).toMatchObject({
@@ -61,7 +61,7 @@ describe('a segment', () => {
     expect(text).toContain('every CRC is correct')
   })
 
-  test('with its records, and what a marker means', async () => {
+  test('lists the records and the type of each transaction marker', async () => {
     const { json, text } = await dump('00000000000000000000.log', segment, true)
     const [data, marker] = json['batches'] as { records: object[] }[]
     expect(data!.records).toEqual([
@@ -72,7 +72,7 @@ describe('a segment', () => {
     expect(text).toContain('    2 2023-11-14T22:13:20.001Z commit marker')
   })
 
-  test('one wrong bit is told', async () => {
+  test('reports a flipped bit as a CRC error', async () => {
     const damaged = Buffer.from(segment)
     damaged[first.length - 1]! ^= 1
     const { json, text, healthy } = await dump('00000000000000000000.log', damaged, true)
@@ -81,7 +81,7 @@ describe('a segment', () => {
     expect(text).toContain('1 CRC WRONG')
   })
 
-  test('where the last write is torn is told', async () => {
+  test('reports the position of a torn write at the end', async () => {
     const { json, text, healthy } = await dump('00000000000000000000.log', segment.subarray(0, -5))
     expect(healthy).toBe(false)
     expect(json).toMatchObject({ whole: false, endPosition: first.length })
@@ -89,7 +89,7 @@ describe('a segment', () => {
   })
 })
 
-describe('an index', () => {
+describe('dumping an index', () => {
   function offsets(...entries: readonly [number, number][]): Buffer {
     const bytes = Buffer.alloc(entries.length * 8)
     for (const [at, [offset, position]] of entries.entries()) {
@@ -99,7 +99,7 @@ describe('an index', () => {
     return bytes
   }
 
-  test('of offsets, from the base that its name has; room at its end is no entry', async () => {
+  test('adds the base offset from the file name, and ignores preallocated space', async () => {
     const content = Buffer.concat([offsets([5, 100], [9, 200]), Buffer.alloc(80)])
     const { json, text, healthy } = await dump('00000000000000001000.index', content)
     expect(json).toMatchObject({
@@ -113,13 +113,13 @@ describe('an index', () => {
     expect(healthy).toBe(true)
   })
 
-  test('that does not ascend, or ends in the middle of an entry, is damaged', async () => {
+  test('reports entries that are out of order or truncated', async () => {
     const { json, healthy } = await dump('00000000000000001000.index', offsets([9, 200], [5, 100]))
     expect([json['ascending'], healthy]).toEqual([false, false])
     expect((await dump('00000000000000001000.index', offsets([9, 200]).subarray(0, 7))).json['tornBytes']).toBe(7)
   })
 
-  test('of times', async () => {
+  test('lists the timestamps and offsets of a time index', async () => {
     const content = Buffer.alloc(12)
     content.writeBigInt64BE(1_700_000_000_000n, 0)
     content.writeInt32BE(3, 8)
@@ -127,7 +127,7 @@ describe('an index', () => {
     expect(text).toContain('2023-11-14T22:13:20.000Z      13')
   })
 
-  test('of aborted transactions', async () => {
+  test('lists the aborted transactions of a transaction index', async () => {
     const content = Buffer.alloc(34)
     for (const [index, value] of [7n, 10n, 20n, 21n].entries()) content.writeBigInt64BE(value, 2 + index * 8)
     expect((await dump('00000000000000000000.txnindex', content)).json['entries']).toEqual([
@@ -136,15 +136,15 @@ describe('an index', () => {
   })
 })
 
-describe('what cannot be dumped', () => {
+describe('dumping an invalid file', () => {
   test.each([
     ['00000000000000000000.snapshot', 'is not a valid producer snapshot'],
     ['partition.metadata', 'expected a file that ends in .log, .index, .timeindex, .txnindex, .snapshot']
-  ])('%s: %s', async (name, message) => {
+  ])('rejects %s with "%s"', async (name, message) => {
     await expect(dump(name, Buffer.from('rubbish'))).rejects.toThrow(message)
   })
 
-  test('a file that is not there, and a folder', async () => {
+  test('rejects a missing file and a directory', async () => {
     await expect(openFile(join(directory, 'none.log'))).rejects.toThrow('none.log: the file does not exist')
     await expect(openFile(directory)).rejects.toThrow('is a directory: name one of its files')
   })

@@ -23,13 +23,16 @@ test.each([
   ['a page on an idle broker', 0, false, 1 / 5],
   ['a search on an idle broker', 0, true, 1 / 5],
   ['a page while producers are active', 10, false, 1 / 30]
-])('%s starts unthrottled, and waits most of the time if it runs long', (_, recordsPerMs, isSearch, share) => {
-  const reader = readerOf(recordsPerMs, isSearch)
-  reader.work(50)
-  expect(reader).toMatchObject({ nowMs: 100, sliceBytes: 256 << 10 })
-  reader.work(5000)
-  expect(10_000 / reader.nowMs).toBeCloseTo(share, 2)
-})
+])(
+  '%s starts unthrottled, and is throttled most of the time if it keeps running',
+  (_, recordsPerMs, isSearch, share) => {
+    const reader = readerOf(recordsPerMs, isSearch)
+    reader.work(50)
+    expect(reader).toMatchObject({ nowMs: 100, sliceBytes: 256 << 10 })
+    reader.work(5000)
+    expect(10_000 / reader.nowMs).toBeCloseTo(share, 2)
+  }
+)
 
 test('throttles a search from the start while producers are active, and uses small slices', () => {
   const reader = readerOf(10, true)

@@ -8,7 +8,7 @@ test.each([
   // `m` could mean minutes or months, so it is left for the cluster to reject.
   ['retention.ms', '3 m', '3 m'],
   ['flush.messages', '1 h', '1 h']
-])('%s typed as %s becomes %s', (key, typed, value) => {
+])('for %s, the input %s is converted to %s', (key, typed, value) => {
   expect(withoutUnit(key, typed)).toBe(value)
 })
 
