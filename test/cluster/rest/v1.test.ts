@@ -88,7 +88,7 @@ describe('writing', () => {
     await curl.createTopic('keyed', 1, { 'cleanup.policy': 'compact' })
     expect(await write('absent', 'a')).toMatchObject(refused(404, 40401, 'gregor topics create absent'))
     expect(await write('keyed?partition=1', 'a')).toMatchObject(refused(404, 40402, 'Valid partitions are 0 to 0'))
-    expect(await write('keyed?kye=1', 'a')).toMatchObject(refused(400, 400, '"kye" is not known'))
+    expect(await write('keyed?kye=1', 'a')).toMatchObject(refused(400, 400, '"kye" is not a known field'))
     expect(await write('keyed', 'a')).toMatchObject(refused(422, 422, 'key'))
     expect(await write('keyed', '{', 'application/json')).toMatchObject(refused(400, 400, 'not JSON'))
     for (const type of ['text/plain', lines])
@@ -299,7 +299,7 @@ describe('a queue', () => {
     ['/v1/queues/crew/take?topic=jobs,absent', undefined, refused(404, 40401, 'absent')],
     ['/v1/queues/crew/take?topic=jobs&limit=0', undefined, refused(400, 400, 'from 1 to 500')],
     ['/v1/queues/crew/take?topic=jobs&wait=5', undefined, refused(400, 400, 'a number and a unit')],
-    ['/v1/queues/crew/take?topic=jobs&max=5', undefined, refused(400, 400, '"max" is not known')],
+    ['/v1/queues/crew/take?topic=jobs&max=5', undefined, refused(400, 400, '"max" is not a known field')],
     ['/v1/queues/a%2Fb/take?topic=jobs', undefined, refused(409, 409, 'is a consumer group')],
     ['/v1/queues/crew/accept', undefined, refused(400, 400, 'receipts from a take')],
     ['/v1/queues/crew/accept', 'A'.repeat(32), refused(410, 41001, 'broker 0')],

@@ -24,7 +24,7 @@ export async function readCommandConfig(file: string): Promise<ClientSecurity> {
   const protocol = (settings.get('security.protocol') ?? 'PLAINTEXT').toUpperCase()
   if (!isSecurityProtocol(protocol)) {
     throw new InvalidInputError(
-      `${file}: there is no security.protocol ${protocol}; protocols are ${securityProtocols.join(', ')}`
+      `${file}: unknown security.protocol ${protocol}; valid protocols are ${securityProtocols.join(', ')}`
     )
   }
   const sasl = protocol.startsWith('SASL_') ? saslLogin(settings) : undefined
@@ -47,11 +47,9 @@ function tlsValues(file: string, settings: ReadonlyMap<string, string>): BrokerC
   )
   const [problem] = problems
   if (problem !== undefined)
-    throw new InvalidInputError(`${file}: ${problem.key}=${problem.value}: allowed is ${problem.allowed}`)
+    throw new InvalidInputError(`${file}: ${problem.key}=${problem.value}: expected ${problem.allowed}`)
   const [stranger] = unknown
   if (stranger === undefined) return config.values
   const { key, nearest } = stranger
-  throw new InvalidInputError(
-    `${file}: there is no key ${key}${nearest === undefined ? '' : `; did you mean ${nearest}?`}`
-  )
+  throw new InvalidInputError(`${file}: unknown key ${key}${nearest === undefined ? '' : `; did you mean ${nearest}?`}`)
 }

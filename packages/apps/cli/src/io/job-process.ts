@@ -88,8 +88,8 @@ async function checkProgram(name: string): Promise<void> {
   const paths = name.includes('/') ? [name] : (process.env['PATH'] ?? '').split(delimiter).map((at) => join(at, name))
   for (const path of paths) if (await isExecutable(path)) return checkInterpreter(path)
   if (name.includes('/') && (await stat(name).catch(() => undefined))?.isFile() === true)
-    throw new CommandError(`${name} is not executable; \`chmod +x ${name}\` makes it so`)
-  const hint = /\s/.test(name) ? `; for a line of shell, write -- sh -c '…'` : name.includes('/') ? '' : ' in PATH'
+    throw new CommandError(`${name} is not executable; run \`chmod +x ${name}\``)
+  const hint = /\s/.test(name) ? `; to run a shell command, write -- sh -c '…'` : name.includes('/') ? '' : ' in PATH'
   throw new CommandError(`there is no program ${JSON.stringify(name)}${hint}`)
 }
 
@@ -99,7 +99,7 @@ async function checkInterpreter(path: string): Promise<void> {
   const interpreter = /^#![ \t]*([^ \t\n]+)/.exec(head)?.[1]
   if (interpreter !== undefined && !(await isExecutable(interpreter)))
     throw new CommandError(
-      `${path} cannot be run: its first line names ${JSON.stringify(interpreter)}, which is no program`
+      `${path} cannot be run: its first line names ${JSON.stringify(interpreter)}, which is not an executable program`
     )
 }
 

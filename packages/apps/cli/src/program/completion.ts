@@ -4,7 +4,7 @@ import type { Shell } from '../commands/completion/script.ts'
 export function addCompletion(program: Command): void {
   program
     .command('completion')
-    .description('print the completion of this command for a shell')
+    .description('print the completion script for a shell')
     .addArgument(new Argument('<shell>').choices(['bash', 'zsh', 'fish']))
     .addHelpText(
       'after',

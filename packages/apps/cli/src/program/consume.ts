@@ -7,17 +7,17 @@ export function addConsume(program: Command): void {
   clusterCommand(
     program,
     'consume',
-    'print the records of a topic up to its end; with --json one JSON document on each line'
+    'print the records of a topic up to its current end; with --json, one JSON document per line'
   )
     .argument('<topic>')
     .option(
       '--from <where>',
-      'where to start: beginning, end, an offset (17 or offset:17), or a time (ISO 8601; UTC without a zone). A --group continues at its offsets. Default: beginning, or end with --follow'
+      'where to start: beginning, end, an offset (17 or offset:17), or a time (ISO 8601; UTC if no zone is given). A --group resumes from its committed offsets. Default: beginning, or end with --follow'
     )
     .option('-p, --partition <number>', 'only this partition', wholeNumber({ max: 2 ** 31 - 1 }))
     .option(
       '-g, --group <group>',
-      'join this consumer group: share the partitions with its members, continue at its offsets and commit them'
+      'join this consumer group: share the partitions with its members, resume from its offsets and commit new ones'
     )
     .addOption(
       new Option(

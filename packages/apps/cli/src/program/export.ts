@@ -5,17 +5,20 @@ import type { ClusterOptions } from '../io/run.ts'
 import { clusterCommand, onCluster, wholeNumber } from './shared.ts'
 
 export function addExport(program: Command): void {
-  clusterCommand(program, 'export', 'write the records of a topic to files, from the brokers and from the bucket')
+  clusterCommand(program, 'export', 'write the records of a topic to files, including those in tiered storage')
     .argument('<topic>')
-    .requiredOption('--parquet', 'as Parquet, with the columns partition, offset, timestamp, key, value and headers')
-    .option('-o, --out <folder>', 'where the files go; default: a folder with the name of the topic')
+    .requiredOption(
+      '--parquet',
+      'write Parquet files with the columns partition, offset, timestamp, key, value and headers'
+    )
+    .option('-o, --out <directory>', 'the output directory; default: a directory named after the topic')
     .option(
       '--from <where>',
-      'the first record: an offset (17 or offset:17), or a time (ISO 8601; UTC without a zone); default: beginning'
+      'where to start: an offset (17 or offset:17), or a time (ISO 8601; UTC if no zone is given); default: beginning'
     )
-    .option('--to <where>', 'the first record to leave out: an offset, or a time; default: end')
+    .option('--to <where>', 'where to stop (exclusive): an offset or a time; default: end')
     .option('-p, --partition <number>', 'only this partition', wholeNumber({ max: 2 ** 31 - 1 }))
-    .option('--uncommitted', 'also the records of open and aborted transactions')
+    .option('--uncommitted', 'include the records of open and aborted transactions')
     .action((topic: string, options: ClusterOptions & ExportOptions & { readonly out?: string }) =>
       onCluster(options, async (session) => {
         const { exportTopic } = await import('../commands/export/export.ts')

@@ -15,7 +15,7 @@ export function addGroups(program: Command): void {
   )
   clusterCommand(groups, 'describe', 'show the members, their partitions, and the lag in records and time')
     .argument('<group...>')
-    .option('--history', "show who joined and left recently, and why (needs the coordinator's admin port)")
+    .option('--history', "show which members joined and left recently, and why (needs the coordinator's admin port)")
     .action((ids: readonly string[], options: ClusterOptions & { readonly history?: boolean }) =>
       onCluster(options, async (session) =>
         options.history === true

@@ -23,14 +23,14 @@ export function withRecordOptions(command: Command): Command {
   return command
     .option(
       '-k, --key-separator <text>',
-      'text between key and value (\\t = tab); by default a line is a value',
+      'the text between key and value (\\t = tab); by default, the whole line is the value',
       unescaped
     )
     .option('--null-value', 'write null for an empty value, which deletes the key in a compacted topic')
     .option('-H, --header <key=value>', 'add a header to every record; may be given several times', collectHeader)
     .option(
       '-p, --partition <number>',
-      'write to this partition; by default the key decides, as in other clients',
+      'write to this partition; by default, the key determines the partition, as in other clients',
       wholeNumber({ max: 2 ** 31 - 1 })
     )
     .addOption(
@@ -41,6 +41,6 @@ export function withRecordOptions(command: Command): Command {
 }
 
 export const compressionOption = (): Option =>
-  new Option('-z, --compression <codec>', 'compression of batches')
+  new Option('-z, --compression <codec>', 'the compression codec for batches')
     .choices(['none', 'gzip', 'snappy', 'lz4', 'zstd'])
     .default('none')

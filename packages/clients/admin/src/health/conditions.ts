@@ -36,7 +36,10 @@ export const conditions = {
   'offline-partitions': problemAlert('critical', 'A partition has no leader.'),
   'leader-log-failed': see('log-failed', problem('critical', 'The leader of a partition cannot use its log.')),
   'under-min-isr': problemAlert('critical', 'A partition has fewer in-sync replicas than `min.insync.replicas`.'),
-  'quorum-at-risk': see('broker-down', problem('critical', 'Voters are silent, and no further voter may fail.')),
+  'quorum-at-risk': see(
+    'broker-down',
+    problem('critical', 'Voters are not responding, and the quorum cannot tolerate another failure.')
+  ),
   'several-active-controllers': remarkAlert('critical', 'More than {} node acts as the controller.', 1, 1),
   'mixed-clusters': problem('critical', 'Brokers report different cluster ids.'),
   'log-dir-offline': problemAlert('critical', 'A log directory has failed.'),

@@ -31,7 +31,7 @@ export const alterTopic = operation({
   async run(session, { topic: name, partitions, config: set = {}, deleteConfig: unset = [] }) {
     const changesConfigs = Object.keys(set).length + unset.length > 0
     if (partitions === undefined && !changesConfigs)
-      throw new InvalidInputError('nothing to change: give partitions, config or deleteConfig')
+      throw new InvalidInputError('nothing to change: specify partitions, config or deleteConfig')
     const before = (await session.cluster.topic(name)).partitions.length
     const grows = partitions !== undefined && partitions !== before
     // The two changes are separate requests, so the second is validated before the first is applied.

@@ -124,7 +124,7 @@ function deadLetterSentences({ letter, wasRedriven }: NonNullable<RecordFacts['d
   return {
     status: 'it is a dead letter',
     details: [
-      `The group gave it up at ${time(letter.diedMs)}${tries}: ${printable(letter.reason)}.`,
+      `The group gave up on it at ${time(letter.diedMs)}${tries}: ${printable(letter.reason)}.`,
       wasRedriven ? 'It was sent again, as a new record.' : `Run \`gregor queue redrive ${letter.group}\` to resend it.`
     ]
   }

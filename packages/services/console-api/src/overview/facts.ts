@@ -71,7 +71,7 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
     ...internal,
     nowMs: node.clock.wallMs(),
     brokers: brokers.sort((a, b) => a.id - b.id),
-    quorum: isLeaderLost ? { failure: `broker ${node.nodeId} knows no leader` } : quorum,
+    quorum: isLeaderLost ? { failure: `broker ${node.nodeId} does not know of a leader` } : quorum,
     partitions: { value: partitions },
     failedLogs,
     moves: map(moves, (all) => ({

@@ -26,7 +26,7 @@ export const schemasRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: '/console/api/subjects/try',
-    doc: 'Tells whether a schema could be registered, or why not.',
+    doc: 'Checks whether a schema could be registered, and returns the reason if not.',
     permission: toRead,
     isReadOnly: true,
     handle: async (request) => json(await tryDraft(request))
@@ -34,7 +34,7 @@ export const schemasRoutes: readonly Route[] = [
   {
     method: 'GET',
     path: '/console/api/subject',
-    doc: 'Returns the versions and the level of `subject`.',
+    doc: 'Returns the versions and the compatibility level of `subject`.',
     permission: toRead,
     handle: async (request) =>
       json(await describeSubject(request, queryOf(request, s.object({ subject: s.name() })).subject))
@@ -42,14 +42,14 @@ export const schemasRoutes: readonly Route[] = [
   {
     method: 'DELETE',
     path: '/console/api/subject',
-    doc: 'Deletes `subject` or its `version`: softly first, then with `permanent=true`.',
+    doc: 'Soft-deletes `subject` or its `version`. With `permanent=true`, deletes it permanently after a soft delete.',
     permission: "Delete on the subject's topic",
     handle: (request) => deleteSchema(request).then(() => noContent)
   },
   {
     method: 'GET',
     path: '/console/api/subject/version',
-    doc: 'Returns a `version` of `subject`, and what refers to it.',
+    doc: 'Returns a `version` of `subject`, and the schemas that refer to it.',
     permission: toRead,
     handle: async (request) => {
       const query = queryOf(request, s.object({ subject: s.name(), version: s.id() }))
@@ -66,7 +66,7 @@ export const schemasRoutes: readonly Route[] = [
   {
     method: 'GET',
     path: '/console/api/schema-ids/{id}',
-    doc: 'Lists the versions that have an id.',
+    doc: 'Lists the subject versions that have the given schema id.',
     permission: toRead,
     handle: async (request) =>
       json(

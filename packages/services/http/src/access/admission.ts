@@ -168,7 +168,7 @@ function clientOf(
 
 function howToLogIn(peer: Peer): string {
   return takesPasswords(peer)
-    ? 'Log in with the name and the password of a Kafka user, as with curl --user NAME.'
+    ? 'Log in with the name and password of a Kafka user, for example with curl --user NAME.'
     : 'Log in with a token: send the header Authorization: Bearer TOKEN.'
 }
 

@@ -21,7 +21,7 @@ export const sessionRoutes: readonly Route[] = [
   {
     ...session,
     method: 'POST',
-    doc: 'Logs in with `user` and `password`, and sets the cookie of the console.',
+    doc: "Logs in with `user` and `password`, and sets the console's session cookie.",
     handle: async (request) => {
       const { user, password } = ((await request.json(LOGIN_BYTES_MAX)) ?? {}) as Record<string, unknown>
       if (typeof user !== 'string' || typeof password !== 'string') {
@@ -33,7 +33,7 @@ export const sessionRoutes: readonly Route[] = [
   {
     ...session,
     method: 'DELETE',
-    doc: 'Logs out: removes the cookie.',
+    doc: 'Logs out by removing the session cookie.',
     handle: (request) => {
       const { principal, cookie } = visits.get(request)!.logOut()
       return sessionResponse(request, principal, cookie)

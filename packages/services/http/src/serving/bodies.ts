@@ -70,7 +70,7 @@ export function requirePlainBody({ 'content-encoding': encoding = '' }: Headers)
 export function parseJsonBody(body: Buffer): unknown {
   if (body.length === 0) return undefined
   const text = body.toString()
-  if (isTooDeep(text)) throw new HttpError(400, `The body is nested in more than ${JSON_LEVELS_MAX} levels.`)
+  if (isTooDeep(text)) throw new HttpError(400, `The body is nested more than ${JSON_LEVELS_MAX} levels deep.`)
   try {
     return JSON.parse(text)
   } catch (cause) {

@@ -48,7 +48,7 @@ export function requestOf(
     contentType: contentTypeOf(headers),
     json: async (bytesMax) => parseJsonBody(await body(bytesMax)),
     param: (name) => {
-      invariant(params.has(name), 'a route lacks a parameter', { path: route.path, name })
+      invariant(params.has(name), 'a route is missing a parameter', { path: route.path, name })
       return params.get(name)!
     },
     get session() {

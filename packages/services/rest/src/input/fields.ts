@@ -56,7 +56,7 @@ export class Fields {
   only(names: readonly string[], code = this.#code): this {
     const unknown = [...this.#object.keys()].find((name) => !names.includes(name))
     if (unknown === undefined) return this
-    throw refusal(code, `"${this.#prefix}${unknown}" is not known here. Known fields: ${names.join(', ')}.`)
+    throw refusal(code, `"${this.#prefix}${unknown}" is not a known field. Known fields: ${names.join(', ')}.`)
   }
 
   json(name: string): NonNullable<Json> | undefined {

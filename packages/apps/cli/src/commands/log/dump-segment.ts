@@ -72,7 +72,7 @@ export async function dumpSegment(dumped: DumpedFile, options: { readonly record
       : [`${count(bad, 'CRC')} WRONG: the segment is damaged, and Gregor stops using such a replica`]),
     ...(broken
       ? [
-          `no complete batch begins at position ${end.position}: the ${left} bytes there are an incomplete write or damage (a batch has at least ${BATCH_HEADER_BYTES} bytes)`
+          `no complete batch begins at position ${end.position}: the ${left} bytes there are an incomplete write or are corrupt (a batch has at least ${BATCH_HEADER_BYTES} bytes)`
         ]
       : [])
   ]

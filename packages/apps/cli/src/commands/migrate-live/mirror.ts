@@ -63,7 +63,7 @@ export async function migrateLive(sides: Sides, options: MirrorOptions): Promise
 
 const steps = (path: string): string => `Next:
 1. Start MirrorMaker, which comes with Kafka: connect-mirror-maker.sh ${path}
-2. Run this command again to see how far it is. Wait until few records are behind.
+2. Run this command again to see its progress. Wait until it has almost caught up.
 3. Move each group: stop it in Kafka, wait 15 seconds, and start it in Gregor with auto.offset.reset=earliest.
 4. Stop the producers, wait until the mirror has caught up, and start them in Gregor.
 5. Stop MirrorMaker.`

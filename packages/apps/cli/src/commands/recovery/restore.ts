@@ -39,7 +39,7 @@ function missingOf({ topics, otherTopics }: RestoreReport): string[] {
     missingTail,
     ...otherTopicsText(otherTopics),
     missingOffsets,
-    'users, ACLs, quotas, schemas and configs of brokers'
+    'users, ACLs, quotas, schemas and broker configs'
   ]
 }
 

@@ -11,6 +11,6 @@ export async function list(session: Session, input: InputOf<typeof listTopics>):
     topics.length === 0
       ? 'There are no topics. `gregor topics create NAME` creates one.'
       : table(['topic', 'partitions', 'replicas', 'under-replicated', 'offline'], rows)
-  const note = omitted === 0 ? '' : `\n${count(omitted, 'internal topic')} left out: --internal includes them.`
+  const note = omitted === 0 ? '' : `\n${count(omitted, 'internal topic')} not shown; add --internal to include them.`
   return { json: { topics }, text: `${text}${note}` }
 }
