@@ -1,14 +1,14 @@
-# Three Gregor brokers. From the host connect Kafka clients to 127.0.0.1:29092,127.0.0.1:29093,127.0.0.1:29094, from
-# other containers of the network to gregor-1:9092,gregor-2:9092,gregor-3:9092. The image is built by
-# `npm run image` from deploy/docker/Dockerfile. With `--profile observability` Prometheus (http://127.0.0.1:9090) and
-# Grafana (http://127.0.0.1:3000) come with them.
-# The console is at http://127.0.0.1:9644, and so are the HTTP interface and the schema registry.
+# Three Gregor brokers. Kafka clients connect to 127.0.0.1:29092,127.0.0.1:29093,127.0.0.1:29094 from the host, and to
+# gregor-1:9092,gregor-2:9092,gregor-3:9092 from other containers on the network. `npm run image` builds the image from
+# deploy/docker/Dockerfile. `--profile observability` also starts Prometheus (http://127.0.0.1:9090) and Grafana
+# (http://127.0.0.1:3000).
+# The console, the HTTP interface and the schema registry are at http://127.0.0.1:9644.
 #
-# Three others encrypt everything, and have clients log in: `deploy/docker/secured/create-secrets.sh`, then
-# `docker-compose up -d secured-1 secured-2 secured-3`. Their console is at https://127.0.0.1:9654.
+# A second cluster encrypts all traffic and requires clients to log in. Run `deploy/docker/secured/create-secrets.sh`,
+# then `docker-compose up -d secured-1 secured-2 secured-3`. Its console is at https://127.0.0.1:9654.
 x-broker: &broker
   image: gregor:local
-  # Process 1 of a container cannot be killed from inside: the broker's watchdog has to be able to.
+  # The broker must not be PID 1, because its watchdog could not kill it from inside the container.
   init: true
   restart: unless-stopped
   read_only: true
@@ -88,7 +88,7 @@ services:
     restart: unless-stopped
     ports: ['127.0.0.1:3000:3000']
     environment:
-      # It listens on this machine only: everybody who reaches it may look, and none may change anything.
+      # Grafana listens only on this machine and gives anonymous users read-only access.
       GF_AUTH_ANONYMOUS_ENABLED: 'true'
       GF_AUTH_ANONYMOUS_ORG_ROLE: Viewer
       GF_AUTH_DISABLE_LOGIN_FORM: 'true'

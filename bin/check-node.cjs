@@ -1,9 +1,9 @@
-// Runs before anything else, also on old versions of Node: it must not use new syntax.
+// This file runs first, even on old versions of Node, so it must not use new syntax.
 'use strict'
 
 /**
- * Ends the process with a message if Gregor cannot run on this version of Node. The default agrees with `engines`: Node 21, and 22
- * before 22.9, lack functions that 20.19 has.
+ * Exits with a message if Gregor cannot run on this version of Node. The default matches `engines`: Node 21, and Node
+ * 22 before 22.9, lack functions that 20.19 has.
  */
 exports.checkNode = function checkNode(firstMinorOf22 = 9) {
   const version = process.versions.node

@@ -5,13 +5,16 @@ const nodeModule = require('node:module')
 const { homedir } = require('node:os')
 const path = require('node:path')
 
-/** After that long a process has compiled what serving needs: worth keeping, for it may be killed before it ends. */
+/**
+ * By this time a process has compiled the code for serving requests. It saves the cache then, in case it is killed
+ * later.
+ */
 const flushMs = 10_000
 
 /**
- * Keeps what was compiled, for the next start, in a folder of this user: who may write there decides what runs here, so it is
- * none that others share. A folder that cannot be written does no harm; Node's own NODE_COMPILE_CACHE names another one,
- * NODE_DISABLE_COMPILE_CACHE=1 keeps nothing.
+ * Caches compiled code for the next start. The directory is private to this user, because anyone who can write to it
+ * controls the code that runs here. An unwritable directory is harmless. Node's NODE_COMPILE_CACHE selects another
+ * directory, and NODE_DISABLE_COMPILE_CACHE=1 disables the cache.
  */
 exports.keepCompiledCode = function keepCompiledCode() {
   const folder = process.env.NODE_COMPILE_CACHE || cacheFolder()
@@ -21,16 +24,16 @@ exports.keepCompiledCode = function keepCompiledCode() {
   setTimeout(() => nodeModule.flushCompileCache?.(), flushMs).unref()
 }
 
-/** Node 20 has no such cache. The one in its place knows no source maps. */
+/** Node 20 has no built-in compile cache. Our replacement does not support source maps. */
 function keepScripts(folder) {
   if (process.env.NODE_DISABLE_COMPILE_CACHE || process.sourceMapsEnabled) return
   const flush = require('./script-cache.cjs').cacheScripts(folder)
   setTimeout(flush, flushMs).unref()
-  // What failed at once has compiled little of what the next start needs.
+  // A process that failed early has compiled little of the code that the next start needs.
   process.on('exit', (code) => code === 0 && flush())
 }
 
-/** A folder that is there and can be written: Node 24 tries for ever to make one where none can be made (in /proc). */
+/** Returns an existing, writable directory. Node 24 retries forever if it cannot create one (for example, in /proc). */
 function cacheFolder() {
   try {
     let folder = process.env.XDG_CACHE_HOME || path.join(homedir(), '.cache')
@@ -42,7 +45,7 @@ function cacheFolder() {
     accessSync(folder, constants.W_OK)
     return folder
   } catch {
-    // Read-only, or the user of a container, who has neither a name nor a home.
+    // The file system is read-only, or this is a container user without a name or a home directory.
     return undefined
   }
 }

@@ -1,4 +1,4 @@
-// oxlint-disable no-underscore-dangle -- Node 20 has no other way to compile a file differently than its Module._compile
+// oxlint-disable no-underscore-dangle -- on Node 20, Module._compile is the only hook for how a file is compiled
 'use strict'
 
 const { mkdirSync, readFileSync, renameSync, writeFileSync } = require('node:fs')
@@ -8,15 +8,15 @@ const { cachedDataVersionTag } = require('node:v8')
 const vm = require('node:vm')
 const { crc32 } = require('node:zlib')
 
-/** The merged files: few, and with nearly all of the code. */
+/** The directory of the bundles, a few files that contain nearly all of the code. */
 const merged = path.join(__dirname, '..', 'dist')
 
 /**
- * Keeps the compiled code of the merged files in `folder`, as module.enableCompileCache does with Node 22.1 and newer. Returns a
- * function that writes what was not kept yet.
+ * Caches the compiled code of the bundles in `folder`, like module.enableCompileCache in Node 22.1 and newer. Returns a
+ * function that writes the entries that are not cached yet.
  */
 exports.cacheScripts = function cacheScripts(folder) {
-  // V8 notices other flags, but not each difference between two versions of Node (nodejs/node#62781).
+  // V8 detects changed flags, but not every difference between two versions of Node (nodejs/node#62781).
   const ofThisNode = path.join(folder, `${process.version}-${process.arch}-${cachedDataVersionTag().toString(16)}`)
   const unkept = []
   const compile = nodeModule.prototype._compile
@@ -35,7 +35,9 @@ exports.cacheScripts = function cacheScripts(folder) {
   }
 }
 
-/** What V8 does not check: of a text it compares the length, and stack traces show the path that was compiled. */
+/**
+ * Covers what V8 does not check: it compares only the source's length, and stack traces show the path at compile time.
+ */
 function originOf(text, file) {
   return Buffer.concat([checksumOf(text), checksumOf(file)])
 }
@@ -46,20 +48,20 @@ function checksumOf(content) {
   return checksum
 }
 
-/** Three checksums: of the text, of its path and of the compiled code. */
+/** The header has three checksums: of the source, of its path and of the compiled code. */
 const headerBytes = 24
-/** Where compiled code has a checksum of the flags of V8 11.3, which is that of Node 20. */
+/** The position of the flags checksum in code compiled by V8 11.3, the version in Node 20. */
 const flags = { start: 12, end: 16 }
 
 /**
- * The folder is for the flags at the start. V8 compares those of now: a broker has changed one of the garbage collector
- * (heap-growth.ts), which does not concern the code.
+ * The cache directory is chosen by the V8 flags at startup, but V8 compares the current flags. A broker changes a
+ * garbage collector flag (heap-growth.ts) that does not affect compiled code, so the flags checksum is patched.
  */
 function read(kept, origin) {
   try {
     const bytes = readFileSync(kept)
     const data = bytes.subarray(headerBytes)
-    // Damaged code could end the process, at each start.
+    // Corrupt code could crash the process on every start.
     if (!bytes.subarray(0, headerBytes).equals(Buffer.concat([origin, checksumOf(data)]))) return undefined
     data.set(new vm.Script('').createCachedData().subarray(flags.start, flags.end), flags.start)
     return data
@@ -68,7 +70,7 @@ function read(kept, origin) {
   }
 }
 
-/** In one step, because other processes may read or write the same file. */
+/** Writes atomically, because other processes may read or write the same file. */
 function write(kept, origin, data) {
   const part = `${kept}.${process.pid}`
   try {
@@ -76,6 +78,6 @@ function write(kept, origin, data) {
     writeFileSync(part, Buffer.concat([origin, checksumOf(data), data]))
     renameSync(part, kept)
   } catch {
-    // No room, or no right to write: the next start compiles again.
+    // The disk is full or not writable, so the next start compiles again.
   }
 }

@@ -1,5 +1,5 @@
-# The image of one Gregor broker. `npm run image` builds it: it puts a
-# production install into deploy/docker/stage: the build itself needs no package registry.
+# The image of a Gregor broker. Build it with `npm run image`, which stages a production install in deploy/docker/stage,
+# so that the Docker build needs no package registry.
 ARG BASE=node:24-bookworm-slim
 FROM ${BASE}
 ENV NODE_ENV=production

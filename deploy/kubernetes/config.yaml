@@ -1,5 +1,5 @@
-# What all brokers share, and how a pod makes its own from its name: gregor-1 is node 1, and is reached as
-# gregor-1.gregor-headless.
+# The configuration shared by all brokers. Each pod derives its own settings from its name: gregor-1 is node 1, and its
+# address is gregor-1.gregor-headless.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -22,7 +22,7 @@ data:
     share.coordinator.state.topic.min.isr=2
     admin.listener=
     admin.port=9644
-    # Whoever reaches the admin port may use the console, the HTTP interface and the schema registry.
+    # Anyone who can reach the admin port can use the console, the HTTP interface and the schema registry.
     http.listener.names=PLAINTEXT
   start.sh: |
     set -eu
@@ -34,7 +34,8 @@ data:
       echo "advertised.listeners=PLAINTEXT://$HOSTNAME.gregor-headless.$POD_NAMESPACE.svc:9092"
       echo "console.hosts=gregor,gregor.$POD_NAMESPACE,gregor.$POD_NAMESPACE.svc,gregor.$POD_NAMESPACE.svc.cluster.local"
     } > "$file"
-    # A pod cannot be stopped for `gregor recover-quorum`, so this file asks for one run before the next start. It holds the flags.
+    # A pod cannot be stopped to run `gregor recover-quorum`. If this file exists, the command runs once before the next
+    # start, with the flags in the file.
     request=${GREGOR_VOLUME:-/var/lib/gregor}/recover-quorum
     if [ -e "$request" ]; then
       flags=$(cat "$request")

@@ -7,6 +7,6 @@ resources:
   - statefulset.yaml
   - pod-disruption-budget.yaml
 images:
-  # Where your cluster pulls from what `npm run image` built.
+  # Set this to the location from which your cluster pulls the image built by `npm run image`.
   - name: gregor
     newTag: local

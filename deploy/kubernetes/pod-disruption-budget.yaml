@@ -1,4 +1,4 @@
-# One broker at a time: with two away there is no quorum, and acks=all is refused.
+# Evict one broker at a time. With two brokers down there is no quorum, and acks=all writes are rejected.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

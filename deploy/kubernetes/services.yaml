@@ -1,4 +1,4 @@
-# The names of the pods: gregor-0.gregor-headless …
+# Gives each pod a DNS name, such as gregor-0.gregor-headless.
 apiVersion: v1
 kind: Service
 metadata:
@@ -7,7 +7,7 @@ metadata:
     app.kubernetes.io/name: gregor
 spec:
   clusterIP: None
-  # Brokers find each other before they are ready: the quorum has to form first.
+  # Brokers must find each other before they are ready, because the quorum has to form first.
   publishNotReadyAddresses: true
   selector:
     app.kubernetes.io/name: gregor
@@ -19,7 +19,8 @@ spec:
       port: 19092
       targetPort: peers
 ---
-# Where clients begin: any broker that is ready. It then names the others by the addresses that they advertise.
+# The bootstrap address for clients. It leads to any ready broker, which returns the advertised addresses of all
+# brokers.
 apiVersion: v1
 kind: Service
 metadata:

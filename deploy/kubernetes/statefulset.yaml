@@ -1,4 +1,4 @@
-# Three brokers, each a voter of the quorum, each on a node of its own with a volume of its own.
+# Three brokers, all quorum voters, each on its own node with its own volume.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -8,7 +8,7 @@ metadata:
 spec:
   serviceName: gregor-headless
   replicas: 3
-  # The first start needs all voters at once. Updates are one pod at a time all the same.
+  # The first start needs all voters running at the same time. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
@@ -26,9 +26,9 @@ spec:
         prometheus.io/port: '9644'
         prometheus.io/path: /metrics
     spec:
-      # Longer than a stop takes: it moves leaderships away, then flushes every log.
+      # Allows enough time for a graceful shutdown, which transfers leadership and then flushes every log.
       terminationGracePeriodSeconds: 60
-      # The broker must not be process 1, which nobody can kill from inside: its watchdog has to be able to.
+      # The broker must not be PID 1, because its watchdog could not kill it from inside the container.
       shareProcessNamespace: true
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -73,7 +73,7 @@ spec:
               containerPort: 19092
             - name: admin
               containerPort: 9644
-          # The admin server answers before logs are opened: only a process that hangs fails these two.
+          # The admin server responds before the logs are opened, so only a hung process fails these two probes.
           startupProbe:
             httpGet:
               path: /healthz

@@ -1,4 +1,4 @@
-# Prometheus for the brokers of docker-compose.yml. For others, name their admin servers (admin.listener, admin.port).
+# Scrapes the brokers in docker-compose.yml. For other brokers, list their admin servers (admin.listener, admin.port).
 global:
   scrape_interval: 10s
   evaluation_interval: 10s

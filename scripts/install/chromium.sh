@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Installs Debian's Chromium for the console suite, and the fonts of the screenshots. Quick when a browser is there.
+# Installs Debian's Chromium for the console suite, and the fonts for screenshots. It is quick if a browser is
+# installed.
 set -euo pipefail
 if [ -n "${CHROMIUM:-}" ] || command -v chromium >/dev/null; then exit 0; fi
 export DEBIAN_FRONTEND=noninteractive
 install() { apt-get install -y -qq --no-install-recommends chromium fonts-inter fonts-jetbrains-mono; }
-# The lists of packages may be old, or not be there.
+# The package lists may be missing or out of date.
 install || { apt-get update -qq && install; }
 chromium --version

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Makes Docker answer, and the base image of deploy/docker/Dockerfile be there, as the compose suite needs them. Does
-# nothing where that is so already; else the script that GREGOR_DOCKER_SH names, or the one beside the repository, does it.
+# Ensures that Docker is running and has the base image of deploy/docker/Dockerfile, for the compose suite. If not, it
+# runs the setup script named by GREGOR_DOCKER_SH, or the default one next to the repository.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 base=${GREGOR_BASE_IMAGE:-$(sed -n 's/^ARG BASE=//p' "$root/deploy/docker/Dockerfile")}

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Installs what the interop suites need beyond Node: kcat (Debian), confluent-kafka (PyPI, in a virtual environment of
-# the repository), the Java tools and message schemas of Apache Kafka by the scripts beside that which GREGOR_KAFKA_SH
-# names, the jars of our own Java programs and of Kafka 4.4 (Maven; JDK 17), and where Go is, the tests of franz-go.
-# Prints the settings for the suites. Quick when all is there.
+# Installs what the interop suites need besides Node: kcat (Debian), confluent-kafka (PyPI, in a virtual environment in
+# the repository), Apache Kafka's Java tools and message schemas (using GREGOR_KAFKA_SH and the scripts next to it), the
+# jars for our Java programs and for Kafka 4.4 (Maven, JDK 17), and the franz-go tests if Go is available.
+# Prints the environment variables for the suites. It is quick if everything is already installed.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 kafka=${GREGOR_KAFKA_SH:-$root/../shared/kafka/kafka.sh}
@@ -23,7 +23,7 @@ jars() {
   cmp -s "$pom" "$libs/pom.xml" && return
   rm -rf "$libs"
   mvn -q -B -f "$pom" dependency:copy-dependencies -DoutputDirectory="$libs" >&2
-  # The script of the tools takes a folder with this file for complete.
+  # This file marks the directory as complete for the script that runs the Kafka tools.
   touch "$libs/.done"
   cp "$pom" "$libs/pom.xml"
 }

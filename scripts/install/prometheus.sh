@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Puts Debian's prometheus and promtool into .tmp/prometheus of the repository, as the observability suite needs them,
-# without installing them: the package would start a daemon. Quick when they are there, or installed already.
+# Unpacks Debian's prometheus and promtool into .tmp/prometheus for the observability suite. The package is not
+# installed, because that would start a daemon. It is quick if the programs are already available.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 folder=$root/.tmp/prometheus
@@ -9,7 +9,7 @@ if command -v prometheus >/dev/null && command -v promtool >/dev/null; then exit
 rm -rf "$folder"
 mkdir -p "$folder"
 cd "$folder"
-# The lists of packages may be old, or not be there.
+# The package lists may be missing or out of date.
 apt-get download -q prometheus || { apt-get update -qq && apt-get download -q prometheus; }
 dpkg-deb -x prometheus_*.deb .
 rm prometheus_*.deb

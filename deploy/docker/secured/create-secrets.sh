@@ -1,6 +1,6 @@
 #!/bin/sh
-# Makes what the secured brokers of docker-compose.yml need: an authority, a certificate and the password of the user admin, all new.
-# Clients on this machine log in with secrets/admin.properties. Needs OpenSSL 3.
+# Generates a new CA, certificate and admin password for the secured brokers in docker-compose.yml.
+# Clients on this machine log in with secrets/admin.properties. Requires OpenSSL 3.
 set -eu
 umask 077
 mkdir "$(dirname "$0")/secrets"
@@ -21,6 +21,6 @@ ssl.truststore.location=$PWD/brokers/ca.pem
 sasl.mechanism=SCRAM-SHA-512
 sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="admin" password="$password";
 END
-# In the containers they are read by another user. On this machine nobody else gets past the folder above.
+# The containers read these files as a different user. On the host, the parent directory keeps other users out.
 chmod -R a+rX brokers
 echo "Clients log in with $PWD/admin.properties"

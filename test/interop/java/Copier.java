@@ -15,13 +15,14 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Copies a topic to another exactly once, each poll in a transaction with the offsets, until it is killed: BOOTSTRAP SOURCE COPY
- * TRANSACTIONAL_ID GROUP_PROTOCOL. Says "copied COUNT" of each
- * transaction, and "aborted WHY". Ends with an error when the producer may not go on.
+ * Copies one topic to another exactly once until it is killed. Each poll is written in one transaction with its
+ * offsets. Prints "copied COUNT" or "aborted WHY" for each transaction, and exits with an error if the producer cannot
+ * continue.
+ * Arguments: BOOTSTRAP SOURCE COPY TRANSACTIONAL_ID GROUP_PROTOCOL.
  */
 public class Copier {
     private static final int BATCH = 750;
-    /** How long a transaction stays open with half of its records written: so long may a kill strike it there. */
+    /** How long a transaction stays open with half of its records written, so that a kill can happen in that state. */
     private static final long OPEN_MS = 100;
 
     public static void main(String[] args) throws Exception {
@@ -29,7 +30,7 @@ public class Copier {
         Map<String, Object> reading = new HashMap<>(Map.of("bootstrap.servers", args[0], "group.id", "copiers",
             "isolation.level", "read_committed", "enable.auto.commit", false, "auto.offset.reset", "earliest",
             "max.poll.records", BATCH, "group.protocol", args[4]));
-        // Brokers say it in groups of the consumer protocol.
+        // With the consumer protocol, the broker sets these timeouts.
         if (args[4].equals("classic")) reading.putAll(Map.of("session.timeout.ms", 3000, "heartbeat.interval.ms", 500));
         Map<String, Object> writing = Map.of("bootstrap.servers", args[0], "transactional.id", transactionalId, "linger.ms", 5);
         try (var consumer = new KafkaConsumer<>(reading, new StringDeserializer(), new StringDeserializer());
@@ -61,7 +62,7 @@ public class Copier {
             producer.commitTransaction();
             System.out.println("copied " + records.count());
         } catch (KafkaException failure) {
-            // A producer that is fenced cannot abort either, and that error ends the program.
+            // A fenced producer cannot abort either, and that error terminates the program.
             producer.abortTransaction();
             System.out.println("aborted " + failure);
             goBack(consumer);
@@ -76,7 +77,7 @@ public class Copier {
         return ends;
     }
 
-    /** What was aborted is read again. */
+    /** Rewinds the consumer, so that the records of an aborted transaction are read again. */
     private static void goBack(KafkaConsumer<String, String> consumer) {
         var committed = consumer.committed(consumer.assignment());
         for (TopicPartition partition : consumer.assignment()) {

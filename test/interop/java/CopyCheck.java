@@ -9,8 +9,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * Reads the copy of what {@link Feeder} wrote, read_committed, until it is as long as its source: "equal COUNT" when each
- * partition holds 0, 1, 2 and so on, each once; otherwise the first place where it does not.
+ * Reads the copy of {@link Feeder}'s records with read_committed until it is as long as its source. Prints "equal
+ * COUNT" if each partition contains 0, 1, 2 and so on exactly once, and otherwise the first mismatch.
  */
 public class CopyCheck {
     public static void main(String[] args) {
@@ -26,7 +26,7 @@ public class CopyCheck {
             consumer.seekToBeginning(all);
             int[] next = new int[partitions];
             int seen = 0;
-            // As long as it should be, it must still have come to its end.
+            // Read to the end even after the expected count, to detect extra records.
             while (seen < records || all.stream().anyMatch(one -> consumer.position(one) < end(consumer, one))) {
                 if (System.nanoTime() > deadline) throw new IllegalStateException(seen + " of " + records + " have come");
                 for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(200))) {

@@ -9,9 +9,10 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Ends transactions one right after the other, committed or aborted, with nothing sent, batches that were not sent yet, and some
- * that were: BOOTSTRAP TOPIC LINGER_MS TRANSACTIONS. Says "failed WHY" of each that did not end as asked, and at last "equal
- * COUNT" when the topic holds exactly what was committed.
+ * Commits or aborts transactions back to back: empty ones, ones with unsent batches, and ones with sent batches. Prints
+ * "failed WHY" for each that did not end as requested, and finally "equal COUNT" if the topic contains exactly the
+ * committed records.
+ * Arguments: BOOTSTRAP TOPIC LINGER_MS TRANSACTIONS.
  */
 public class Ends {
     private static final int PARTITIONS = 4;

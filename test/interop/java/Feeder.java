@@ -6,8 +6,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * An idempotent producer: for each line "COUNT" of its input it writes so many records, by turns to all partitions, and
- * says "fed TOTAL" when they are acknowledged. The values of a partition are 0, 1, 2 and so on.
+ * An idempotent producer. For each input line "COUNT", it writes that many records round-robin to all partitions, and
+ * prints "fed TOTAL" when they are acknowledged. The values in each partition are 0, 1, 2 and so on.
  */
 public class Feeder {
     public static void main(String[] args) throws Exception {

@@ -10,8 +10,9 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Deletes topics and makes them again, between the records of an idempotent producer, between transactions and within one: BOOTSTRAP.
- * Says of each whether the producer goes on: "CASE equal COUNT" when the new topic holds what was written after that.
+ * Deletes and recreates topics between an idempotent producer's records, between transactions, and during a
+ * transaction. For each case, prints "CASE equal COUNT" if the new topic contains the records written afterwards.
+ * Argument: BOOTSTRAP.
  */
 public class MadeAgain {
     private static final int RECORDS = 5, TRANSACTIONS = 4;
@@ -43,7 +44,9 @@ public class MadeAgain {
         report(topic, RECORDS);
     }
 
-    /** `when`: between two transactions, or within one that ends so. */
+    /**
+     * `when` is either between two transactions, or the outcome of the transaction that is open during the deletion.
+     */
     private void transactional(String when) throws Exception {
         String topic = make("java-" + when);
         try (var producer = producer(Map.of("transactional.id", topic))) {
@@ -84,7 +87,7 @@ public class MadeAgain {
         make(topic);
     }
 
-    /** The topic of that name which was just deleted may still be going. */
+    /** The deletion of the previous topic with this name may still be in progress. */
     private String make(String topic) throws Exception {
         while (true) {
             try {

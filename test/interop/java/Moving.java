@@ -15,8 +15,8 @@ import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.apache.kafka.common.serialization.*;
 
 /**
- * Clients that keep running while the cluster at BOOTSTRAP changes from Apache Kafka to Gregor. LOGIN is a listener with SCRAM.
- * Each line of the input is a command. Its output ends with "done".
+ * Clients that keep running while the cluster at BOOTSTRAP changes from Apache Kafka to Gregor. LOGIN is a listener
+ * with SCRAM. Each input line is a command, and each command's output ends with "done".
  */
 public class Moving {
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
@@ -93,7 +93,8 @@ public class Moving {
             topic("gone", 1, Map.of("retention.ms", "123456789")),
             topic("table", 1, Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0")))).all().get();
         admin.deleteTopics(List.of("gone")).all().get();
-        // A leader that is not ready refuses a producer's first batch, but may take the second. The first is then out of order for good.
+        // A leader that is not ready rejects a producer's first batch but may accept the second. The first batch is
+        // then permanently out of order.
         var written = new ArrayList<TopicPartition>();
         for (String name : List.of("orders", "payments", "trimmed", "undecided")) for (int index = 0; index < 3; index++) written.add(new TopicPartition(name, index));
         read(written, "read_uncommitted");
@@ -129,7 +130,7 @@ public class Moving {
         }
     }
 
-    /** Their hashes have both signs, and reach all partitions of the internal topics. */
+    /** These names have both positive and negative hashes, and cover all partitions of the internal topics. */
     private static List<String> names(String prefix, int count) {
         var random = new Random(count);
         return random.longs(count).mapToObj(number -> prefix + "-\u00fc-" + Long.toHexString(number)).toList();
@@ -160,7 +161,7 @@ public class Moving {
         }
     }
 
-    /** Each record has a segment, and compaction has done all that it can. */
+    /** Writes each record to its own segment, and waits until compaction has finished. */
     private static void fillTable() throws Exception {
         String[][] rows = {{"a", "1"}, {"b", "1"}, {"a", "2"}, {"b", null}, {"c", "1"}, {"last", "1"}};
         for (String[] row : rows) {
@@ -198,7 +199,7 @@ public class Moving {
         }
     }
 
-    /** What a password and a token are good for. */
+    /** Checks what a password and a token give access to. */
     private static List<String> logins() throws Exception {
         try (var alice = loggedIn("username=alice password=secret");
              var bearer = loggedIn(String.format("username=\"%s\" password=\"%s\" tokenauth=true", token.tokenInfo().tokenId(), token.hmacAsBase64String()))) {
@@ -208,7 +209,7 @@ public class Moving {
         }
     }
 
-    /** Each member reads to the end and commits. Says "GROUP MEMBER RECORDS". */
+    /** Each member reads to the end and commits. Prints "GROUP MEMBER RECORDS". */
     private static void consume() {
         members.forEach((group, member) -> {
             int count = 0;
@@ -219,7 +220,7 @@ public class Moving {
         });
     }
 
-    /** A member of a share group takes at least so many records, and says who has written them. */
+    /** A share group member consumes at least the given number of records, and prints who wrote them. */
     private static void work(int count) {
         var writers = new TreeSet<String>();
         try (var worker = new KafkaShareConsumer<>(settings("group.id", "workers"), new StringDeserializer(), new StringDeserializer())) {
@@ -267,10 +268,11 @@ public class Moving {
         }
     }
 
-    /** All that clients can see, in lines. */
+    /** Prints all state that is visible to clients. */
     private static void dump() throws Exception {
-        // An admin client that has seen the cluster start may know only some brokers. Its listTransactions then throws, whoever
-        // serves it (AllBrokersStrategy: "Unexpected key set"). After Gregor it also knows leader epochs that Kafka has not.
+        // An admin client that was connected while the cluster started may know only some brokers. Its listTransactions
+        // then throws with either Kafka or Gregor (AllBrokersStrategy: "Unexpected key set"). After talking to Gregor,
+        // it also knows leader epochs that Kafka does not have.
         admin.close();
         admin = Admin.create(settings());
         var lines = new TreeSet<String>();

@@ -5,7 +5,10 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/** Reads the committed records of one partition from the nearest replica: BOOTSTRAP TOPIC RACK. Says the value of each. */
+/**
+ * Reads one partition's committed records from the nearest replica and prints their values. Arguments: BOOTSTRAP TOPIC
+ * RACK.
+ */
 public class NearReader {
     public static void main(String[] args) {
         Map<String, Object> settings = Map.of("bootstrap.servers", args[0], "client.rack", args[2],

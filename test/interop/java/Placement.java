@@ -8,9 +8,9 @@ import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Prints where Kafka's own classes place keys. For each line "PARTITIONS HEX TOPIC_ID PARTITION" it prints the partition of the
- * bytes as a record key, and of their text as a group id, as a transactional id, and as the group of a share partition. It
- * needs the jars of the server, which it is not compiled against.
+ * Prints the partitions that Kafka's own classes choose for keys. For each line "PARTITIONS HEX TOPIC_ID PARTITION", it
+ * prints the partition for the bytes as a record key, and for their text as a group id, a transactional id, and the
+ * group of a share partition. It needs the server's jars at run time, but is not compiled against them.
  */
 public class Placement {
   public static void main(String[] args) throws Exception {
@@ -44,7 +44,7 @@ public class Placement {
     return service;
   }
 
-  /** The constructors need a whole broker. */
+  /** Bypasses the constructors, which need a complete broker. */
   static Object allocate(String name) throws Exception {
     Class<?> unsafe = Class.forName("sun.misc.Unsafe");
     Field instance = unsafe.getDeclaredField("theUnsafe");

@@ -7,13 +7,13 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/** What a topic holds for readers of what is committed. */
+/** Reads a topic as a read_committed consumer. */
 final class ReadCommitted {
     private static final long PATIENCE_MS = 60_000;
 
     private ReadCommitted() {}
 
-    /** The values, partition by partition, up to the ends of the moment in which it is called. */
+    /** Returns the values of each partition, up to the end offsets at the time of the call. */
     static List<String> values(String bootstrap, String topic) {
         Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "isolation.level", "read_committed");
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {

@@ -15,8 +15,8 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * Members of share groups that a test steers, each on a thread of its own. A line of the input is a call in JSON: its id, the number
- * of a member, a method, and what that needs. The answer is a line with the id, and a result or an error.
+ * Share group members controlled by a test, each on its own thread. Each input line is a JSON call with an id, a member
+ * number, a method and its arguments. The response is a line with the id and a result or an error.
  */
 public class ShareMembers {
     private static final ObjectMapper json = new ObjectMapper();
@@ -25,7 +25,7 @@ public class ShareMembers {
     private KafkaShareConsumer<String, String> consumer;
     /** The records of the last poll that are not acknowledged. */
     private final List<ConsumerRecord<String, String>> polled = new ArrayList<>();
-    /** What the callback for acknowledgements was told: the outcome by offset. */
+    /** The outcome for each offset, as reported to the acknowledgement callback. */
     private final Map<Long, String> outcomes = new HashMap<>();
 
     public static void main(String[] args) throws Exception {

@@ -13,9 +13,10 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Processes a topic record by record, each in a transaction, as listeners of Spring Kafka do: BOOTSTRAP SOURCE RESULT COUNT. One in
- * ten cannot be processed. Its transaction is aborted and the consumer goes back to it; the third time it is left out. Says
- * "processed COUNT" when the result has every other record once.
+ * Processes each record of a topic in its own transaction, as Spring Kafka listeners do. One record in ten fails: its
+ * transaction is aborted and the consumer seeks back to it, and the third attempt skips it. Prints "processed COUNT" if
+ * the result contains all remaining records exactly once.
+ * Arguments: BOOTSTRAP SOURCE RESULT COUNT.
  */
 public class Skipper {
     private static final int ATTEMPTS = 3;
@@ -57,7 +58,9 @@ public class Skipper {
         return value.endsWith("7");
     }
 
-    /** Processes what one poll brings, up to a record that fails; tells how many are done with. */
+    /**
+     * Processes one poll, stopping in each partition at a record that fails. Returns the number of records completed.
+     */
     private int process() {
         int passed = 0;
         var records = consumer.poll(Duration.ofMillis(500));

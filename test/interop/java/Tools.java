@@ -8,20 +8,22 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-// Exit is in the first of these up to Kafka 4.3, and in the second from 4.4 on.
+// The Exit class is in the first of these packages up to Kafka 4.3, and in the second since 4.4.
 import org.apache.kafka.common.utils.*;
 import org.apache.kafka.common.utils.internals.*;
 
 /**
- * Runs Kafka's command-line tools one after the other in one process: a JVM for each would take most of the time. A line of its input
- * has what the tool reads, its class and its arguments. The answer is a line with its exit code, its output and its errors. All but the
- * code are in base 64.
+ * Runs Kafka's command-line tools sequentially in one process, because starting a JVM for each would dominate the run
+ * time. Each input line has the tool's standard input, class and arguments. The response is a line with its exit code,
+ * standard output and standard error. Everything except the exit code is Base64-encoded.
  */
 public class Tools {
-    /** What a tool leaves to do for the end of its process. */
+    /** The shutdown hooks that a tool has registered. */
     private static final List<Runnable> hooks = new ArrayList<>();
 
-    /** Ends a tool instead of the process. Some catch it and want to end once more: the first code counts. */
+    /**
+     * Stops a tool instead of the process. Some tools catch this and exit again, so only the first exit code is used.
+     */
     private static class Ended extends Error {
         Ended() {
             super("", null, false, false);
@@ -67,7 +69,8 @@ public class Tools {
         main.setAccessible(true);
         try {
             main.invoke(null, (Object) Arrays.copyOfRange(words, 1, words.length));
-            // Whatever it has begun goes on, as in a process of its own: kafka-replica-verification works in threads.
+            // The tool's threads keep running, as they would in its own process. kafka-replica-verification relies on
+            // this.
             if (code == null) return 0;
         } catch (InvocationTargetException failure) {
             if (!(failure.getCause() instanceof Ended)) {

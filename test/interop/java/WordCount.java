@@ -13,8 +13,9 @@ import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Produced;
 
 /**
- * Counts the words of the topic "lines" into the topic "counts", exactly once, until it is killed: BOOTSTRAP STATE_FOLDER. Nothing is
- * cached, so each word of a line makes one record, "WORD COUNT". Says its states, and ends with an error when its thread does.
+ * Counts the words in the topic "lines" into the topic "counts" exactly once, until it is killed. Caching is off, so
+ * each word produces one record, "WORD COUNT". Prints its state changes, and exits with an error if its thread fails.
+ * Arguments: BOOTSTRAP STATE_DIRECTORY.
  */
 public class WordCount {
     public static void main(String[] args) throws Exception {

@@ -1,4 +1,4 @@
-<!-- Apache Kafka 4.4, the first version with dead letters: its clients, tools and broker, for what concerns share groups. -->
+<!-- The clients, tools and broker of Apache Kafka 4.4, the first version with dead letters, for the share group tests. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>gregor</groupId><artifactId>interop-4.4</artifactId><version>1</version>

@@ -1,4 +1,4 @@
-<!-- The jars of the Java programs in this folder: Kafka's clients and Kafka Streams, of the version that the Java tools have. -->
+<!-- Dependencies of the Java programs here: Kafka's clients and Kafka Streams, at the same version as the Java tools. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>gregor</groupId><artifactId>interop</artifactId><version>1</version>

@@ -1,4 +1,4 @@
-"""librdkafka: every codec, keys, headers, nulls; prints one JSON object."""
+"""Tests librdkafka with every codec, and with keys, headers and nulls. Prints one JSON object."""
 import json
 import sys
 

@@ -1,4 +1,6 @@
-"""librdkafka: a consumer group of KIP-848: two members share, one is killed; a regular expression; prints one JSON object."""
+"""Tests a KIP-848 group with librdkafka: two members, a killed member, and a regex subscription. Prints one JSON
+object.
+"""
 import json
 import signal
 import subprocess
@@ -21,7 +23,7 @@ def member(group_id=group, topics=(topic,), **more):
 
 
 def consume(consumer, got, until, seconds=40):
-    """Reads and commits until a condition holds; whether it did."""
+    """Reads and commits until a condition is true. Returns whether it became true."""
     end = time.monotonic() + seconds
     while time.monotonic() < end:
         messages = [m for m in consumer.consume(100, timeout=0.1) if not m.error()]
@@ -34,7 +36,7 @@ def consume(consumer, got, until, seconds=40):
 
 
 if len(sys.argv) > 2:
-    # The member that is killed: tells how many partitions it has, and how many records it has read and committed.
+    # The member that will be killed reports its partition count and how many records it has read and committed.
     victim, read = member(), []
     while True:
         consume(victim, read, lambda: True)

@@ -1,6 +1,8 @@
-"""librdkafka: an idempotent producer goes on after retention took all of its records, and another broker leads the empty log.
+"""Tests that an idempotent librdkafka producer continues after retention deletes all its records and the leader
+changes.
 
-Says "emptied LEADER" when there is nothing left, waits for a line, and then says how many of ten more records were delivered.
+Prints "emptied LEADER" when the log is empty, waits for a line, and then prints how many of ten more records were
+delivered.
 """
 import sys
 import time

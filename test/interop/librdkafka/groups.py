@@ -1,4 +1,4 @@
-"""librdkafka: two members of a classic group, one leaves; static membership; prints one JSON object."""
+"""Tests a classic group with librdkafka: two members, a member leaving, and static membership. Prints one JSON object."""
 import json
 import sys
 import time
@@ -38,7 +38,7 @@ one, two = member('one'), member('two')
 shared = settle([one, two], [3, 3])
 before = two.memberid()
 two.close()
-# A static member that comes back within its session keeps its place.
+# A static member that returns within its session timeout keeps its assignment.
 two = member('two')
 kept = settle([one, two], [3, 3])
 producer = Producer({'bootstrap.servers': bootstrap})

@@ -1,8 +1,8 @@
-"""librdkafka: producers go on where a partition knows nothing of them any more; prints one JSON object.
+"""Tests that librdkafka producers continue after a partition has lost their state. Prints one JSON object.
 
-Topics are deleted and made again between the batches of an idempotent producer, between transactions, and within one that is then
-committed or aborted. Of each: how many transactions (or deliveries) came through after it, and whether all took no longer than
-they may.
+Topics are deleted and recreated between the batches of an idempotent producer, between transactions, and during a
+transaction that is then committed or aborted. Each case reports how many later transactions (or deliveries) succeeded,
+and whether they finished within the time limit.
 """
 import json
 import sys
@@ -15,12 +15,12 @@ bootstrap = sys.argv[1]
 run = str(int(time.time() * 1000))
 admin = AdminClient({'bootstrap.servers': bootstrap})
 ROUNDS = 4
-# Far more than it takes on a busy machine, and less than any time-out that somebody might wait for.
+# Much longer than a busy machine needs, but shorter than any timeout that a client might be waiting on.
 PATIENCE_SECONDS = 8
 
 
 def make(topic):
-    """A topic of a name that was just deleted may still be going."""
+    """The deletion of the previous topic with this name may still be in progress."""
     until = time.monotonic() + 30
     while True:
         try:
@@ -39,7 +39,7 @@ def delete(topic):
 
 
 def send(producer, topic, count=5):
-    """How many were delivered."""
+    """Returns the number of records delivered."""
     delivered = []
     for number in range(count):
         producer.produce(topic, value=str(number), partition=0,
@@ -58,7 +58,7 @@ def idempotent():
 
 
 def transactions(producer, topic):
-    """How many of some transactions are committed, one after the other."""
+    """Runs several transactions in sequence and returns how many were committed."""
     began = time.monotonic()
     for committed in range(ROUNDS):
         try:
@@ -71,7 +71,7 @@ def transactions(producer, topic):
 
 
 def transactional(name, open_until=None, again=True):
-    """`open_until`: how the transaction ends that has records in the topic while it is deleted."""
+    """`open_until` is the outcome of the transaction that has records in the topic when it is deleted."""
     topic = make(f'{name}-{run}')
     producer = Producer({'bootstrap.servers': bootstrap, 'transactional.id': topic, 'linger.ms': 0})
     producer.init_transactions(60)

@@ -1,5 +1,8 @@
-"""librdkafka: a member of a group: BOOTSTRAP GROUP TOPIC and settings as NAME=VALUE. Says "assigned 0,1" whenever its
-partitions have changed and "read PARTITION VALUE" of each record, and commits what it read. Leaves when its input has a line, or ends."""
+"""A librdkafka group member. Arguments: BOOTSTRAP GROUP TOPIC, then settings as NAME=VALUE.
+
+Prints "assigned 0,1" whenever its assignment changes and "read PARTITION VALUE" for each record, and commits its
+offsets. Leaves the group on a line of input or at the end of input.
+"""
 import select
 import sys
 

@@ -1,4 +1,4 @@
-"""BOOTSTRAP NAME: writes 30 records with each codec. Then a group reads on where it was, and commits. Prints what it has read."""
+"""Writes 30 records with each codec, then resumes a group, commits, and prints what it read. Arguments: BOOTSTRAP NAME."""
 import json
 import sys
 

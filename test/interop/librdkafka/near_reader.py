@@ -1,4 +1,4 @@
-"""librdkafka: reads the committed records of one partition from the nearest replica, and says the value of each."""
+"""Reads one partition's committed records from the nearest replica with librdkafka, and prints their values."""
 import sys
 
 from confluent_kafka import Consumer, TopicPartition

@@ -1,4 +1,4 @@
-"""librdkafka logs in by a token that it fetches itself (method=oidc); prints the topics, or why it is refused."""
+"""Logs in with a token that librdkafka fetches itself (method=oidc). Prints the topics, or why the login failed."""
 import json
 import sys
 import time

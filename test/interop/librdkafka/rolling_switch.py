@@ -1,4 +1,4 @@
-"""librdkafka: the members of a group change their protocol one by one, and back, under load; prints one JSON object."""
+"""Switches librdkafka group members to the other protocol and back, one at a time under load. Prints one JSON object."""
 import json
 import sys
 import threading
@@ -14,14 +14,14 @@ admin = AdminClient({'bootstrap.servers': bootstrap})
 try:
     admin.create_topics([NewTopic(topic, PARTITIONS, 3)])[topic].result(15)
 except KafkaException as failure:
-    # The client asked again on a slow machine: the topic is there by its first request.
+    # On a slow machine the client may retry, and then finds the topic that its first request created.
     if failure.args[0].name() != 'TOPIC_ALREADY_EXISTS':
         raise
 got, lock = [], threading.Lock()
 
 
 class Member(threading.Thread):
-    """Reads and commits until it is told to stop, and then leaves."""
+    """Reads and commits until it is stopped, and then leaves the group."""
 
     def __init__(self, protocol):
         super().__init__(daemon=True)
@@ -53,7 +53,8 @@ class Member(threading.Thread):
             except KafkaException as error:
                 if error.args[0].name() == '_NO_OFFSET':
                     return
-                # STALE_MEMBER_EPOCH, ILLEGAL_GENERATION: the coordinator has moved the member on, which it hears of soon.
+                # STALE_MEMBER_EPOCH or ILLEGAL_GENERATION: the coordinator has bumped the epoch, and the member will
+                # learn that soon.
                 time.sleep(0.1)
 
     def stop(self):

@@ -1,4 +1,6 @@
-"""Prints random schemas with a value of each, as fastavro and Google's protobuf encode it, and as JSON. Arguments: seed, count."""
+"""Prints random schemas, each with a value as JSON and as encoded by fastavro or Google's protobuf. Arguments: seed,
+count.
+"""
 import base64
 import decimal
 import io
@@ -30,7 +32,7 @@ def text():
 
 
 def avro_sample(name, depth, kind=None):
-    """A schema, a value for fastavro, and its JSON text with wrapped unions."""
+    """Returns a schema, a value for fastavro, and the value's JSON text with wrapped unions."""
     simple = ['int', 'long', 'float', 'double', 'string', 'decimal', 'fixed']
     kind = kind or rng.choice(simple + (['array', 'map', 'record', 'union', 'union'] if depth else []))
     if kind in ('decimal', 'fixed'):

@@ -1,4 +1,4 @@
-"""Writes and reads a record in each format through topics that demand registered schemas, and prints what it has read."""
+"""Writes and reads a record in each format through topics that require registered schemas, and prints what it read."""
 import json
 import sys
 
@@ -11,7 +11,7 @@ from confluent_kafka.schema_registry.protobuf import ProtobufDeserializer, Proto
 from confluent_kafka.serialization import MessageField, SerializationContext
 from google.protobuf import descriptor_pb2, descriptor_pool, message_factory
 
-# What protoc would generate. Stop is not the first message of its file, and that imports another.
+# Equivalent to protoc's output. Stop is not the first message in its file, and that file imports another.
 pool = descriptor_pool.Default()
 pool.Add(descriptor_pb2.FileDescriptorProto(name='line.proto', syntax='proto3', message_type=[{'name': 'Line'}]))
 fields = [{'name': 'name', 'number': 1, 'type': 'TYPE_STRING'}, {'name': 'line', 'number': 2, 'type': 'TYPE_MESSAGE', 'type_name': '.Line'}]
@@ -51,7 +51,7 @@ for topic, (serialize, deserialize, value) in cases.items():
     read = deserialize(message.value(), SerializationContext(topic, MessageField.VALUE, message.headers()))
     seen[topic] = read['name'] if isinstance(read, dict) else read.name
 
-# A refused batch must not stop those that are in flight behind it.
+# A rejected batch must not block the in-flight batches that follow it.
 seen['pipelined'] = []
 typed = cases['avro'][0](stop, SerializationContext('avro', MessageField.VALUE))
 for value in [b'plain text'] + [typed] * 4:

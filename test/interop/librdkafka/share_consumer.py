@@ -1,4 +1,6 @@
-"""librdkafka as a share consumer: acknowledges each record as its value says, until a released one has come again."""
+"""A librdkafka share consumer that acknowledges each record according to its value, until a released record is
+redelivered.
+"""
 import json
 import sys
 

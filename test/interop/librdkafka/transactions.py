@@ -1,4 +1,4 @@
-"""librdkafka: transactions that commit, abort and are fenced, and a copy of a topic exactly once; prints one JSON object."""
+"""Tests librdkafka transactions: commit, abort, fencing, and an exactly-once copy of a topic. Prints one JSON object."""
 import json
 import os
 import sys
@@ -41,7 +41,7 @@ def read(topic, isolation):
 
 
 def outcomes():
-    """Every third of 12 transactions is aborted after its records were written."""
+    """Runs 12 transactions, and aborts every third one after its records are written."""
     with_aborts = producer('outcomes')
     for number in range(12):
         with_aborts.begin_transaction()
@@ -57,7 +57,7 @@ def outcomes():
 
 
 def zombie():
-    """The first of two producers with one transactional id."""
+    """Checks that the first of two producers with the same transactional id is fenced."""
     first = producer('fenced')
     first.begin_transaction()
     first.produce(plain, value='zombie')
@@ -71,7 +71,7 @@ def zombie():
 
 
 def committed_offsets(consumer):
-    """librdkafka does not look for the next coordinator by itself here."""
+    """librdkafka does not automatically look up the new coordinator here."""
     until = time.monotonic() + 60
     while True:
         try:
@@ -87,7 +87,9 @@ class Stuck(Exception):
 
 
 def send_offsets(copier, consumer):
-    """librdkafka 2.16 can wait here for ever if a coordinator dies, whatever the timeout. Its process would be replaced then."""
+    """librdkafka 2.16 can hang here if a coordinator dies, regardless of the timeout. In production it would be
+    restarted.
+    """
     outcome = []
 
     def send():
@@ -109,7 +111,7 @@ def send_offsets(copier, consumer):
 
 def copy_all():
     """Copies in transactions of up to 25 records, every third of which is aborted."""
-    # Without idempotence, a retry after the death of a broker would write records twice before anything is copied.
+    # Without idempotence, a retry after a broker failure would write duplicates before anything is copied.
     feeder = Producer({'bootstrap.servers': bootstrap, 'enable.idempotence': True})
     for number in range(records):
         feeder.produce(source, value=str(number))
@@ -155,5 +157,5 @@ committed, aborted_seen, written = outcomes()
 print(json.dumps({'committed': committed, 'abortedSeen': aborted_seen, 'written': written,
                   'zombie': zombie(), 'copy': copy_all()}))
 sys.stdout.flush()
-# Producers that are stuck would keep the process.
+# Stuck producers would keep the process alive.
 os._exit(0)

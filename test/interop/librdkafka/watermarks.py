@@ -1,4 +1,4 @@
-"""librdkafka: clients that come as soon as a broker listens ask for the offsets of all partitions; prints one JSON object."""
+"""Queries the offsets of all partitions with librdkafka as soon as a broker is listening. Prints one JSON object."""
 import json
 import socket
 import sys
@@ -12,7 +12,7 @@ bootstrap, what = sys.argv[1:]
 topic, partitions = 'asked-at-once', 12
 
 if what == 'create':
-    # One replica each: partitions have no leader until their own broker is back.
+    # Each partition has one replica, so it has no leader until its broker is back.
     admin = AdminClient({'bootstrap.servers': bootstrap})
     admin.create_topics([NewTopic(topic, partitions, 1)])[topic].result(15)
     print(json.dumps(True))

@@ -7,5 +7,5 @@ datasources:
     url: http://prometheus:9090
     isDefault: true
     jsonData:
-      # As scrape_interval of deploy/prometheus/prometheus.yml.
+      # Matches scrape_interval in deploy/prometheus/prometheus.yml.
       timeInterval: 10s

@@ -38,7 +38,7 @@ public class Formats {
         }
     }
 
-    /** The message schemas in the jar that has a class. */
+    /** Returns the message schemas in the jar that contains the given class. */
     private static List<String> schemas(String className) throws Exception {
         var texts = new ArrayList<String>();
         try (var jar = new JarFile(Path.of(Class.forName(className).getProtectionDomain().getCodeSource().getLocation().toURI()).toFile())) {
@@ -49,7 +49,7 @@ public class Formats {
         return texts;
     }
 
-    /** A metadata record has its frame. Other messages have no prefix. */
+    /** A metadata record is written with its frame header. Other messages have no prefix. */
     private static String write(String className, short version, JsonNode fields) throws Exception {
         var message = (ApiMessage) Class.forName(className + "JsonConverter").getMethod("read", JsonNode.class, short.class).invoke(null, fields, version);
         if (!className.contains(".metadata.")) return HEX.formatHex(MessageUtil.byteBufferToArray(MessageUtil.toByteBufferAccessor(message, version).buffer()));
