@@ -39,10 +39,10 @@ export default {
       }
     ]
   },
-  // Only for what hangs: a busy machine takes ten times as long as a quiet one.
+  // This timeout is only meant to catch hangs. A busy machine can be ten times slower than an idle one.
   testTimeout: 60_000,
-  // Modules of files that ended stay in memory.
+  // Modules loaded by finished test files stay in memory.
   workerIdleMemoryLimit: '512MB',
-  // Many suites wait for timers and disks: on two cores two of them at a time take two thirds of the time of one.
+  // Many suites wait for timers and disks, so on two cores two workers take two thirds as long as one.
   maxWorkers: Math.max(2, availableParallelism() - 1)
 }

@@ -18,7 +18,7 @@ const COPY_SECONDS_MAX = 900
 
 /**
  * Measures the latency of a steady acks=all producer on three brokers, before and while another topic gets its third
- * replica at full speed. Latency is measured from each batch's scheduled time, so a stall counts for every batch that
+ * replica at full speed. Latency is measured from each batch's scheduled time, so a stall affects every batch that
  * it delays.
  */
 export async function runCopy({ seconds, gibibytes = GIBIBYTES, settings = {} }) {

@@ -74,8 +74,8 @@ describe('with min.insync.replicas=2', () => {
     if (how === 'killing') await kill(victim)
     else await stop(victim)
     const atDeath = { acknowledged: load.acknowledged.size, consumed: load.consumed.size }
-    await until('writes go on', () => load!.acknowledged.size > atDeath.acknowledged + 500)
-    await until('reads go on', () => load!.consumed.size > atDeath.consumed + 500)
+    await until('writes continue', () => load!.acknowledged.size > atDeath.acknowledged + 500)
+    await until('reads continue', () => load!.consumed.size > atDeath.consumed + 500)
     await cluster.start(victim)
     await until('the ISR is full again', isrIsFull, 60_000)
     await load.stop()
@@ -90,7 +90,7 @@ describe('with min.insync.replicas=2', () => {
       await until('the load flows', () => load!.acknowledged.size > before + 300)
       const victim = await leaderOf(round % partitions)
       await kill(victim)
-      await until('writes go on', () => load!.acknowledged.size > before + 600)
+      await until('writes continue', () => load!.acknowledged.size > before + 600)
       await cluster.start(victim)
       await until('the ISR is full again', isrIsFull, 60_000)
     }
@@ -136,7 +136,7 @@ describe('with min.insync.replicas=2', () => {
         await Promise.all([1, 2, 3].map(kill))
         await Promise.all([1, 2, 3].map((id) => cluster.start(id)))
         const before = load.acknowledged.size
-        await until('writes go on', () => load!.acknowledged.size > before + 300, 60_000)
+        await until('writes continue', () => load!.acknowledged.size > before + 300, 60_000)
       }
       await until('the ISR is full again', isrIsFull, 60_000)
       await load.stop()

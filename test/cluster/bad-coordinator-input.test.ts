@@ -284,83 +284,86 @@ const old = (producer: Producer): Producer => ({ ...producer, producerEpoch: pro
 const tooLong = 'x'.repeat(4097)
 
 const ofGroups: Wrongs = {
-  'a heartbeat of an unknown member': [() => heartbeatOf({ memberId: 'nobody' }), 'UNKNOWN_MEMBER_ID'],
-  'a sync of an unknown member': [() => sync({ memberId: 'nobody' }), 'UNKNOWN_MEMBER_ID'],
-  'a commit of an unknown member': [() => commit({ memberId: 'nobody' }), 'UNKNOWN_MEMBER_ID'],
-  'the departure of an unknown member': [() => leave('nobody'), 'UNKNOWN_MEMBER_ID'],
-  'a transactional commit of an unknown member': [() => commitIn(busy, { memberId: 'nobody' }), 'UNKNOWN_MEMBER_ID'],
-  'a commit without a member into a group that has some': [
+  'a heartbeat from an unknown member': [() => heartbeatOf({ memberId: 'nobody' }), 'UNKNOWN_MEMBER_ID'],
+  'a sync from an unknown member': [() => sync({ memberId: 'nobody' }), 'UNKNOWN_MEMBER_ID'],
+  'a commit from an unknown member': [() => commit({ memberId: 'nobody' }), 'UNKNOWN_MEMBER_ID'],
+  'a leave request from an unknown member': [() => leave('nobody'), 'UNKNOWN_MEMBER_ID'],
+  'a transactional commit from an unknown member': [() => commitIn(busy, { memberId: 'nobody' }), 'UNKNOWN_MEMBER_ID'],
+  'a commit without a member id to a group that has members': [
     () => commit({ memberId: '', generation: -1 }),
     'UNKNOWN_MEMBER_ID'
   ],
-  'a heartbeat of an old generation': [() => heartbeatOf({ generationId: 0 }), 'ILLEGAL_GENERATION'],
-  'a sync of an old generation': [() => sync({ generationId: 0 }), 'ILLEGAL_GENERATION'],
-  'a commit of an old generation': [() => commit({ generation: 0 }), 'ILLEGAL_GENERATION'],
-  'a transactional commit of an old generation': [() => commitIn(busy, { generation: 0 }), 'ILLEGAL_GENERATION'],
-  'a heartbeat of an unknown consumer': [
+  'a heartbeat with an old generation': [() => heartbeatOf({ generationId: 0 }), 'ILLEGAL_GENERATION'],
+  'a sync with an old generation': [() => sync({ generationId: 0 }), 'ILLEGAL_GENERATION'],
+  'a commit with an old generation': [() => commit({ generation: 0 }), 'ILLEGAL_GENERATION'],
+  'a transactional commit with an old generation': [() => commitIn(busy, { generation: 0 }), 'ILLEGAL_GENERATION'],
+  'a heartbeat from an unknown consumer': [
     async () => (await heartbeat({ memberId: 'nobody', memberEpoch: 1 })).errorCode,
     'UNKNOWN_MEMBER_ID'
   ],
-  'a heartbeat of a consumer with an epoch to come': [
+  'a consumer heartbeat with a future epoch': [
     async () => (await heartbeat({ memberEpoch: consumer.memberEpoch + 1 })).errorCode,
     'FENCED_MEMBER_EPOCH'
   ],
-  'a commit of an unknown consumer': [() => commit({ ...asConsumer(), memberId: 'nobody' }), 'UNKNOWN_MEMBER_ID'],
-  'a commit of a consumer with an epoch that is not its': [
+  'a commit from an unknown consumer': [() => commit({ ...asConsumer(), memberId: 'nobody' }), 'UNKNOWN_MEMBER_ID'],
+  'a consumer commit with the wrong epoch': [
     () => commit({ ...asConsumer(), generation: consumer.memberEpoch + 1 }),
     'STALE_MEMBER_EPOCH'
   ],
   'offset metadata that is too long': [() => commit({ metadata: tooLong }), 'OFFSET_METADATA_TOO_LARGE'],
-  'offset metadata of a consumer that is too long': [
+  'oversized offset metadata from a consumer': [
     () => commit({ ...asConsumer(), metadata: tooLong }),
     'OFFSET_METADATA_TOO_LARGE'
   ]
 }
 
 const ofTransactions: Wrongs = {
-  'a partition for the transaction of another': [() => addPartition(foreign()), 'INVALID_PRODUCER_ID_MAPPING'],
-  'offsets for the transaction of another': [() => addOffsets(foreign()), 'INVALID_PRODUCER_ID_MAPPING'],
-  'records for the transaction of another': [() => write(foreign()), 'INVALID_PRODUCER_ID_MAPPING'],
-  'an offset commit for the transaction of another': [() => commitIn(foreign()), 'INVALID_PRODUCER_ID_MAPPING'],
-  'the end of the transaction of another': [() => end(foreign()), 'INVALID_PRODUCER_ID_MAPPING'],
-  'the end of the transaction of another, with a new epoch': [() => end(foreign(), 5), 'INVALID_PRODUCER_ID_MAPPING'],
-  'an epoch in the name of another': [
+  "adding a partition to another producer's transaction": [
+    () => addPartition(foreign()),
+    'INVALID_PRODUCER_ID_MAPPING'
+  ],
+  "adding offsets to another producer's transaction": [() => addOffsets(foreign()), 'INVALID_PRODUCER_ID_MAPPING'],
+  "writing records to another producer's transaction": [() => write(foreign()), 'INVALID_PRODUCER_ID_MAPPING'],
+  "committing offsets in another producer's transaction": [() => commitIn(foreign()), 'INVALID_PRODUCER_ID_MAPPING'],
+  "ending another producer's transaction": [() => end(foreign()), 'INVALID_PRODUCER_ID_MAPPING'],
+  "ending another producer's transaction with an epoch bump": [() => end(foreign(), 5), 'INVALID_PRODUCER_ID_MAPPING'],
+  'bumping the epoch of another producer': [
     async () => (await initialize('busy', { producerId: idle.producerId, producerEpoch: 0 })).errorCode,
     'PRODUCER_FENCED'
   ],
-  'a partition by an id that nobody has': [() => addPartition(unknown()), 'INVALID_PRODUCER_ID_MAPPING'],
-  'records by an id that nobody has': [() => write(unknown()), 'INVALID_PRODUCER_ID_MAPPING'],
-  'an end by an id that nobody has': [() => end(unknown(), 5), 'INVALID_PRODUCER_ID_MAPPING'],
-  'a partition by an old epoch': [() => addPartition(old(busy)), 'PRODUCER_FENCED'],
-  'an end by an old epoch': [() => end(old(busy)), 'PRODUCER_FENCED'],
-  'records by an old epoch': [() => write(old(busy)), 'INVALID_PRODUCER_EPOCH'],
-  'the commit of nothing': [() => end(idle), 'INVALID_TXN_STATE'],
-  'the commit of nothing, with a new epoch': [() => end(idle, 5), 'INVALID_TXN_STATE'],
-  'the abort of what is committed': [() => end(done, 4, false), 'INVALID_TXN_STATE'],
-  'records of a partition that was not added, by a client that knows TRANSACTION_ABORTABLE': [
+  'adding a partition with an unknown transactional id': [() => addPartition(unknown()), 'INVALID_PRODUCER_ID_MAPPING'],
+  'writing records with an unknown transactional id': [() => write(unknown()), 'INVALID_PRODUCER_ID_MAPPING'],
+  'ending a transaction with an unknown transactional id': [() => end(unknown(), 5), 'INVALID_PRODUCER_ID_MAPPING'],
+  'adding a partition with an old epoch': [() => addPartition(old(busy)), 'PRODUCER_FENCED'],
+  'ending a transaction with an old epoch': [() => end(old(busy)), 'PRODUCER_FENCED'],
+  'writing records with an old epoch': [() => write(old(busy)), 'INVALID_PRODUCER_EPOCH'],
+  'a commit with no open transaction': [() => end(idle), 'INVALID_TXN_STATE'],
+  'a commit with an epoch bump and no open transaction': [() => end(idle, 5), 'INVALID_TXN_STATE'],
+  'aborting a committed transaction': [() => end(done, 4, false), 'INVALID_TXN_STATE'],
+  'writing to a partition that was not added, from a client that supports TRANSACTION_ABORTABLE': [
     () => write(idle, 11),
     'TRANSACTION_ABORTABLE'
   ],
-  'records of a partition that was not added, by an older client': [() => write(idle, 10), 'INVALID_TXN_STATE'],
+  'writing to a partition that was not added, from an older client': [() => write(idle, 10), 'INVALID_TXN_STATE'],
   'offset metadata that is too long': [() => commitIn(busy, { metadata: tooLong }), 'OFFSET_METADATA_TOO_LARGE'],
-  'a time-out above the largest': [
+  'a transaction timeout above the maximum': [
     async () => (await initialize('idle', { transactionTimeoutMs: 900_001 })).errorCode,
     'INVALID_TRANSACTION_TIMEOUT'
   ],
-  'a time-out of nothing': [
+  'a transaction timeout of zero': [
     async () => (await initialize('idle', { transactionTimeoutMs: 0 })).errorCode,
     'INVALID_TRANSACTION_TIMEOUT'
   ],
-  'a transactional id of no letters': [async () => (await initialize('')).errorCode, 'INVALID_REQUEST']
+  'an empty transactional id': [async () => (await initialize('')).errorCode, 'INVALID_REQUEST']
 }
 
 /** Requests from a producer that does not yet know that its transaction was aborted and its epoch was bumped. */
 const ofLateProducers: Wrongs = {
   'the commit': [() => end(late), 'PRODUCER_FENCED'],
-  'the commit, with a new epoch': [() => end(late, 5), 'INVALID_TXN_STATE'],
+  'the commit with an epoch bump': [() => end(late, 5), 'INVALID_TXN_STATE'],
   'more records': [() => write(late), 'INVALID_PRODUCER_EPOCH'],
   'another partition': [() => addPartition(late), 'PRODUCER_FENCED'],
-  'offsets to come': [() => addOffsets(late), 'PRODUCER_FENCED'],
+  'adding offsets': [() => addOffsets(late), 'PRODUCER_FENCED'],
   offsets: [() => commitIn(late), 'INVALID_PRODUCER_EPOCH']
 }
 

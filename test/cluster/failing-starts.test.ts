@@ -63,7 +63,7 @@ async function contentOf(at: string): Promise<ReadonlyMap<string, string>> {
     for (const entry of await readdir(join(at, dir), { recursive: true, withFileTypes: true })) {
       const path = join(entry.parentPath, entry.name)
       if (entry.name.startsWith('.lock')) continue
-      content.set(path.slice(at.length), entry.isFile() ? await readFile(path, 'latin1') : 'a folder')
+      content.set(path.slice(at.length), entry.isFile() ? await readFile(path, 'latin1') : 'a directory')
     }
   }
   return content
@@ -117,15 +117,15 @@ describe('on the directories of a killed broker', () => {
   }
 
   const troubles: Readonly<Record<string, Trouble>> = {
-    'the folder of another node': {
+    "another node's directory": {
       says: /belongs to node 1 .*but node\.id is 2/,
       settings: () => ({ 'node.id': '2', 'controller.quorum.voters': `2@127.0.0.1:${portOf('CONTROLLER')}` })
     },
-    'log dirs of two clusters': {
+    'log dirs from two clusters': {
       says: /belong to different clusters/,
       prepare: (at) => edit(join(at, 'more'), /cluster\.id=.*/, 'cluster.id=AnotherClusterOfSomebody')
     },
-    'a log dir that says nothing of itself': {
+    'a log dir without an identity': {
       says: /has no directory\.id/,
       prepare: async (at) => {
         await rm(join(at, 'more', 'meta.properties.copy'))
@@ -140,11 +140,11 @@ describe('on the directories of a killed broker', () => {
         await truncate(join(path, name), (await stat(join(path, name))).size >> 1)
       }
     },
-    'the metadata log of another folder': {
+    'a metadata log from another directory': {
       says: /belongs to directory .*, but meta\.properties specifies another: restore/,
       prepare: (at) => edit(join(at, 'data'), /directory\.id=.*/, 'directory.id=another')
     },
-    'the folder of an Apache Kafka': {
+    'an Apache Kafka directory': {
       says: /contains Apache Kafka data .*Nothing was changed/,
       prepare: async (at) => {
         await rm(join(at, 'data', 'metadata'), { recursive: true })
@@ -157,7 +157,7 @@ describe('on the directories of a killed broker', () => {
       prepare: (at) => writeFile(join(at, 'file'), '')
     },
     ...(hasContainers && {
-      'a metadata log dir that can only be read': {
+      'a read-only metadata log dir': {
         says: /data is offline: .*repair the disk, or correct log\.dirs/,
         before: (at) => readOnly(join(at, 'data'))
       }

@@ -79,7 +79,7 @@ onSmallDisk(
     expect(kept).toBeGreaterThan(diskMiB)
     await until('the broker says what is short', async () => /503 .*the disk is full/s.test(await readiness()))
     await withAdmin(kafka, (admin) => admin.deleteTopics({ topics: ['deleted'] }))
-    await until('there is room', () => send(producer, 'kept'))
+    await until('there is free space', () => send(producer, 'kept'))
     await until('the broker is ready again', async () => (await readiness()).startsWith('200'))
     await producer.disconnect()
     expect((await readAll(layout, 'kept', { partitions: 1 })).length).toBeGreaterThan(kept)

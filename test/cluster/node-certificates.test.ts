@@ -108,7 +108,7 @@ describe('a cluster under load', () => {
       await until(`broker ${id} has its new certificate`, () => linesOf(id).some((line) => renewed.test(line)))
       const written = load!.acknowledged.size
       await killBroker(cluster, id)
-      await until('writes go on', () => load!.acknowledged.size > written + 100)
+      await until('writes continue', () => load!.acknowledged.size > written + 100)
       await startAgain(id)
     }
     await load!.stop()

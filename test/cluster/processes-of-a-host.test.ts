@@ -121,7 +121,7 @@ test('SIGHUP restarts all processes, and no write with acks=all fails', async ()
   const now = await starts()
   expect(Object.keys(now).filter((id) => now[id] !== before[id])).toEqual(['1', '2', '3'])
   const acknowledged = load.acknowledged.size
-  await until('writes go on', () => load.acknowledged.size > acknowledged)
+  await until('writes continue', () => load.acknowledged.size > acknowledged)
   expect(load.failures.slice(failures)).toEqual([])
   await withAdmin(kafkaClient(bootstrap), async (admin) => {
     expect((await inSyncReplicas(admin, topic)).every((isr) => isr.length === 3)).toBe(true)

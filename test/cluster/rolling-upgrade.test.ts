@@ -42,7 +42,7 @@ async function inSync(): Promise<void> {
     )
   await until('all replicas are in sync', () => whole().catch(() => false), 120_000)
   const { size } = load!.acknowledged
-  await until('writes go on', () => load!.acknowledged.size > size + 100)
+  await until('writes continue', () => load!.acknowledged.size > size + 100)
 }
 
 /** Asks a broker to set a feature level. Returns the error message, or null on success. */

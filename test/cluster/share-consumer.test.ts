@@ -135,7 +135,7 @@ test('rejoins after being fenced and keeps its locks', async () => {
   const fault = cluster.failNext('ShareGroupHeartbeat', { error: 'FENCED_MEMBER_EPOCH' })
   await until('it is fenced', () => fault.struck > 0)
   const next = cluster.delayNext('ShareGroupHeartbeat', { delayMs: 1, times: 2 })
-  await until('it goes on', () => next.struck === 2)
+  await until('the consumer continues', () => next.struck === 2)
   expect(await accept(consumer, held)).toEqual(['done'])
 })
 

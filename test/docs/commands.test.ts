@@ -22,7 +22,7 @@ const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: st
   acls: { why: 'needs brokers with an authorizer', by: 'test/cluster/acls.test.ts' },
   logins: { why: 'needs a cluster at which clients log in', by: 'test/interop/sasl.test.ts' },
   bucket: { why: 'needs a bucket', by: 'test/tier/commands.test.ts' },
-  'kafka-host': { why: 'needs the folders of Apache Kafka', by: 'test/interop/migrate.test.ts' },
+  'kafka-host': { why: 'needs Apache Kafka data directories', by: 'test/interop/migrate.test.ts' },
   simulator: { why: 'takes minutes to an hour', by: '.ci/run' },
   consistency: { why: 'takes minutes to half an hour', by: 'test/consistency/consistency.test.ts' },
   'raft-example': {

@@ -164,7 +164,7 @@ describe('from Apache Kafka to Gregor and back', () => {
     lines.filter((line) => line.startsWith(start)).map((line) => line.split(' ')[4]!)
   const step = (title: string, work: () => Promise<void>): void => test(title, work, 2 * timeoutMs)
 
-  step('three kinds of clients fill Kafka', async () => {
+  step('three kinds of clients write data to Kafka', async () => {
     await java('fill')
     expect(await Promise.all([librdkafka('first'), withKafkajs('first')])).toEqual([{ first: 150 }, ['first']])
     members = await java('consume')
@@ -173,7 +173,7 @@ describe('from Apache Kafka to Gregor and back', () => {
     await java('token')
   })
 
-  step('a Kafka that runs gets a dry run, but is refused, and so is a copy of its folders', async () => {
+  step('a running Kafka allows a dry run, but migrating it or a copy of its directories is rejected', async () => {
     expect(await migrate(fileOf(1), '--dry-run')).toMatchObject({
       code: 0,
       stdout: expect.stringMatching(/ 213 transactional ids, 13 open transactions[^]*Kafka is running/)
@@ -192,7 +192,7 @@ describe('from Apache Kafka to Gregor and back', () => {
     await allInSync()
   })
 
-  step('Kafka stops one node after the other, so that replicas and metadata differ in length', async () => {
+  step("Kafka's nodes stop one at a time, so that their replicas and metadata logs differ in length", async () => {
     await stop(3)
     await java('produce without-3')
     inKafka = await java('dump')
@@ -207,7 +207,7 @@ describe('from Apache Kafka to Gregor and back', () => {
     checksums = await kafkaChecksums()
   })
 
-  step('after gregor migrate, Gregor has each record, id, config, offset, user and token', async () => {
+  step('after gregor migrate, Gregor has every record, id, config, offset, user and token', async () => {
     for (const disk of ['a', 'b']) await mkdir(join(homeOf(2), disk, inside))
     for (const id of ids) {
       const { stdout, stderr } = await migrate(fileOf(id))
@@ -219,7 +219,7 @@ describe('from Apache Kafka to Gregor and back', () => {
     expect(await java('dump')).toEqual(inKafka)
   })
 
-  step('each node checks that the cluster serves what its files held, and prints the counts', async () => {
+  step('each node checks that the cluster serves the contents of its files, and prints the counts', async () => {
     for (const id of ids) {
       const isChecked = () => nodes.get(id)!.lines.some((line) => /migration check (?:passed|FAILED)/.test(line))
       await until(`node ${id} has finished its check`, isChecked, timeoutMs)
@@ -229,34 +229,37 @@ describe('from Apache Kafka to Gregor and back', () => {
     }
   })
 
-  step('the same clients go on where they were, as the same members, within the same transaction', async () => {
-    await java('produce in-gregor')
-    expect(await java('consume')).toEqual(members.map((line) => line.replace(/ 1500$/, ' 60')))
-    expect(await Promise.all([librdkafka('second'), withKafkajs('second')])).toEqual([{ second: 150 }, ['second']])
-    expect(await java('work 60')).toEqual(['in-gregor', 'without-3'])
-    await java('commit')
-    const isComplete = (lines: string[]) =>
-      values(lines, 'read_committed payments').length === 15 &&
-      values(lines, 'read_committed undecided').length === 12 &&
-      lines.includes('offset copier orders-0 4 open')
-        ? lines
-        : undefined
-    const lines = await until('the markers are written', async () => isComplete(await java('dump')), timeoutMs)
-    expect(values(lines, 'read_committed payments 0')).toEqual([
-      'committed-0',
-      'committed-3',
-      'open-0',
-      'open-3',
-      'later-0'
-    ])
-    await java('leave')
-    const complaints = [...nodes.values()]
-      .flatMap(({ lines }) => lines)
-      .filter((line) => /rebuilt|damaged|"level":[56]0/.test(line))
-    expect(complaints).toEqual([])
-  })
+  step(
+    'the same clients resume from their positions, as the same members and within the same transaction',
+    async () => {
+      await java('produce in-gregor')
+      expect(await java('consume')).toEqual(members.map((line) => line.replace(/ 1500$/, ' 60')))
+      expect(await Promise.all([librdkafka('second'), withKafkajs('second')])).toEqual([{ second: 150 }, ['second']])
+      expect(await java('work 60')).toEqual(['in-gregor', 'without-3'])
+      await java('commit')
+      const isComplete = (lines: string[]) =>
+        values(lines, 'read_committed payments').length === 15 &&
+        values(lines, 'read_committed undecided').length === 12 &&
+        lines.includes('offset copier orders-0 4 open')
+          ? lines
+          : undefined
+      const lines = await until('the markers are written', async () => isComplete(await java('dump')), timeoutMs)
+      expect(values(lines, 'read_committed payments 0')).toEqual([
+        'committed-0',
+        'committed-3',
+        'open-0',
+        'open-3',
+        'later-0'
+      ])
+      await java('leave')
+      const complaints = [...nodes.values()]
+        .flatMap(({ lines }) => lines)
+        .filter((line) => /rebuilt|damaged|"level":[56]0/.test(line))
+      expect(complaints).toEqual([])
+    }
+  )
 
-  step('Kafka finds its folders unchanged, and has all that it had', async () => {
+  step('Kafka finds its directories unchanged, and still has all its data', async () => {
     await Promise.all(ids.map(stop))
     expect(await migrate(fileOf(1))).toMatchObject({
       code: 0,

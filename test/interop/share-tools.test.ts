@@ -184,13 +184,25 @@ describe('a share group with a member', () => {
     })
 
     test.each([
-      ['nothing, by a dry run', '4.3', '--topic orders --to-earliest --dry-run', ['0', '0'], ['4', '10']],
-      ['to the earliest', '4.3', '--topic orders --to-earliest --execute', ['0', '0'], ['0', '0']],
-      ['one partition to the latest', '4.3', '--topic orders:1 --to-latest --execute', ['10'], ['0', '10']],
+      ['nothing in a dry run', '4.3', '--topic orders --to-earliest --dry-run', ['0', '0'], ['4', '10']],
+      ['to the earliest offset', '4.3', '--topic orders --to-earliest --execute', ['0', '0'], ['0', '0']],
+      ['one partition to the latest offset', '4.3', '--topic orders:1 --to-latest --execute', ['10'], ['0', '10']],
       // This time lies between the records at hour 2 and hour 3.
-      ['to a time', '4.3', '--all-topics --to-datetime 2026-01-01T02:30:00.000Z --execute', ['3', '3'], ['3', '3']],
-      ['to where it is', '4.4', '--all-topics --to-current --execute', ['3', '3'], ['3', '3']],
-      ['to an offset, within bounds', '4.4', '--topic orders --to-offset 99 --execute', ['10', '10'], ['10', '10']],
+      [
+        'to a timestamp',
+        '4.3',
+        '--all-topics --to-datetime 2026-01-01T02:30:00.000Z --execute',
+        ['3', '3'],
+        ['3', '3']
+      ],
+      ['to the current offset', '4.4', '--all-topics --to-current --execute', ['3', '3'], ['3', '3']],
+      [
+        'to a given offset, clamped to the log',
+        '4.4',
+        '--topic orders --to-offset 99 --execute',
+        ['10', '10'],
+        ['10', '10']
+      ],
       ['from a file', '4.4', '--from-file FOLDER/offsets.csv --execute', ['7', '9'], ['7', '9']]
     ] as const)('resets %s', async (_, version, how, told, stored) => {
       const said = await shareGroups(`--reset-offsets --group workers ${how.replace('FOLDER', directory)}`, version)

@@ -25,7 +25,7 @@ procedure(
 
 procedure(
   ['throttle-replication', 'move-partitions-manually'],
-  'a throttled move is cancelled, and completes when it is repeated without the throttle',
+  'a throttled move is cancelled, and completes when it is restarted without the throttle',
   async ({ site, createTopic }) => {
     const large = await createTopic('large', [1, 2, 3])
     for (let batch = 0; batch < 20; batch++) await large.write(messages(`large-${batch}`, 10, 90_000))
@@ -45,7 +45,7 @@ procedure(
 
 procedure(
   ['add-a-broker', 'automatic-balancing'],
-  'the new broker gets replicas without a command',
+  'the new broker gets replicas automatically',
   async ({ site, orders }) => {
     await orders.underLoad(async () => {
       const hasShare = async () => expect(await replicasOf(site, '__consumer_offsets')).toContain(4)
@@ -86,7 +86,7 @@ procedure(['remove-a-broker'], 'a broker is drained, stopped and removed', async
   expect(new Set(await replicasOf(site, 'drained'))).toEqual(new Set([1, 2, 3]))
 })
 
-procedure(['remove-a-broker'], 'a broker is removed with the only copy of a partition', async (stage) => {
+procedure(['remove-a-broker'], 'a broker that has the only replica of a partition is removed', async (stage) => {
   const { site, createTopic, killAfterwards } = stage
   await site.wipe(4)
   await site.start(4)

@@ -108,7 +108,7 @@ describe('two log dirs', () => {
 
   procedure(
     ['log-dir-offline.md', 'offline-partitions.md'],
-    'a log dir with an only replica is restored',
+    "a log dir with a partition's only replica is restored",
     async (stage) => {
       const { site, createTopic, killAfterwards } = stage
       await loseOnlyReplica(site, await createTopic('restored', [1], oneReplica))
@@ -143,7 +143,7 @@ describe('two log dirs', () => {
 
   procedure(
     ['log-damaged.md', 'log-failed.md'],
-    'a damaged replica is copied again, and an only one restored',
+    'a damaged replica is copied again, or restored if it is the only replica',
     async (stage) => {
       const { site, createTopic, killAfterwards } = stage
       const topics = [await createTopic('repaired', [3, 1, 2]), await createTopic('unique', [3], oneReplica)]
@@ -173,7 +173,7 @@ describe('two log dirs', () => {
 
   procedure(
     ['log-failed.md'],
-    'the intact records of a damaged only replica are read, and it starts empty',
+    "the intact records of a partition's only replica are salvaged after damage, and the replica starts empty",
     async (stage) => {
       const { site, createTopic, killAfterwards } = stage
       const ledger = await createTopic('salvaged', [3], oneReplica)
@@ -259,7 +259,7 @@ describe('two log dirs', () => {
 
   procedure(
     ['controller-unstable.md', 'metadata-slow.md'],
-    'the metadata log gets a disk of its own',
+    'the metadata log moves to its own disk',
     async ({ site, orders, killAfterwards }) => {
       const disk = join(site.home(1), 'metadata-disk')
       site.edit(1, { 'metadata.log.dir': disk })
@@ -285,7 +285,7 @@ const mayMount = spawnSync('unshare', ['-m', 'mount', '-t', 'tmpfs', 'gregor-tes
     cleanUp: async () => void (await run('umount', ['-l', disk]))
   }))
 
-  procedure(['disk-short.md', 'produce-fails.md'], 'a disk that is short is enlarged', async (stage) => {
+  procedure(['disk-short.md', 'produce-fails.md'], 'a disk that is low on space is enlarged', async (stage) => {
     const { site, orders, killAfterwards } = stage
     // The default reserve is 256 MiB.
     await resize(200)

@@ -28,7 +28,7 @@ describe('one version', () => {
 
   procedure(
     ['configure-a-broker', 'restart-and-upgrade', 'read-from-the-nearest-replica', 'memory-high.md', 'replica-lag.md'],
-    'a rolling restart under load applies racks from a config provider, and other limits',
+    'a rolling restart under load applies new limits, and racks from a config provider',
     async ({ site, orders, createTopic }) => {
       const hostFile = join(site.cluster.layout.folder, 'host.properties')
       writeFileSync(hostFile, 'rack1=zone-1\nrack2=zone-2\nrack3=zone-3\n')
@@ -64,7 +64,7 @@ describe('one version', () => {
 
   procedure(
     ['check-cluster-health', 'broker-down.md', 'under-replicated.md'],
-    'the commands name a dead broker, which is started again',
+    'the commands identify a dead broker, which is then restarted',
     async ({ site, createTopic, killAfterwards }) => {
       const topic = await createTopic('watched', [2, 1, 3])
       await site.kill(2)
@@ -143,7 +143,7 @@ describe('one version', () => {
 
   procedure(
     ['use-all-cores-of-a-host', 'event-loop-busy.md', 'event-loop-delayed.md'],
-    'a host runs two processes, reloads them, and goes back to one',
+    'a host runs two processes, reloads them, and scales back to one',
     async ({ site, createTopic, killAfterwards }) => {
       const { cluster } = site
       const [kafka, rpc] = [await freePortsOfHost(2), await freePortsOfHost(2)]
@@ -191,7 +191,7 @@ describe('two versions', () => {
     orders.underLoad(() => install(site, gregorCommand))
   )
 
-  procedure(['restart-and-upgrade'], 'it goes back to the earlier version under load', async ({ site, orders }) => {
+  procedure(['restart-and-upgrade'], 'the cluster is downgraded under load', async ({ site, orders }) => {
     await site.start(4)
     await site.untilHealthy()
     await site.move(['orders'], [4, 1, 2])

@@ -43,10 +43,14 @@ describe('replicas', () => {
     }
   )
 
-  procedure(['flush-slow.md'], 'a topic is acknowledged from the page cache', async ({ site, createTopic }) => {
-    const cached = await createTopic('cached', [1, 2, 3])
-    await cached.underLoad(async () => void (await site.gregor('configs set topic cached flush.before.ack=false')))
-  })
+  procedure(
+    ['flush-slow.md'],
+    'writes to a topic are acknowledged from the page cache',
+    async ({ site, createTopic }) => {
+      const cached = await createTopic('cached', [1, 2, 3])
+      await cached.underLoad(async () => void (await site.gregor('configs set topic cached flush.before.ack=false')))
+    }
+  )
 
   procedure(['offline-partitions.md'], 'an eligible replica is started, and nothing is lost', async (stage) => {
     const { site, createTopic } = stage
@@ -64,7 +68,7 @@ describe('replicas', () => {
 
   procedure(
     ['log-failed.md', 'unclean-election.md'],
-    'unclean elections are allowed until a replica leads',
+    'unclean elections are enabled until a leader is elected',
     async (stage) => {
       const { site, createTopic } = stage
       const ledger = await createTopic('allowed', [4, 1, 2])
@@ -78,7 +82,7 @@ describe('replicas', () => {
 
   procedure(
     ['offline-partitions.md', 'transaction-hangs.md'],
-    'an unclean election loses the marker of a transaction, which is then aborted by hand',
+    'an unclean election loses a transaction marker, and the transaction is aborted manually',
     async (stage) => {
       const { site, createTopic } = stage
       const ledger = await createTopic('hanging', [4, 1, 2])
@@ -132,7 +136,7 @@ describe('queues and the bucket', () => {
 
   procedure(
     ['dead-letters-dropped.md'],
-    'the dead-letter topic is created, and dropped jobs are repeated',
+    'the dead-letter topic is created, and dropped jobs are run again',
     async (stage) => {
       const { site, createTopic } = stage
       await createTopic('jobs', [1, 2, 3])
@@ -183,7 +187,7 @@ describe('queues and the bucket', () => {
 
   procedure(
     ['keep-old-records-in-a-bucket', 'bucket-fails.md', 'uploads-behind.md'],
-    'uploads catch up after the store was unavailable',
+    'uploads catch up after an object store outage',
     async ({ site, createTopic }) => {
       const ledger = await createTopic('outage', [1, 2, 3], tiered)
       await untilOnlyInBucket(ledger)
@@ -218,7 +222,7 @@ describe('queues and the bucket', () => {
     await untilOnlyInBucket(ledger)
   })
 
-  procedure(['bucket-fails.md'], 'an intact version of a damaged object is put back', async ({ site, createTopic }) => {
+  procedure(['bucket-fails.md'], 'an intact version of a damaged object is restored', async ({ site, createTopic }) => {
     const ledger = await createTopic('flipped', [1, 2, 3], tiered)
     await untilOnlyInBucket(ledger)
     const [key] = (await objectsOf(ledger)) as [string]
@@ -232,7 +236,7 @@ describe('queues and the bucket', () => {
     await ledger.check()
   })
 
-  procedure(['bucket-fails.md'], 'the records of lost objects are given up, and uploads continue', async (stage) => {
+  procedure(['bucket-fails.md'], 'the records in lost objects are abandoned, and uploads continue', async (stage) => {
     const { site, createTopic } = stage
     const ledger = await createTopic('missing', [1, 2, 3], tiered)
     await untilOnlyInBucket(ledger)

@@ -30,7 +30,7 @@ export default class extends TestEnvironment {
     for (const storage of used) storage.disable()
     used.clear()
     for (let count = 0; process.getActiveResourcesInfo().includes('Immediate'); count++) {
-      if (count === turnsMax) throw new Error(`${this.#path} has ended, but something in it goes on and on`)
+      if (count === turnsMax) throw new Error(`${this.#path} has ended, but something in it keeps running`)
       await turn()
     }
   }

@@ -54,7 +54,7 @@ const said = (pattern: RegExp): boolean => cluster.output.some(({ line }) => pat
 
 async function goesOn(what: string, measure: () => Promise<number> | number): Promise<void> {
   const before = await measure()
-  await until(`${what} go on`, async () => (await measure()) > before, 60_000)
+  await until(`${what} continue`, async () => (await measure()) > before, 60_000)
 }
 const writesGoOn = (): Promise<void> => goesOn('writes', () => load.acknowledged.size)
 const uploadsGoOn = (): Promise<void> => goesOn('uploads', () => topic.offset('lastTiered'))

@@ -21,7 +21,7 @@ export const anomalyKinds = {
   'end-regress': 'the end of a partition goes back, or is before what had been acknowledged',
   'commit-regress': 'a committed offset goes back',
   'commit-phantom': 'a committed offset that nobody committed',
-  complaint: 'an answer that no client should get'
+  complaint: 'a response that no client should get'
 } as const
 
 export type AnomalyKind = keyof typeof anomalyKinds

@@ -46,18 +46,18 @@ const endResponse = (end: number, leaderEpoch: number, askedMs: number) => ({
 
 describe('reports no anomaly for a valid history:', () => {
   const good: readonly (readonly [string, Partial<History>])[] = [
-    ['all is acknowledged and read', { sends: acked(), polls: [poll(0, abc)], finals: [final(abc)] }],
+    ['every record is acknowledged and read', { sends: acked(), polls: [poll(0, abc)], finals: [final(abc)] }],
     [
-      'a plain batch of two attempts is there twice, as its acknowledgement may allow',
+      'a non-idempotent batch that was sent twice is stored twice',
       {
         sends: [send(0, ['a'], { idempotent: false, attempts: 2, possible: 2, ack: { offset: 1, ms: 5 } })],
         finals: [final([at(0, 'a'), at(1, 'a')])]
       }
     ],
-    ['what nobody acknowledged is not there', { sends: [send(0, ['a'])], finals: [final([])] }],
-    ['what nobody acknowledged is there', { sends: [send(0, ['a'])], finals: [final([at(0, 'a')])] }],
+    ['an unacknowledged record is absent', { sends: [send(0, ['a'])], finals: [final([])] }],
+    ['an unacknowledged record is present', { sends: [send(0, ['a'])], finals: [final([at(0, 'a')])] }],
     [
-      'a reader that starts anew reads again',
+      'a restarted reader reads records again',
       {
         sends: acked(),
         polls: [poll(0, abc), poll(1, abc.slice(1), { reader: 'r#2' })],
@@ -65,11 +65,11 @@ describe('reports no anomaly for a valid history:', () => {
       }
     ],
     [
-      'a leader of the past does not know of what came after it',
+      'a stale leader does not know about later records',
       { ends: [endResponse(7, 3, 10), endResponse(5, 2, 20), endResponse(7, 4, 30)] }
     ],
     [
-      'a coordinator of the past answers from the past, and an unanswered commit comes late',
+      'a stale coordinator returns an old offset, and a commit without a response is applied late',
       {
         commits: [commit(5, 10), commit(6, 20, { fate: 'unknown' }), commit(9, 30, { node: 2 })],
         commitReads: [
@@ -89,24 +89,28 @@ describe('reports no anomaly for a valid history:', () => {
 /** Histories with exactly one fault, each with the anomaly that the checker must report. */
 const bad: readonly (readonly [AnomalyKind, string, Partial<History>])[] = [
   ...badTransactions,
-  ['lost-write', 'acknowledged, and nowhere at the end', { sends: acked(), finals: [final(abc.slice(0, 2))] }],
+  ['lost-write', 'an acknowledged record is missing at the end', { sends: acked(), finals: [final(abc.slice(0, 2))] }],
   [
     'lost-write',
-    'acknowledged, read by somebody, and gone',
+    'an acknowledged record is read and then disappears',
     { sends: acked(), polls: [poll(0, abc)], finals: [final(abc.slice(0, 2))] }
   ],
   [
     'ack-offset-mismatch',
-    'acknowledged at 0, and at 1',
+    'a record is acknowledged at offset 0 but stored at offset 1',
     {
       sends: [send(0, ['x'], { producer: 'q' }), send(0, ['a'], { ack: { offset: 0, ms: 5 } })],
       finals: [final([at(0, 'x'), at(1, 'a')])]
     }
   ],
-  ['duplicate', 'of an idempotent producer', { sends: acked(), finals: [final([...abc, at(3, 'a'), at(4, 'b')])] }],
   [
     'duplicate',
-    'of a plain producer that tried once',
+    'an idempotent producer has a duplicate record',
+    { sends: acked(), finals: [final([...abc, at(3, 'a'), at(4, 'b')])] }
+  ],
+  [
+    'duplicate',
+    'a non-idempotent producer has a duplicate after a single attempt',
     {
       sends: [send(0, ['a'], { idempotent: false, ack: { offset: 0, ms: 5 } })],
       finals: [final([at(0, 'a'), at(1, 'a')])]
@@ -114,12 +118,12 @@ const bad: readonly (readonly [AnomalyKind, string, Partial<History>])[] = [
   ],
   [
     'nonmonotonic-send',
-    'two batches of an idempotent producer that were under way together',
+    "an idempotent producer's two in-flight batches are reordered",
     { sends: [send(0, ['a']), send(1, ['b'])], finals: [final([at(0, 'b'), at(1, 'a')])] }
   ],
   [
     'nonmonotonic-send',
-    'a batch before one that had been acknowledged, of another producer',
+    "a batch is stored before another producer's previously acknowledged batch",
     {
       sends: [
         send(0, ['a'], { ack: { offset: 1, ms: 5 } }),
@@ -128,29 +132,29 @@ const bad: readonly (readonly [AnomalyKind, string, Partial<History>])[] = [
       finals: [final([at(0, 'b'), at(1, 'a')])]
     }
   ],
-  ['torn-batch', 'half a batch', { sends: [send(0, ['a', 'b'])], finals: [final([at(0, 'a')])] }],
+  ['torn-batch', 'only half of a batch is stored', { sends: [send(0, ['a', 'b'])], finals: [final([at(0, 'a')])] }],
   [
     'torn-batch',
-    'the values of a batch with another between them',
+    "another value is stored between a batch's values",
     {
       sends: [send(0, ['a', 'b']), send(0, ['x'], { producer: 'q', idempotent: false })],
       finals: [final([at(0, 'a'), at(1, 'x'), at(2, 'b')])]
     }
   ],
-  ['phantom', 'a value out of nowhere', { sends: [], finals: [final([at(0, 'a')])] }],
+  ['phantom', 'a stored value was never sent', { sends: [], finals: [final([at(0, 'a')])] }],
   [
     'phantom',
-    'a value of another partition',
+    'a value is stored in the wrong partition',
     { sends: [send(0, ['a'], { partition: 1 })], finals: [final([at(0, 'a')])] }
   ],
   [
     'aborted-read',
-    'every attempt was refused',
+    'a record is stored although every attempt was rejected',
     { sends: [send(0, ['a'], { idempotent: false, attempts: 2, possible: 0 })], finals: [final([at(0, 'a')])] }
   ],
   [
     'inconsistent-offsets',
-    'two readers see two values at one offset',
+    'two readers see different values at one offset',
     {
       sends: [send(0, ['a']), send(0, ['b'], { producer: 'q' })],
       polls: [poll(0, [at(0, 'b')])],
@@ -170,7 +174,7 @@ const bad: readonly (readonly [AnomalyKind, string, Partial<History>])[] = [
   ],
   [
     'inconsistent-offsets',
-    'a reader sees another value later at the same offset',
+    'a reader later sees a different value at the same offset',
     {
       sends: [send(0, ['a']), send(0, ['b'], { producer: 'q' })],
       polls: [poll(0, [at(0, 'a')]), poll(0, [at(0, 'b')], { reader: 'r#2' })],
@@ -179,66 +183,90 @@ const bad: readonly (readonly [AnomalyKind, string, Partial<History>])[] = [
   ],
   [
     'vanished',
-    'not acknowledged, but read, and gone at the end',
+    'an unacknowledged record is read and then disappears',
     { sends: [send(0, ['a'])], polls: [poll(0, [at(0, 'a')])], finals: [final([])] }
   ],
   [
     'replica-lacks',
-    'one disk ends before the others',
+    "one replica's log is shorter than the others",
     { sends: acked(), finals: [final(abc), final(abc.slice(0, 2), 'the disk of broker 2')] }
   ],
   [
     'inconsistent-offsets',
-    'one disk has another value',
+    'one replica has a different value',
     { sends: [...acked(), send(2, ['x'])], finals: [final(abc), final([at(0, 'a'), at(1, 'b'), at(2, 'x')], 'disk')] }
   ],
   [
     'uncommitted-read',
-    'a record at the high watermark',
+    'a record is read at the high watermark',
     { sends: acked(), polls: [poll(0, abc, { highWatermark: 2 })], finals: [final(abc)] }
   ],
-  ['poll-skip', 'within a poll', { sends: acked(), polls: [poll(0, [at(0, 'a'), at(2, 'c')])], finals: [final(abc)] }],
   [
     'poll-skip',
-    'between the polls of a reader',
+    'a record is skipped within a poll',
+    { sends: acked(), polls: [poll(0, [at(0, 'a'), at(2, 'c')])], finals: [final(abc)] }
+  ],
+  [
+    'poll-skip',
+    'a record is skipped between polls',
     { sends: acked(), polls: [poll(0, [at(0, 'a')]), poll(2, [at(2, 'c')])], finals: [final(abc)] }
   ],
-  ['poll-skip', 'at its first poll', { sends: acked(), polls: [poll(0, abc.slice(1))], finals: [final(abc)] }],
+  [
+    'poll-skip',
+    'a record is skipped in the first poll',
+    { sends: acked(), polls: [poll(0, abc.slice(1))], finals: [final(abc)] }
+  ],
   [
     'nonmonotonic-poll',
-    'between the polls of a reader',
+    'offsets decrease between polls',
     { sends: acked(), polls: [poll(0, abc), poll(1, abc.slice(1))], finals: [final(abc)] }
   ],
   [
     'nonmonotonic-poll',
-    'within a poll',
+    'offsets decrease within a poll',
     { sends: acked(), polls: [poll(0, [at(0, 'a'), at(1, 'b'), at(1, 'b'), at(2, 'c')])], finals: [final(abc)] }
   ],
-  ['end-regress', 'in one leader epoch', { ends: [endResponse(7, 2, 10), endResponse(5, 2, 20)] }],
-  ['end-regress', 'from one leader to the next', { ends: [endResponse(7, 2, 10), endResponse(5, 3, 20)] }],
   [
     'end-regress',
-    'before what was acknowledged',
+    'the end offset decreases within a leader epoch',
+    { ends: [endResponse(7, 2, 10), endResponse(5, 2, 20)] }
+  ],
+  [
+    'end-regress',
+    'the end offset decreases after a leader change',
+    { ends: [endResponse(7, 2, 10), endResponse(5, 3, 20)] }
+  ],
+  [
+    'end-regress',
+    'the end offset is below an acknowledged record',
     { sends: acked(), finals: [final(abc)], ends: [endResponse(2, 0, 20)] }
   ],
   [
     'commit-regress',
-    'at the same coordinator',
+    'the committed offset decreases on the same coordinator',
     { commits: [commit(5, 10), commit(9, 20)], commitReads: [commitRead(5, 30)] }
   ],
-  ['commit-regress', 'to none', { commits: [commit(5, 10)], commitReads: [commitRead(-1, 30)] }],
   [
     'commit-regress',
-    'after a failover, at the end',
+    'the committed offset disappears',
+    { commits: [commit(5, 10)], commitReads: [commitRead(-1, 30)] }
+  ],
+  [
+    'commit-regress',
+    'the final committed offset has decreased after a failover',
     { commits: [commit(5, 10), commit(9, 20)], commitReads: [commitRead(5, 30, { node: 2, final: true })] }
   ],
-  ['commit-phantom', 'that nobody committed', { commits: [commit(5, 10)], commitReads: [commitRead(7, 30)] }],
   [
     'commit-phantom',
-    'that was refused',
+    'a fetched offset was never committed',
+    { commits: [commit(5, 10)], commitReads: [commitRead(7, 30)] }
+  ],
+  [
+    'commit-phantom',
+    'a fetched offset comes from a rejected commit',
     { commits: [commit(5, 10), commit(7, 20, { fate: 'refused' })], commitReads: [commitRead(7, 30)] }
   ],
-  ['complaint', 'an answer that no client should get', { complaints: ['p was told UNKNOWN_SERVER_ERROR'] }]
+  ['complaint', 'a client gets an unexpected error', { complaints: ['p received UNKNOWN_SERVER_ERROR'] }]
 ]
 
 describe('detects an invalid history:', () => {

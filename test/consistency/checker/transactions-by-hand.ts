@@ -69,52 +69,52 @@ const unknown = (zero: CommittedPoll['records'], one: CommittedPoll['records']):
 export const goodTransactions: readonly (readonly [string, Partial<History>])[] = [
   ['committed transactions are read, aborted ones are not', good({ committedPolls: [read([0, 7], acd)] })],
   [
-    'a reader goes on behind markers',
+    'a reader continues past transaction markers',
     good({ committedPolls: [read([0, 2], acd.slice(0, 1)), read([2, 7], acd.slice(1))] })
   ],
-  ['a reader begins in the middle of a batch', good({ committedPolls: [read([5, 7], acd.slice(2))] })],
-  ['nobody knows of a commit, and it is there', unknown([at(0, 'a')], b)],
-  ['nobody knows of a commit, and nothing of it is there', unknown([], [])]
+  ['a reader starts in the middle of a batch', good({ committedPolls: [read([5, 7], acd.slice(2))] })],
+  ['a commit has an unknown outcome, and its records are present', unknown([at(0, 'a')], b)],
+  ['a commit has an unknown outcome, and its records are absent', unknown([], [])]
 ]
 
 /** Histories with exactly one fault, each with the anomaly that the checker must report. */
 export const badTransactions: readonly (readonly [AnomalyKind, string, Partial<History>])[] = [
   [
     'aborted-read',
-    'of an aborted transaction, at the end',
+    'an aborted record is visible at the end',
     good({ committedFinals: ending([at(0, 'a'), at(2, 'x0'), at(4, 'c'), at(5, 'd')], [...b, at(2, 'x1')]) })
   ],
   [
     'aborted-read',
-    'of an aborted transaction, by a reader alone',
+    'an aborted record is seen by only one reader',
     good({ committedPolls: [read([0, 4], [at(0, 'a'), at(2, 'x0')])] })
   ],
-  ['lost-commit', 'committed, and nowhere at the end', good({ committedFinals: ending(acd.slice(0, 1), b) })],
+  ['lost-commit', 'a committed record is missing at the end', good({ committedFinals: ending(acd.slice(0, 1), b) })],
   [
     'lost-commit',
-    'committed, read by somebody, and gone',
+    'a committed record is read and then disappears',
     good({ committedPolls: [read([0, 7], acd)], committedFinals: ending(acd.slice(0, 1), b) })
   ],
-  ['torn-transaction', 'committed in one partition, and not in the other', unknown([at(0, 'a')], [])],
-  ['torn-transaction', 'half of it, though it was committed', good({ committedFinals: ending(acd, []) })],
+  ['torn-transaction', 'a transaction is committed in only one of its partitions', unknown([at(0, 'a')], [])],
+  ['torn-transaction', 'only half of a committed transaction is visible', good({ committedFinals: ending(acd, []) })],
   [
     'torn-transaction',
-    'half of an aborted one',
+    'half of an aborted transaction is visible',
     good({ committedFinals: ending([at(0, 'a'), at(2, 'x0'), at(4, 'c'), at(5, 'd')], b) })
   ],
   [
     'duplicate',
-    'a committed batch is there twice',
+    'a committed batch is stored twice',
     good({ committedFinals: ending([...acd, at(7, 'c'), at(8, 'd')], b) })
   ],
   [
     'duplicate',
-    'a reader gets a committed batch once more, elsewhere',
+    'a reader gets a committed batch again at a different offset',
     good({ committedPolls: [read([0, 9], [...acd, at(7, 'c'), at(8, 'd')])] })
   ],
   [
     'nonmonotonic-send',
-    'two transactions of one id in the wrong order',
+    'two transactions with the same id are stored out of order',
     {
       transactions: [
         transaction(0, [send(0, ['a'], { producer: 't' })], { outcome: 'unknown' }),
@@ -123,16 +123,16 @@ export const badTransactions: readonly (readonly [AnomalyKind, string, Partial<H
       committedFinals: [read([0, 4], [at(0, 'b'), at(2, 'a')], { reader: 'final' })]
     }
   ],
-  ['torn-batch', 'half a batch of a transaction', good({ committedFinals: ending(acd.slice(0, 2), b) })],
+  ['torn-batch', 'only half of a transactional batch is stored', good({ committedFinals: ending(acd.slice(0, 2), b) })],
   [
     'ack-offset-mismatch',
-    'committed, elsewhere than its acknowledgement says',
+    'a committed record is not at its acknowledged offset',
     good({ committedFinals: ending([at(0, 'a'), at(5, 'c'), at(6, 'd')], b) })
   ],
-  ['phantom', 'a committed value out of nowhere', good({ committedFinals: ending([...acd, at(7, 'y')], b) })],
+  ['phantom', 'a committed value was never sent', good({ committedFinals: ending([...acd, at(7, 'y')], b) })],
   [
     'inconsistent-offsets',
-    'a committed record where an aborted one was acknowledged',
+    'a committed record is at the acknowledged offset of an aborted record',
     {
       transactions: [aborted(), transaction(0, [send(0, ['a'], { producer: 't' })])],
       committedFinals: [read([0, 4], [at(2, 'a')], { reader: 'final' })]
@@ -140,47 +140,47 @@ export const badTransactions: readonly (readonly [AnomalyKind, string, Partial<H
   ],
   [
     'vanished',
-    'a committed record was read, and is gone at the end',
+    'a committed record is read but missing at the end',
     { ...unknown([], []), committedPolls: [read([0, 2], [at(0, 'a')])] }
   ],
   [
     'replica-lacks',
-    'by the markers on one disk a transaction was aborted',
+    "one replica's markers show a committed transaction as aborted",
     good({ committedFinals: [...ending(acd, b), ...ending(acd.slice(0, 1), b, 'the disk of broker 2')] })
   ],
   [
     'dirty-read',
-    'read before its commit is asked for',
+    'a record is read before its commit is requested',
     good({ committedPolls: [read([0, 2], [at(0, 'a')], { readMs: 6 })] })
   ],
   [
     'uncommitted-read',
-    'at the last stable offset',
+    'a record is read at the last stable offset',
     good({ committedPolls: [read([0, 7], acd, { lastStableOffset: 5 })] })
   ],
   [
     'uncommitted-read',
-    'a last stable offset beyond the high watermark',
+    'the last stable offset is beyond the high watermark',
     good({ committedPolls: [read([0, 7], acd, { highWatermark: 9, lastStableOffset: 10 })] })
   ],
   [
     'poll-skip',
-    'a committed record is left out as if it were aborted',
+    'a committed record is skipped as if it were aborted',
     good({ committedPolls: [read([0, 7], acd.slice(0, 1))] })
   ],
   [
     'poll-skip',
-    'a reader of committed data goes on behind where it was',
+    'a read_committed reader skips ahead between polls',
     good({ committedPolls: [read([0, 2], acd.slice(0, 1)), read([4, 7], acd.slice(1))] })
   ],
   [
     'nonmonotonic-poll',
-    'a reader of committed data goes back',
+    'a read_committed reader moves backward',
     good({ committedPolls: [read([0, 7], acd), read([4, 7], acd.slice(1))] })
   ],
   [
     'nonmonotonic-poll',
-    'a reader of committed data goes back within an answer',
+    'a read_committed reader moves backward within a response',
     good({ committedPolls: [read([0, 7], [at(0, 'a'), at(5, 'd'), at(4, 'c')])] })
   ]
 ]

@@ -52,7 +52,7 @@ async function connected() {
 describe('a link between two brokers', () => {
   test('carries bytes both ways', async () => {
     const { answers } = await connected()
-    await until('the answer has arrived', () => answers.length === 1)
+    await until('the response has arrived', () => answers.length === 1)
   })
 
   test('delivers late in a blocked direction while the other direction keeps working', async () => {

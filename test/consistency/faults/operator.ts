@@ -57,7 +57,7 @@ export class Operator {
   async stop(id: number): Promise<void> {
     this.#mayEnd.add(id)
     this.cluster.process(id).signal('SIGTERM')
-    await this.#expectEnd(id, { what: `broker ${id} was told to stop`, code: 0, withinMs: stopMs })
+    await this.#expectEnd(id, { what: `broker ${id} was asked to stop`, code: 0, withinMs: stopMs })
   }
 
   freeze(id: number): void {
@@ -111,7 +111,7 @@ export class Operator {
     const late = pause(withinMs, undefined, { ref: false })
     const end = await Promise.race([this.cluster.process(id).ended, late])
     if (end?.code === code) return
-    this.#complain(`${what}, and it ${end === undefined ? 'goes on' : `ended with ${JSON.stringify(end)}`}`)
+    this.#complain(`${what}, and it ${end === undefined ? 'is still running' : `ended with ${JSON.stringify(end)}`}`)
     await killBroker(this.cluster, id)
   }
 

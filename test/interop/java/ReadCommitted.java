@@ -25,7 +25,7 @@ final class ReadCommitted {
                 long end = consumer.endOffsets(List.of(partition)).get(partition);
                 long until = System.currentTimeMillis() + PATIENCE_MS;
                 while (consumer.position(partition) < end) {
-                    if (System.currentTimeMillis() > until) throw new IllegalStateException(partition + " does not go on");
+                    if (System.currentTimeMillis() > until) throw new IllegalStateException(partition + " makes no progress");
                     for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(200))) values.add(record.value());
                 }
             }

@@ -175,7 +175,7 @@ describe("Gregor's directories", () => {
   })
 
   const onLinux = process.platform === 'linux' ? test : test.skip
-  onLinux('on another file system get copies', async () => {
+  onLinux('are copied if they are on another file system', async () => {
     await withLog()
     const elsewhere = await mkdtemp('/dev/shm/gregor-migrate-')
     try {
@@ -187,7 +187,7 @@ describe("Gregor's directories", () => {
     }
   })
 
-  onLinux("are closed to the users to whom Kafka's are", async () => {
+  onLinux("deny access to the same users as Kafka's", async () => {
     await withLog()
     await chmod(host.path('data'), 0o750)
     await host.migrate()

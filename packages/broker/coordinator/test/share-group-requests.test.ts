@@ -6,7 +6,7 @@ import { client, CoordinatorStory, loaded } from './support/coordinator-story.ts
 import { unavailable } from './support/share-story.ts'
 
 const endsAt = (broker: number, partitions: readonly unknown[]) =>
-  broker === 1 ? Promise.resolve(partitions.map(() => 40)) : Promise.reject(new Error('no answer'))
+  broker === 1 ? Promise.resolve(partitions.map(() => 40)) : Promise.reject(new Error('no response'))
 
 /** All partitions end at offset 40. The leader of partition 1 does not respond. */
 const lag: LagPorts = {

@@ -154,7 +154,7 @@ describe.each(['clean', 'killed'] as const)('an index (%s)', (stopped) => {
         content.writeInt32BE(content.readInt32BE(entry + 4) + 1, entry + 4)
       return content
     },
-    'with positions that are too far': (content, suffix) =>
+    'with positions that are too large': (content, suffix) =>
       suffix === '.index'
         ? Buffer.concat(
             Array.from({ length: content.length / 8 - 1 }, (_, entry) =>

@@ -133,7 +133,7 @@ describe('when the controller does not respond', () => {
     // The change is applied, but its response is lost.
     const call = cluster.calls.shift()!
     cluster.controller.alterPartition(call.from.id, call.epoch, call.changes)
-    call.reject(new Error('no answer'))
+    call.reject(new Error('no response'))
     await cluster.pump()
     expect(appended.outcome).toBeUndefined()
     cluster.controllerSilent = false
@@ -153,7 +153,7 @@ describe('when the controller does not respond', () => {
     await cluster.settle()
     for (let attempt = 0; attempt < 3; attempt++) {
       expect(cluster.calls).toHaveLength(1)
-      cluster.calls.shift()!.reject(new Error('no answer'))
+      cluster.calls.shift()!.reject(new Error('no response'))
       await cluster.settle()
       expect(cluster.calls).toHaveLength(0)
       await cluster.advance(250)
@@ -216,7 +216,7 @@ test('a queued change is not lost when an older change is decided in the meantim
   // The change is applied, but its response is lost. The leader will retry even though the metadata shows the result.
   const first = cluster.calls.shift()!
   controller.alterPartition(first.from.id, first.epoch, first.changes)
-  first.reject(new Error('no answer'))
+  first.reject(new Error('no response'))
   await cluster.settle()
   const comeAndGo = async (broker: BrokerId): Promise<void> => {
     controller.fence(broker)

@@ -101,7 +101,7 @@ test('a deletion that takes longer than a round does not block uploads', async (
   leader.before = async ({ kind }) => {
     if (kind !== 'delete') return
     await new Promise<void>((resolve) => void leader.time.after(45_000, resolve))
-    throw new BucketError('unavailable', 'no answer')
+    throw new BucketError('unavailable', 'no response')
   }
   for (let rounds = 0; rounds < 4; rounds++) await leader.round()
   expect(leader.objects).toEqual(['0-0', '1-1', '2-2', '3-3'])

@@ -20,7 +20,7 @@ export function checkCommittedPolls(
     const expected = positions.get(poll.reader) ?? poll.from
     if (poll.from !== expected) {
       const kind = poll.from > expected ? 'poll-skip' : 'nonmonotonic-poll'
-      found.push({ kind, message: `${where} goes on at offset ${poll.from}, and was at ${expected}` })
+      found.push({ kind, message: `${where} continues at offset ${poll.from}, but was at ${expected}` })
     }
     found.push(...checkStable(where, poll), ...checkAscending(where, poll), ...checkComplete(where, poll, committed))
     positions.set(poll.reader, poll.next)
@@ -36,7 +36,7 @@ function checkStable(where: string, { records, lastStableOffset, highWatermark }
     found.push({ kind: 'uncommitted-read', message })
   }
   if (lastStableOffset > highWatermark) {
-    const message = `${where} is told the last stable offset ${lastStableOffset}, beyond the high watermark ${highWatermark}`
+    const message = `${where} receives the last stable offset ${lastStableOffset}, beyond the high watermark ${highWatermark}`
     found.push({ kind: 'uncommitted-read', message })
   }
   return found

@@ -28,7 +28,7 @@ export class HostedBroker {
   #timer: Timer | undefined
   #hasServed = false
   #closed = false
-  /** Resolves when every process that was told to stop has exited. */
+  /** Resolves when every process that was asked to stop has exited. */
   #stopped: Promise<unknown> = Promise.resolve()
 
   /** `onGiveUp` is called when further restarts would not help. */

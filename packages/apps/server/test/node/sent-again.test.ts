@@ -106,7 +106,7 @@ const changes: Readonly<Record<string, Change>> = {
       return { electionType: 0, topicPartitions: [{ topic: 'there', partitions }], timeoutMs }
     }
   ),
-  'ElectLeaders for all': change(ElectLeadersApi, [ErrorCode.NONE], async (cluster, via) => {
+  'ElectLeaders for all partitions': change(ElectLeadersApi, [ErrorCode.NONE], async (cluster, via) => {
     await withoutPreferredLeader(cluster, via)
     return { electionType: 0, topicPartitions: null, timeoutMs }
   }),
@@ -156,7 +156,7 @@ const changes: Readonly<Record<string, Change>> = {
     hmac: await tokenOf(cluster, via),
     renewPeriodMs: -1
   })),
-  'ExpireDelegationToken at once': change(
+  'ExpireDelegationToken with immediate expiry': change(
     ExpireDelegationTokenApi,
     [ErrorCode.DELEGATION_TOKEN_NOT_FOUND],
     async (cluster, via) => ({ hmac: await tokenOf(cluster, via), expiryTimePeriodMs: -1 })

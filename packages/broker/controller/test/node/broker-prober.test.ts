@@ -30,7 +30,7 @@ class Scene {
       new Promise((resolve, reject) => {
         if (answerMs === 'refuses') reject(new PeerError('broken', 'refused'))
         else if (answerMs <= deadlineMs) this.time.after(answerMs, () => resolve({ nodeId: 2, incarnationId: 'a' }))
-        else this.time.after(deadlineMs, () => reject(new PeerError('deadline', 'no answer')))
+        else this.time.after(deadlineMs, () => reject(new PeerError('deadline', 'no response')))
       })
     const peers = { connect: () => ({ ping, close: () => {} }) } as unknown as Peers
     this.#prober = new BrokerProber({ peers, detector: this.detector, clock: this.time, logger: silentLogger })

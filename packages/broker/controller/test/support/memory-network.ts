@@ -115,7 +115,7 @@ export class MemoryNetwork {
 
   #late(deadlineMs: number): Promise<never> {
     return new Promise((_, reject) =>
-      this.#time.after(deadlineMs, () => reject(new PeerError('deadline', `no answer in ${deadlineMs} ms`)))
+      this.#time.after(deadlineMs, () => reject(new PeerError('deadline', `no response in ${deadlineMs} ms`)))
     )
   }
 

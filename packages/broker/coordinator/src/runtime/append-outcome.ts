@@ -32,7 +32,7 @@ export function dependentError(errorCode: number): number {
 
 /**
  * 'in-log' means that the leader has the records and its followers may still replicate them, so they must stay in the
- * state. 'unknown' means that only the log has the answer, so the state is reloaded from it.
+ * state. 'unknown' means that only the log shows the outcome, so the state is reloaded from it.
  */
 export function appendOutcome(errorCode: number): AppendOutcome {
   if (errorCode === ErrorCode.NONE) return 'committed'

@@ -3,7 +3,7 @@ import type { MetadataSource } from '../ports.ts'
 
 /**
  * The maximum time that a response waits for the controller's decision. A dead broker is fenced and its partitions have
- * new leaders within about 50 ms, or about 300 ms if the active controller died with it. A client that is told there is
+ * new leaders within about 50 ms, or about 300 ms if the active controller died with it. A client that learns that there is
  * no leader may not retry for a second.
  */
 const DECISION_MS_MAX = 600

@@ -41,7 +41,7 @@ export class FakeController implements AdminForwarder, ProducerIdAllocator {
     const response =
       this.answers.get(api.key) ??
       (api.key === ApiKey.CreateTopics ? this.createTopics(request as CreateTopicsRequestInput) : undefined)
-    if (response === undefined) return Promise.reject(new Error(`the test has no answer to ${api.name}`))
+    if (response === undefined) return Promise.reject(new Error(`the test has no response to ${api.name}`))
     return response instanceof Error ? Promise.reject(response) : Promise.resolve(response as Response)
   }
 

@@ -81,7 +81,7 @@ export class DiskModel {
 
   directory(node: number): Folder {
     const found = this.nodes[node]
-    invariant(found?.kind === 'folder', 'the number of a folder', { node })
+    invariant(found?.kind === 'folder', 'the node is a directory', { node })
     return found
   }
 

@@ -4,7 +4,7 @@ import { cleanUp, connectTo, deferred, startNode } from '../support/nodes.ts'
 
 const failureOf = (promise: Promise<unknown>): Promise<PeerError> =>
   promise.then(
-    () => new PeerError('broken', 'there was an answer'),
+    () => new PeerError('broken', 'there was a response'),
     (error: unknown) => error as PeerError
   )
 

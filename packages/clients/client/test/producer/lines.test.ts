@@ -27,7 +27,7 @@ test('preserves binary data regardless of chunk boundaries', async () => {
 })
 
 test.each([
-  ['UTF-8 with a mark', Buffer.from('\ufeffZürich\nb\n')],
+  ['UTF-8 with a BOM', Buffer.from('\ufeffZürich\nb\n')],
   ['UTF-16, little endian', Buffer.from('\ufeffZürich\r\nb\r\n', 'utf16le')],
   ['UTF-16, big endian', Buffer.from('\ufeffZürich\nb\n', 'utf16le').swap16()]
 ])('converts %s to UTF-8 and strips the mark', async (_, content) => {

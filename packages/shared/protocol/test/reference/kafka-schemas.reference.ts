@@ -13,7 +13,7 @@ let reference: Map<string, ReferenceMessage>
 
 beforeAll(() => {
   const directory = process.env['GREGOR_KAFKA_MESSAGES']
-  if (!directory) throw new Error("GREGOR_KAFKA_MESSAGES must name the folder of Kafka's message schemas")
+  if (!directory) throw new Error("GREGOR_KAFKA_MESSAGES must name the directory of Kafka's message schemas")
   reference = readReference(directory)
 })
 

@@ -294,7 +294,8 @@ export class FullCluster {
       request: (api, version, message) =>
         new Promise((resolve, reject) => {
           this.#client.request(broker, { api, version, message, timeoutMs: 20_000 }, (response) => {
-            if (response === undefined) reject(new Error(`broker ${broker} gives no answer to ${api.name} v${version}`))
+            if (response === undefined)
+              reject(new Error(`broker ${broker} gives no response to ${api.name} v${version}`))
             else resolve(response)
           })
         })

@@ -58,7 +58,7 @@ const losses: Record<string, (stage: Stage) => Promise<void>> = {
     await wipe(stage, id)
     await electUncleanly(stage, id)
   },
-  'the broker is given up': async (stage) => {
+  'the broker is abandoned': async (stage) => {
     const other = (leaderOf(stage) % 3) + 1
     stage.cluster.node(leaderOf(stage)).kill()
     await stage.until(() => partitionOf(stage, 't', other).leader === -1)
@@ -66,7 +66,7 @@ const losses: Record<string, (stage: Stage) => Promise<void>> = {
     await stage.ask(AlterPartitionReassignmentsApi, { topics, timeoutMs: 10_000 }, { node: other })
     await electUncleanly(stage, other)
   },
-  'the folder is moved away': async (stage) => {
+  'the directory is moved away': async (stage) => {
     await removeFolders(stage)
     await startAll(stage)
   }

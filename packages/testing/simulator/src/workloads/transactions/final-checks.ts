@@ -101,7 +101,7 @@ export function checkView(log: TransactionLog, view: CommittedView, { committed 
     if (committed.has(offset)) {
       throw new Violation(
         'T6',
-        `${log.name}: consumers were told that offset ${offset} is aborted, but it is committed`
+        `${log.name}: consumers were notified that offset ${offset} is aborted, but it is committed`
       )
     }
   }
