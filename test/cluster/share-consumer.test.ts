@@ -60,7 +60,7 @@ async function queue(
   await applyConfigs(session, { kind: 'group', name }, { set, unset: [] })
   for (let partition = 0; partition < partitions; partition++) {
     const values = Array.from({ length: jobs }, () => 'job')
-    await sendJobs(session, { topic: name, jobs: values }, { partition, lines: 'text', compression: 'zstd' })
+    await sendJobs(session, name, values, { partition, lines: 'text', compression: 'zstd' })
   }
   await retry(session, () => beginAtEarliest(session, { group: name, topics: [name] }))
   return join(name, clock)

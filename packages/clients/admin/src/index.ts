@@ -1,4 +1,4 @@
-export { adminIn, callAdminPort } from './admin-port.ts'
+export { adminIn } from './admin-port.ts'
 export { ConflictError } from './errors.ts'
 export { type InputOf, operation, type Operation, type Permission, type ResultOf } from './operation.ts'
 export type { AdminRequest, AdminResponse, Session } from './session.ts'

@@ -1,28 +1,66 @@
-import { operations as acls } from './acls/operations.ts'
-import { operations as brokers } from './brokers/operations.ts'
-import { operations as configs } from './configs/operations.ts'
-import { operations as groups } from './groups/operations.ts'
-import { operations as health } from './health/operations.ts'
-import { operations as moves } from './moves/operations.ts'
-import { operations as queues } from './queues/operations.ts'
-import { operations as tier } from './tier/operations.ts'
-import { operations as topics } from './topics/operations.ts'
-import { operations as transactions } from './transactions/operations.ts'
-import { operations as users } from './users/operations.ts'
-import { operations as why } from './why/operations.ts'
+import { addAcls, removeAcls } from './acls/alter.ts'
+import { checkAccess } from './acls/check.ts'
+import { listAcls } from './acls/list.ts'
+import { describeDrain, drainBroker, previewDrain, undrainBroker } from './brokers/drain.ts'
+import { listBrokers } from './brokers/list.ts'
+import { addVoter, describeQuorum, removeVoter } from './brokers/quorum.ts'
+import { acceptLoss, previewRemoval, removeBroker } from './brokers/remove.ts'
+import { alterConfigs } from './configs/alter.ts'
+import { describeConfigs } from './configs/describe.ts'
+import { deleteGroup } from './groups/delete.ts'
+import { describeGroup } from './groups/describe.ts'
+import { describeHistory } from './groups/history.ts'
+import { listGroups } from './groups/list.ts'
+import { resetOffsets } from './groups/reset-offsets.ts'
+import { checkHealth } from './health/doctor.ts'
+import { describeBalance } from './moves/balance.ts'
+import { cancelReassignment, startReassignment } from './moves/reassign.ts'
 import type { Operation } from './operation.ts'
+import { listDeadLetters } from './queues/dead.ts'
+import { enableQueues } from './queues/enable.ts'
+import { setUpQueue } from './queues/setup.ts'
+import { restoreCluster } from './recovery/restore.ts'
+import { listDeletedTopics, undeleteTopic } from './recovery/undelete.ts'
+import { describeTier } from './tier/tier-reports.ts'
+import { alterTopic } from './topics/alter.ts'
+import { createTopic } from './topics/create.ts'
+import { deleteTopic } from './topics/delete.ts'
+import { describeTopic } from './topics/describe.ts'
+import { listTopics } from './topics/list.ts'
+import { trimTopic } from './topics/trim.ts'
+import { abortTransaction } from './transactions/abort.ts'
+import { listTransactions } from './transactions/list.ts'
+import { addUser } from './users/add.ts'
+import { listUsers } from './users/list.ts'
+import { removeUser } from './users/remove.ts'
+import { explainQueue } from './why/why-queue.ts'
+import { explainRecord } from './why/why-record.ts'
+import { explainPartition } from './why/why.ts'
 
+/** One row for each area, in the order of the reference. */
 export const operations: readonly Operation[] = [
-  topics,
-  configs,
-  acls,
-  users,
-  tier,
-  groups,
-  queues,
-  brokers,
-  moves,
-  transactions,
-  why,
-  health
+  [listTopics, createTopic, describeTopic, alterTopic, trimTopic, deleteTopic, listDeletedTopics, undeleteTopic],
+  [describeConfigs, alterConfigs],
+  [listAcls, addAcls, removeAcls, checkAccess],
+  [listUsers, addUser, removeUser],
+  [describeTier, restoreCluster],
+  [listGroups, describeGroup, describeHistory, resetOffsets, deleteGroup],
+  [setUpQueue, enableQueues, listDeadLetters],
+  [
+    listBrokers,
+    drainBroker,
+    previewDrain,
+    describeDrain,
+    undrainBroker,
+    removeBroker,
+    previewRemoval,
+    acceptLoss,
+    describeQuorum,
+    addVoter,
+    removeVoter
+  ],
+  [describeBalance, startReassignment, cancelReassignment],
+  [listTransactions, abortTransaction],
+  [explainPartition, explainQueue, explainRecord],
+  [checkHealth]
 ].flat()

@@ -70,6 +70,10 @@ export function integer(
 /** A partition number or a broker id. */
 export const id = (description?: string): Schema<number> => integer(description, { min: 0, max: INT32_MAX })
 
+/** The fields that identify a partition, in a result and in an input. */
+export const partitionFields = { topic: string(), partition: integer() }
+export const partitionInput = { topic: name('The topic.'), partition: id('The partition.') }
+
 export function oneOf<const Choice extends string>(choices: readonly Choice[], description?: string): Schema<Choice> {
   return { type: 'string', ...described(description), enum: choices }
 }

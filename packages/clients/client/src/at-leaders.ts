@@ -1,4 +1,4 @@
-import { KafkaError } from './errors.ts'
+import { unlessFailed } from './checked.ts'
 import type { Cluster } from './cluster.ts'
 import type { Connection } from './connection.ts'
 import { byLeader, leadersOf } from './leaders.ts'
@@ -12,12 +12,8 @@ export async function atLeaders<Item extends TopicPartition>(
 ): Promise<void> {
   if (items.length === 0) return
   await Promise.all(
-    Array.from(byLeader(items, await leadersOf(cluster, items)), async ([leader, led]) => {
-      try {
-        await query(await cluster.broker(leader), led)
-      } catch (error) {
-        if (!(error instanceof KafkaError)) throw error
-      }
-    })
+    Array.from(byLeader(items, await leadersOf(cluster, items)), ([leader, led]) =>
+      unlessFailed(cluster.broker(leader).then((connection) => query(connection, led)))
+    )
   )
 }

@@ -23,6 +23,16 @@ export async function ifAllowed<Result>(pending: Promise<Result>): Promise<Resul
   }
 }
 
+/** Returns undefined if the request fails with a KafkaError, for callers that can do without the result. */
+export async function unlessFailed<Result>(pending: Promise<Result>): Promise<Result | undefined> {
+  try {
+    return await pending
+  } catch (error) {
+    if (error instanceof KafkaError) return undefined
+    throw error
+  }
+}
+
 const authorizationErrors: ReadonlySet<number | undefined> = new Set([
   ErrorCode.GROUP_AUTHORIZATION_FAILED,
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,

@@ -61,6 +61,10 @@ export class Cluster {
     throw new ClusterUnreachableError([...reasons].join('; '))
   }
 
+  /** Sends a request that any broker can handle. */
+  readonly request: Connection['request'] = async (api, message, options) =>
+    (await this.any()).request(api, message, options)
+
   /** Returns the connection to an address, which all callers share. */
   async at(address: Address): Promise<Connection> {
     const name = addressText(address)
@@ -109,8 +113,7 @@ export class Cluster {
 
   /** Requests metadata for the given topics, or for all topics if null. Topic errors are returned, not thrown. */
   async metadata(topics: readonly string[] | null): Promise<MetadataResponse> {
-    const connection = await this.any()
-    const metadata = await connection.request(
+    const metadata = await this.request(
       MetadataApi,
       {
         topics: topics?.map((name) => ({ topicId: ZERO_TOPIC_ID, name })) ?? null,
@@ -174,7 +177,7 @@ export class Cluster {
 
   async #findCoordinator(kind: keyof typeof keyTypes, key: string): Promise<Omit<BrokerEndpoint, 'rack'>> {
     const message = { keyType: keyTypes[kind], coordinatorKeys: [key] }
-    const [found] = (await (await this.any()).request(FindCoordinatorApi, message, { min: 4 })).coordinators
+    const [found] = (await this.request(FindCoordinatorApi, message, { min: 4 })).coordinators
     if (found === undefined) throw new KafkaError(`${kind} ${key}: the broker returned no coordinator`)
     checked(found.errorCode, `the coordinator of ${kind} ${key}`, found.errorMessage)
     return { id: found.nodeId, host: found.host, port: found.port }

@@ -31,7 +31,7 @@ export async function listOffsets(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
   timestamp: number,
-  { readCommitted = false }: { readonly readCommitted?: boolean } = {}
+  { readCommitted = false }: Isolation = {}
 ): Promise<ReadonlyMap<string, OffsetResponse>> {
   const responses = new Map<string, OffsetResponse>()
   if (partitions.length === 0) return responses
@@ -106,7 +106,7 @@ export async function endOffsets(
 /** Returns the offsets in the order of `partitions`. Throws a KafkaError if a partition has no leader or an error. */
 export function requireOffsets(
   partitions: readonly TopicPartition[],
-  responses: ReadonlyMap<string, { readonly offset: number; readonly errorCode: number }>
+  responses: ReadonlyMap<string, OffsetResponse>
 ): FetchPosition[] {
   return partitions.map(({ topic, partition }) => {
     const name = partitionText({ topic, partition })

@@ -2,14 +2,13 @@ import type { Session } from '@gregor/admin'
 import { type BalanceReport, describeBalance, type MoveProgress } from '@gregor/admin/moves'
 import { count } from '@gregor/base/format'
 import { moveText } from '../format/move-text.ts'
+import { bullets } from '../format/table.ts'
 import type { Report } from '../report.ts'
 
 export async function showBalance(session: Session): Promise<Report> {
   const json = await describeBalance.run(session, {})
   return { json, text: balanceText(json, json.moving) }
 }
-
-const LINES_MAX = 20
 
 export function balanceText(report: BalanceReport, moving: readonly MoveProgress[]): string {
   const { moves, notes, stuck } = report
@@ -42,12 +41,5 @@ function balanceHeadline({ state, reason, moves, stuck }: BalanceReport, moving:
 }
 
 function listed(title: string, lines: readonly string[]): string[] {
-  if (lines.length === 0) return []
-  const more = lines.length - LINES_MAX
-  return [
-    '',
-    title,
-    ...lines.slice(0, LINES_MAX).map((line) => `- ${line}`),
-    ...(more > 0 ? [`- and ${more} more`] : [])
-  ]
+  return lines.length === 0 ? [] : ['', title, ...bullets(lines)]
 }

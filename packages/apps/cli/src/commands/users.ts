@@ -12,10 +12,12 @@ export async function list(session: Session): Promise<Report> {
   return { json, text: rows.length === 0 ? none : table(['user', 'mechanisms'], rows) }
 }
 
-export async function add(session: TerminalSession, input: Omit<InputOf<typeof addUser>, 'password'>): Promise<Report> {
-  const password = await session.secret(`password of ${input.user}: `)
+type AddOptions = Pick<InputOf<typeof addUser>, 'mechanism' | 'iterations'>
+
+export async function add(session: TerminalSession, user: string, options: AddOptions): Promise<Report> {
+  const password = await session.secret(`password of ${user}: `)
   if (password === '') throw new CommandError('the password is empty: type it, or pass it on standard input')
-  const json = await addUser.run(session, { ...input, password })
+  const json = await addUser.run(session, { ...options, user, password })
   return { json, text: `${json.user} can log in with ${json.mechanism}` }
 }
 

@@ -19,3 +19,11 @@ function cellText(cell: Cell): string {
 
 /** `1,2,3`, or a dash for an empty list. */
 export const list = (ids: readonly (number | string)[]): string => (ids.length === 0 ? '-' : ids.join(','))
+
+const BULLETS_MAX = 20
+
+/** Formats the first lines as a bulleted list, and counts the rest. */
+export function bullets(lines: readonly string[]): string[] {
+  const more = lines.length - BULLETS_MAX
+  return [...lines.slice(0, BULLETS_MAX), ...(more > 0 ? [`and ${more} more`] : [])].map((line) => `- ${line}`)
+}

@@ -1,26 +1,16 @@
 import type { Command } from 'commander'
-import type { AclOptions } from '../commands/acls.ts'
-import type { ClusterOptions } from '../io/run.ts'
-import { clusterCommand, family, onCluster } from './shared.ts'
+import { clusterAction, clusterCommand, family } from './shared.ts'
 
 export function addAcls(program: Command): void {
   const acls = family(program, 'acls', 'list, add and remove ACLs, and check the permissions of a user')
   clusterCommand(acls, 'list', 'list the ACLs')
     .option('--principal <principal>', 'list only the ACLs of this principal')
-    .action((options: ClusterOptions & { readonly principal?: string }) =>
-      onCluster(options, async (session) => (await import('../commands/acls.ts')).list(session, options))
-    )
+    .action(clusterAction(async () => (await import('../commands/acls.ts')).list))
   changingCommand(acls, 'add', 'allow or deny operations on a resource').action(
-    (principal: string, operations: readonly string[], options: ClusterOptions & AclOptions) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/acls.ts')).add(session, principal, operations, options)
-      )
+    clusterAction(async () => (await import('../commands/acls.ts')).add)
   )
   changingCommand(acls, 'remove', 'remove ACLs; takes the same arguments as `acls add`').action(
-    (principal: string, operations: readonly string[], options: ClusterOptions & AclOptions) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/acls.ts')).remove(session, principal, operations, options)
-      )
+    clusterAction(async () => (await import('../commands/acls.ts')).remove)
   )
   resourceCommand(
     acls,
@@ -30,11 +20,7 @@ export function addAcls(program: Command): void {
     .argument('<principal>', principalHelp)
     .argument('<operation>', operationHelp)
     .option('--host <address>', 'the address from which the user connects', '127.0.0.1')
-    .action((principal: string, operation: string, options: ClusterOptions & AclOptions) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/acls.ts')).check(session, principal, operation, options)
-      )
-    )
+    .action(clusterAction(async () => (await import('../commands/acls.ts')).check))
 }
 
 const principalHelp = 'such as User:alice, or just alice'

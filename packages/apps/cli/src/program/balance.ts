@@ -1,6 +1,5 @@
 import type { Command } from 'commander'
-import type { ClusterOptions } from '../io/run.ts'
-import { clusterCommand, onCluster } from './shared.ts'
+import { clusterAction, clusterCommand } from './shared.ts'
 
 export function addBalance(program: Command): void {
   clusterCommand(
@@ -9,7 +8,5 @@ export function addBalance(program: Command): void {
     'show whether the brokers are evenly loaded, which partitions are being moved, and which moves are planned and why'
   )
     .option('--dry-run', 'has no effect, because this command never moves anything')
-    .action((options: ClusterOptions) =>
-      onCluster(options, async (session) => (await import('../commands/balance.ts')).showBalance(session))
-    )
+    .action(clusterAction(async () => (await import('../commands/balance.ts')).showBalance))
 }

@@ -1,7 +1,5 @@
 import { Argument, type Command } from 'commander'
-import type { ResourceKind } from '@gregor/admin/configs'
-import type { ClusterOptions } from '../io/run.ts'
-import { clusterCommand, collectPair, family, onCluster } from './shared.ts'
+import { clusterAction, clusterCommand, collectPair, family } from './shared.ts'
 
 const kindArgument = (): Argument => new Argument('<kind>').choices(['topic', 'broker', 'group'])
 const nameArgument = (): Argument =>
@@ -13,29 +11,17 @@ export function addConfigs(program: Command): void {
     .addArgument(kindArgument())
     .addArgument(nameArgument())
     .option('--all', 'include configs that have their default value')
-    .action((kind: ResourceKind, name: string, options: ClusterOptions & { readonly all?: true }) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/configs.ts')).describe(session, { kind, name, all: options.all })
-      )
-    )
+    .action(clusterAction(async () => (await import('../commands/configs.ts')).describe))
   clusterCommand(configs, 'set', 'set configs, without changing others')
     .addArgument(kindArgument())
     .addArgument(nameArgument())
     .addArgument(
       new Argument('<key=value...>').argParser<Record<string, string>>((text, before) => collectPair(text, before))
     )
-    .action((kind: ResourceKind, name: string, values: Readonly<Record<string, string>>, options: ClusterOptions) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/configs.ts')).alter(session, { kind, name, set: values })
-      )
-    )
+    .action(clusterAction(async () => (await import('../commands/configs.ts')).set))
   clusterCommand(configs, 'unset', 'remove configs, so that their defaults apply')
     .addArgument(kindArgument())
     .addArgument(nameArgument())
     .argument('<key...>')
-    .action((kind: ResourceKind, name: string, keys: readonly string[], options: ClusterOptions) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/configs.ts')).alter(session, { kind, name, unset: keys })
-      )
-    )
+    .action(clusterAction(async () => (await import('../commands/configs.ts')).unset))
 }

@@ -1,7 +1,5 @@
 import { type Command, Option } from 'commander'
-import type { ConsumeOptions } from '../commands/consume/consume.ts'
-import type { ClusterOptions } from '../io/run.ts'
-import { clusterCommand, onCluster, wholeNumber } from './shared.ts'
+import { clusterAction, clusterCommand, wholeNumber } from './shared.ts'
 
 export function addConsume(program: Command): void {
   clusterCommand(
@@ -33,9 +31,5 @@ export function addConsume(program: Command): void {
       '--format <template>',
       'what to print for each record: %t topic, %p partition, %o offset, %T time, %k key, %v value, %h headers, \\t \\n'
     )
-    .action((topic: string, options: ClusterOptions & ConsumeOptions) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/consume/consume.ts')).consume(session, topic, options)
-      )
-    )
+    .action(clusterAction(async () => (await import('../commands/consume/consume.ts')).consume))
 }

@@ -1,6 +1,5 @@
 import type { Command } from 'commander'
-import type { ClusterOptions } from '../io/run.ts'
-import { clusterCommand, onCluster } from './shared.ts'
+import { clusterAction, clusterCommand } from './shared.ts'
 
 export function addDoctor(program: Command): void {
   clusterCommand(
@@ -12,7 +11,5 @@ export function addDoctor(program: Command): void {
       '--admin <host:port>',
       'the admin server to query for metrics, groups and transactions; default: the first that responds'
     )
-    .action((options: ClusterOptions) =>
-      onCluster(options, async (session) => (await import('../commands/doctor.ts')).doctor(session))
-    )
+    .action(clusterAction(async () => (await import('../commands/doctor.ts')).doctor))
 }

@@ -1,7 +1,6 @@
 import type { Command } from 'commander'
-import type { ResetOptions } from '../commands/groups/reset-offsets.ts'
 import type { ClusterOptions } from '../io/run.ts'
-import { clusterCommand, collect, family, onCluster, wholeNumber } from './shared.ts'
+import { clusterAction, clusterCommand, collect, family, onCluster, wholeNumber } from './shared.ts'
 
 export function addGroups(program: Command): void {
   const groups = family(
@@ -10,8 +9,7 @@ export function addGroups(program: Command): void {
     'list, describe and delete consumer groups and share groups, and reset their offsets'
   )
   clusterCommand(groups, 'list', 'list the groups of all coordinators, with their lag').action(
-    (options: ClusterOptions) =>
-      onCluster(options, async (session) => (await import('../commands/groups/list.ts')).list(session))
+    clusterAction(async () => (await import('../commands/groups/list.ts')).list)
   )
   clusterCommand(groups, 'describe', 'show the members, their partitions, and the lag in records and time')
     .argument('<group...>')
@@ -25,9 +23,7 @@ export function addGroups(program: Command): void {
     )
   clusterCommand(groups, 'delete', 'delete groups that have no members, together with their offsets')
     .argument('<group...>')
-    .action((ids: readonly string[], options: ClusterOptions) =>
-      onCluster(options, async (session) => (await import('../commands/groups/delete.ts')).deleteAll(session, ids))
-    )
+    .action(clusterAction(async () => (await import('../commands/groups/delete.ts')).deleteAll))
   clusterCommand(
     groups,
     'reset-offsets',
@@ -51,9 +47,5 @@ export function addGroups(program: Command): void {
     .option('--from-group <group>', 'copy the offsets of another group; with --all-topics, all of them')
     .option('--share', 'if the group does not exist, create it as a share group')
     .option('--execute', 'commit the new offsets')
-    .action((group: string, options: ClusterOptions & ResetOptions) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/groups/reset-offsets.ts')).reset(session, group, options)
-      )
-    )
+    .action(clusterAction(async () => (await import('../commands/groups/reset-offsets.ts')).reset))
 }

@@ -23,12 +23,10 @@ export function addMigrate(
     .option('--from-config <file>', 'with --live: like --command-config, but for the Kafka cluster')
     .option('--output <file>', "with --live: MirrorMaker's config file, which is never overwritten", 'mm2.properties')
     .action(async (options: LiveOptions & { readonly live?: true }, command: Command) => {
-      if (options.live === true) {
-        await onCluster(options, async (session) =>
+      if (options.live === true)
+        return onCluster(options, async (session) =>
           (await import('../io/migrate-live.ts')).runMigrateLive(session, options)
         )
-        return
-      }
       const stray = command.options.find(
         (option) =>
           onlyLive.has(option.attributeName()) && command.getOptionValueSource(option.attributeName()) === 'cli'

@@ -1,7 +1,5 @@
 import { type Command, Option } from 'commander'
-import type { ProduceOptions } from '../commands/produce/produce.ts'
-import type { ClusterOptions } from '../io/run.ts'
-import { clusterCommand, collectHeader, onCluster, unescaped, wholeNumber } from './shared.ts'
+import { clusterAction, clusterCommand, collectHeader, unescaped, wholeNumber } from './shared.ts'
 
 export function addProduce(program: Command): void {
   const command = clusterCommand(program, 'produce', 'write each line of standard input to a topic as a record')
@@ -12,11 +10,7 @@ export function addProduce(program: Command): void {
         .default('all')
     )
     .addOption(compressionOption())
-    .action((topic: string, options: ClusterOptions & ProduceOptions) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/produce/produce.ts')).produce(session, topic, options)
-      )
-    )
+    .action(clusterAction(async () => (await import('../commands/produce/produce.ts')).produce))
 }
 
 export function withRecordOptions(command: Command): Command {

@@ -1,12 +1,8 @@
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
-import type { DeadOptions } from '../commands/queue/dead.ts'
-import type { RedriveOptions } from '../commands/queue/redrive.ts'
-import type { SendOptions } from '../commands/queue/send.ts'
-import type { SetupOptions } from '../commands/queue/setup.ts'
 import type { WorkOptions } from '../commands/queue/work.ts'
 import type { ClusterOptions } from '../io/run.ts'
 import { compressionOption, withRecordOptions } from './produce.ts'
-import { clusterCommand, family, onCluster, timeSpan, wholeNumber } from './shared.ts'
+import { clusterAction, clusterCommand, family, onCluster, timeSpan, wholeNumber } from './shared.ts'
 
 /** Timers and group configs are limited to 31 bits. */
 const shortSpan = timeSpan({ maxMs: 24 * 86_400_000 })
@@ -28,9 +24,7 @@ export function addQueue(program: Command): void {
   addDeadLetters(queue)
   clusterCommand(queue, 'enable', 'enable share groups and dead letters in an upgraded cluster')
     .option('--dry-run', 'only check whether all brokers support them')
-    .action((options: ClusterOptions & { readonly dryRun?: true }) =>
-      onCluster(options, async (session) => (await import('../commands/queue/enable.ts')).enable(session, options))
-    )
+    .action(clusterAction(async () => (await import('../commands/queue/enable.ts')).enable))
 }
 
 function addSetup(queue: Command): void {
@@ -66,9 +60,7 @@ function addSetup(queue: Command): void {
     .option('--dead-letters <topic>', 'the topic for failed jobs; default for a new queue: dlq.GROUP')
     .option('--no-dead-letters', 'drop failed jobs')
     .option('--dry-run', 'only show what would be done')
-    .action((names: readonly string[], options: ClusterOptions & SetupOptions) =>
-      onCluster(options, async (session) => (await import('../commands/queue/setup.ts')).setup(session, names, options))
-    )
+    .action(clusterAction(async () => (await import('../commands/queue/setup.ts')).setup))
 }
 
 function addSend(queue: Command): void {
@@ -88,11 +80,7 @@ function addSend(queue: Command): void {
     )
     .option('--expires-in <time>', 'expire a job this long after it was sent', timeSpan())
     .addOption(new Option('--expires-at <time>', 'expire a job at this time').conflicts('expiresIn'))
-    .action((topic: string, jobs: readonly string[], options: ClusterOptions & SendOptions) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/queue/send.ts')).sendJobs(session, { topic, jobs }, options)
-      )
-    )
+    .action(clusterAction(async () => (await import('../commands/queue/send.ts')).sendJobs))
 }
 
 function addWork(queue: Command): void {
@@ -133,20 +121,12 @@ function addDeadLetters(queue: Command): void {
       wholeNumber({ min: 1 }),
       100
     )
-    .action((name: string, options: ClusterOptions & DeadOptions) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/queue/dead.ts')).listDead(session, name, options)
-      )
-    )
+    .action(clusterAction(async () => (await import('../commands/queue/dead.ts')).listDead))
   clusterCommand(queue, 'redrive', 'show the dead letters that would be resent, and resend them with --execute')
     .addArgument(queueName())
     .option('-n, --count <count>', 'resend at most this many', wholeNumber({ min: 1 }))
     .option('--execute', 'send them')
-    .action((name: string, options: ClusterOptions & RedriveOptions) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/queue/redrive.ts')).redrive(session, name, options)
-      )
-    )
+    .action(clusterAction(async () => (await import('../commands/queue/redrive.ts')).redrive))
 }
 
 function topicNames(text: string): readonly string[] {

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import type { ClusterOptions } from '../io/run.ts'
-import { adminOption, clusterCommand, onCluster } from './shared.ts'
+import { adminOption, clusterAction, clusterCommand, onCluster } from './shared.ts'
 
 export function addRestore(program: Command): void {
   const restore = clusterCommand(program, 'restore', 'recreate the tiered topics of a lost cluster from its bucket')
@@ -8,10 +8,7 @@ export function addRestore(program: Command): void {
     .requiredOption('--from <bucket>', 'as in s3://name/prefix; the brokers of this cluster must be configured for it')
     .option('--force', 'take over the bucket even if the former cluster is still running')
   withRecoveryOptions(restore).action(
-    (topics: readonly string[], options: ClusterOptions & { readonly from: string }) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/recovery/restore.ts')).restore(session, { ...options, topics })
-      )
+    clusterAction(async () => (await import('../commands/recovery/restore.ts')).restore)
   )
 }
 

@@ -45,6 +45,17 @@ export async function onCluster(
   process.exitCode = await runOnCluster(options, load)
 }
 
+type ClusterCommand = (session: TerminalSession, ...args: never[]) => Promise<Report | void>
+
+/** Returns an action that loads a command's code, and calls it with the session, the arguments and the options. */
+export function clusterAction(load: () => Promise<ClusterCommand>): (this: Command) => Promise<void> {
+  return function () {
+    const options = this.opts<ClusterOptions>()
+    const args = [...(this.processedArgs as unknown[]), options] as never[]
+    return onCluster(options, async (session) => (await load())(session, ...args))
+  }
+}
+
 export function wholeNumber({ min = 0, max = Number.MAX_SAFE_INTEGER } = {}): (text: string) => number {
   return (text) => {
     const value = Number(text)

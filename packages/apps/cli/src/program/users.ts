@@ -1,11 +1,10 @@
 import { type Command, Option } from 'commander'
-import type { ClusterOptions } from '../io/run.ts'
-import { clusterCommand, family, onCluster, wholeNumber } from './shared.ts'
+import { clusterAction, clusterCommand, family, wholeNumber } from './shared.ts'
 
 export function addUsers(program: Command): void {
   const users = family(program, 'users', 'list, add and remove SCRAM users')
-  clusterCommand(users, 'list', 'list users and their SCRAM mechanisms').action((options: ClusterOptions) =>
-    onCluster(options, async (session) => (await import('../commands/users.ts')).list(session))
+  clusterCommand(users, 'list', 'list users and their SCRAM mechanisms').action(
+    clusterAction(async () => (await import('../commands/users.ts')).list)
   )
   clusterCommand(
     users,
@@ -24,14 +23,8 @@ export function addUsers(program: Command): void {
       wholeNumber({ min: 4096, max: 16_384 }),
       4096
     )
-    .action((name: string, options: ClusterOptions) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/users.ts')).add(session, { ...options, user: name })
-      )
-    )
+    .action(clusterAction(async () => (await import('../commands/users.ts')).add))
   clusterCommand(users, 'remove', "remove a user and close that user's connections")
     .argument('<name>')
-    .action((name: string, options: ClusterOptions) =>
-      onCluster(options, async (session) => (await import('../commands/users.ts')).remove(session, name))
-    )
+    .action(clusterAction(async () => (await import('../commands/users.ts')).remove))
 }

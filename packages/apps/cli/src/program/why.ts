@@ -1,7 +1,5 @@
 import type { Command } from 'commander'
-import type { WhyOptions } from '../commands/why/question.ts'
-import type { ClusterOptions } from '../io/run.ts'
-import { clusterCommand, onCluster } from './shared.ts'
+import { clusterAction, clusterCommand } from './shared.ts'
 
 export function addWhy(program: Command): void {
   clusterCommand(
@@ -18,9 +16,5 @@ export function addWhy(program: Command): void {
       '--admin <host:port>',
       "for a share group or a tiered topic: a broker's admin server, if you may not read broker configs"
     )
-    .action((name: string | undefined, options: ClusterOptions & WhyOptions) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/why/question.ts')).explain(session, name, options)
-      )
-    )
+    .action(clusterAction(async () => (await import('../commands/why/question.ts')).explain))
 }

@@ -25,8 +25,7 @@ export const addAcls = operation({
     const problem = acls.map(({ host }) => hostProblem(host)).find((each) => each !== undefined)
     if (problem !== undefined) checked(ErrorCode.INVALID_REQUEST, 'the ACLs were not added', problem)
     const before = new Set((await ifAllowed(readAcls(session, anyAcl)))?.map(aclText))
-    const connection = await session.cluster.any()
-    const { results } = await connection.request(CreateAclsApi, {
+    const { results } = await session.cluster.request(CreateAclsApi, {
       creations: acls.map(({ patternType: resourcePatternType, permission: permissionType, ...acl }) => ({
         ...acl,
         resourcePatternType,
@@ -49,8 +48,7 @@ export const removeAcls = operation({
   result: s.object({ acls: s.array(aclEntry, 'The ACLs that existed and were removed.') }),
   async run({ cluster }, given) {
     const acls = given.acls.map(aclOf)
-    const connection = await cluster.any()
-    const { filterResults } = await connection.request(DeleteAclsApi, { filters: acls.map(requestFilter) })
+    const { filterResults } = await cluster.request(DeleteAclsApi, { filters: acls.map(requestFilter) })
     const removed = filterResults.flatMap(({ errorCode, errorMessage, matchingAcls }, index) => {
       checkChange(errorCode, 'the ACLs were not removed', errorMessage)
       return matchingAcls.length > 0 ? entryOf(acls[index]!) : []

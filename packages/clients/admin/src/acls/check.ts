@@ -1,6 +1,6 @@
 import { InvalidInputError } from '@gregor/client'
 import { type AclDecision, AclRules, hostProblem, normalHost, superUsersOf } from '@gregor/metadata/acls'
-import { configsOf } from '../configs/resources.ts'
+import { configsOfOne } from '../configs/resources.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
@@ -46,8 +46,8 @@ export const checkAccess = operation({
 
 async function authorizerSettings({ cluster }: Session): Promise<ReadonlyMap<string, string | null>> {
   const [id] = (await cluster.brokers()).keys()
-  const found = await configsOf(cluster, [{ kind: 'broker', name: String(id) }], [superUsers, openByDefault])
-  return new Map([...found.values()].flat().map(({ name, value }) => [name, value]))
+  const found = await configsOfOne(cluster, { kind: 'broker', name: String(id) }, [superUsers, openByDefault])
+  return new Map(found.map(({ name, value }) => [name, value]))
 }
 
 export function reasonOf({ rule }: Pick<AclDecision, 'rule'>): string {

@@ -35,8 +35,7 @@ export function requestFilter(filter: AclFilter) {
 
 /** Returns undefined if the cluster has no authorizer. */
 export async function readAcls({ cluster }: Session, filter: AclFilter): Promise<readonly Acl[] | undefined> {
-  const connection = await cluster.any()
-  const { errorCode, errorMessage, resources } = await connection.request(DescribeAclsApi, requestFilter(filter))
+  const { errorCode, errorMessage, resources } = await cluster.request(DescribeAclsApi, requestFilter(filter))
   if (errorCode === ErrorCode.SECURITY_DISABLED) return undefined
   checked(errorCode, 'the ACLs', errorMessage)
   return resources.flatMap(({ resourceType, resourceName, patternType, acls }) =>

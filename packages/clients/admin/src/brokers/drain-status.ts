@@ -1,4 +1,4 @@
-import { KafkaError, partitionText, type TopicPartition } from '@gregor/client'
+import { partitionText, type TopicPartition, unlessFailed } from '@gregor/client'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import { balanceReport } from '../moves/balance-report.ts'
@@ -9,8 +9,7 @@ import { isDraining } from './draining.ts'
 import { knownBroker } from './known.ts'
 
 const stuckReplica = s.object({
-  topic: s.string(),
-  partition: s.integer(),
+  ...s.partitionFields,
   reason: s.string('A clause that begins with the name of the partition.')
 })
 
@@ -37,10 +36,11 @@ interface LeftPartition extends TopicPartition {
 }
 
 export async function drainStatus(
-  { cluster }: Session,
+  session: Session,
   id: number,
-  reasonsOf: () => Promise<readonly StuckReplica[]>
+  reasonsOf = () => reasonsOfController(session, id)
 ): Promise<DrainStatus> {
+  const { cluster } = session
   const broker = await knownBroker(cluster, id)
   const draining = await isDraining(cluster, broker)
   const moves = await movesOf(cluster)
@@ -120,13 +120,8 @@ async function bytesLeft(
 
 /** Returns the replicas for which the controller finds no target, or none if its admin server is unreachable. */
 export async function reasonsOfController(session: Session, id: number): Promise<readonly StuckReplica[]> {
-  try {
-    const { stuck } = await balanceReport(session)
-    return stuck
-      .filter(({ broker }) => broker === id)
-      .map(({ topic, partition, text }) => ({ topic, partition, reason: text }))
-  } catch (error) {
-    if (error instanceof KafkaError) return []
-    throw error
-  }
+  const stuck = (await unlessFailed(balanceReport(session)))?.stuck ?? []
+  return stuck
+    .filter(({ broker }) => broker === id)
+    .map(({ topic, partition, text }) => ({ topic, partition, reason: text }))
 }

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
-import { drainStatus, drainStatusSchema, reasonsOfController } from './drain-status.ts'
+import { drainStatus, drainStatusSchema } from './drain-status.ts'
 import { isDraining, setDraining } from './draining.ts'
 import { brokerInput, knownBroker } from './known.ts'
 
@@ -46,7 +46,7 @@ export const describeDrain = operation({
   permission: { cluster: ['Describe', 'DescribeConfigs'] },
   input: brokerInput,
   result: drainStatusSchema,
-  run: (session, { id }) => drainStatus(session, id, () => reasonsOfController(session, id))
+  run: (session, { id }) => drainStatus(session, id)
 })
 
 export const undrainBroker = operation({

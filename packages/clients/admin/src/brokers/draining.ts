@@ -28,10 +28,9 @@ export async function setDraining(
   id: number,
   { draining, validateOnly = false }: { readonly draining: boolean; readonly validateOnly?: boolean }
 ): Promise<void> {
-  const connection = await cluster.any()
   // Kafka's codes for setting and deleting a config (KIP-339).
   const change = draining ? { configOperation: 0, value: 'true' } : { configOperation: 1, value: null }
-  const { responses } = await connection.request(
+  const { responses } = await cluster.request(
     IncrementalAlterConfigsApi,
     { resources: [{ ...resourceOf(id), configs: [{ name: drainKey, ...change }] }], validateOnly },
     { extraMs: CHECK_MS }

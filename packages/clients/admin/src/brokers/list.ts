@@ -1,4 +1,4 @@
-import { type Cluster, KafkaError } from '@gregor/client'
+import { type Cluster, unlessFailed } from '@gregor/client'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { isDraining } from './draining.ts'
@@ -34,7 +34,7 @@ export const listBrokers = operation({
     const { clusterId, brokers } = await knownBrokers(cluster)
     const { topics } = await cluster.metadata(null)
     const partitions = topics.flatMap((topic) => topic.partitions)
-    const controller = await unlessFailed(async () => (await quorumState(cluster)).leader)
+    const controller = (await unlessFailed(quorumState(cluster)))?.leader ?? null
     const listed = await Promise.all(
       brokers.map(async (broker) => ({
         ...broker,
@@ -50,17 +50,8 @@ export const listBrokers = operation({
 })
 
 async function probe(cluster: Cluster, broker: KnownBroker) {
-  const features = await unlessFailed(async () => (await cluster.at(broker)).features)
+  const features = (await unlessFailed(cluster.at(broker)))?.features ?? null
   const canQuery = broker.fenced || features !== null
-  const draining = canQuery ? await unlessFailed(() => isDraining(cluster, broker)) : null
+  const draining = canQuery ? ((await unlessFailed(isDraining(cluster, broker))) ?? null) : null
   return { reachable: features !== null, features, draining }
-}
-
-async function unlessFailed<Value>(request: () => Promise<Value>): Promise<Value | null> {
-  try {
-    return await request()
-  } catch (error) {
-    if (error instanceof KafkaError) return null
-    throw error
-  }
 }

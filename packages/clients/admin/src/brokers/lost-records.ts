@@ -9,8 +9,7 @@ import { knownBrokers } from './known.ts'
 
 export const lostRecordsSchema = s.object(
   {
-    topic: s.string(),
-    partition: s.integer(),
+    ...s.partitionFields,
     replicas: s.array(s.integer()),
     incomplete: s.array(
       s.integer(),

@@ -27,8 +27,7 @@ export type QuorumState = s.Infer<typeof quorumSchema>
 export const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA'
 
 export async function requestQuorum(cluster: Cluster) {
-  const connection = await cluster.any()
-  const response = await connection.request(DescribeQuorumApi, {
+  const response = await cluster.request(DescribeQuorumApi, {
     topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
   })
   checked(response.errorCode, 'the metadata quorum', response.errorMessage)

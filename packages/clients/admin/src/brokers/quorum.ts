@@ -33,9 +33,7 @@ export const addVoter = operation({
     const member = [...quorum.currentVoters, ...quorum.observers].find(({ replicaId }) => replicaId === id)
     const [listener] = listenersOf(id)
     if (member === undefined || listener === undefined) throw unknownNode(id)
-    const { errorCode, errorMessage } = await (
-      await cluster.any()
-    ).request(
+    const { errorCode, errorMessage } = await cluster.request(
       AddRaftVoterApi,
       {
         clusterId: null,
@@ -73,7 +71,7 @@ export async function requestVoterRemoval(
   cluster: Cluster,
   { id, directoryId }: { readonly id: number; readonly directoryId: string | null }
 ) {
-  return (await cluster.any()).request(
+  return cluster.request(
     RemoveRaftVoterApi,
     { clusterId: null, voterId: id, voterDirectoryId: directoryId ?? noDirectory },
     { extraMs: CHANGE_TIMEOUT_MS }

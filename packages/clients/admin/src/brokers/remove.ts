@@ -28,7 +28,7 @@ export const removeBroker = operation({
     const { lost } = await previewRemoval.run(session, { id })
     if (lost.length > 0) throw new ConflictError(lossMessage(id, lost))
     const { members } = await quorumState(cluster)
-    const { errorCode, errorMessage } = await (await cluster.any()).request(UnregisterBrokerApi, { brokerId: id })
+    const { errorCode, errorMessage } = await cluster.request(UnregisterBrokerApi, { brokerId: id })
     if (errorCode === ErrorCode.INVALID_REQUEST) throw new ConflictError(errorMessage ?? responseText(errorCode))
     if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorMessage ?? responseText(errorCode), { code: errorCode })
     audit?.({ operation: 'UnregisterBroker', resource: `broker ${id}` })

@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
-import { configEntry, configsOf, resourceFields, resourceText } from './resources.ts'
+import { configEntry, configsOfOne, resourceFields } from './resources.ts'
 
 export const describeConfigs = operation({
   name: 'configs describe',
@@ -15,7 +15,7 @@ export const describeConfigs = operation({
   async run({ cluster }, { kind, name, all = false }) {
     // For a topic that does not exist, the broker would return the defaults.
     if (kind === 'topic') await cluster.topic(name)
-    const found = (await configsOf(cluster, [{ kind, name }])).get(resourceText({ kind, name })) ?? []
+    const found = await configsOfOne(cluster, { kind, name })
     return { kind, name, configs: all ? found : found.filter(({ source }) => source !== 'default') }
   }
 })

@@ -3,6 +3,7 @@ export { describeConfigs } from './describe.ts'
 export {
   type ConfigEntry,
   configsOf,
+  configsOfOne,
   connectionFor,
   requestName,
   type Resource,

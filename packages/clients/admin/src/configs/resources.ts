@@ -84,6 +84,12 @@ export async function configsOf(
   return found
 }
 
+export const configsOfOne = async (
+  cluster: Cluster,
+  resource: Resource,
+  keys?: readonly string[]
+): Promise<readonly ConfigEntry[]> => (await configsOf(cluster, [resource], keys)).get(resourceText(resource)) ?? []
+
 function entryOf(config: DescribeConfigsResourceResult): ConfigEntry {
   return {
     name: config.name,

@@ -7,8 +7,7 @@ import type { ShareOffset } from './share-offsets.ts'
 import type { GroupMember } from './state.ts'
 
 export const sharePartitionFields = {
-  topic: s.string(),
-  partition: s.integer(),
+  ...s.partitionFields,
   startOffset: s.nullable(s.integer('The first unfinished offset. Null if no member has fetched yet.')),
   endOffset: partitionLagFields.endOffset,
   lag: s.nullable(s.integer('The number of unfinished records.')),

@@ -13,7 +13,7 @@ const groupEvent = s.object({
   clientHost: s.optional(s.string()),
   partitions: s.optional(
     s.array(
-      s.object({ topic: s.string(), partition: s.integer(), committedOffset: s.nullable(s.integer()) }),
+      s.object({ ...s.partitionFields, committedOffset: s.nullable(s.integer()) }),
       'The partitions that the member had when it left.'
     )
   ),

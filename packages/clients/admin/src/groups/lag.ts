@@ -21,8 +21,7 @@ import { mapInSlices } from './map-in-slices.ts'
 import { offsetsOfShareGroups, type ShareOffset } from './share-offsets.ts'
 
 export const partitionLagFields = {
-  topic: s.string(),
-  partition: s.integer(),
+  ...s.partitionFields,
   committedOffset: s.integer(),
   endOffset: s.nullable(s.integer('Null if the partition has no leader, or if its topic was deleted.')),
   stableOffset: s.nullable(

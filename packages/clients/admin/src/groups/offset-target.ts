@@ -1,9 +1,11 @@
 import {
   type CommittedOffset,
   type Connection,
+  endOffsets,
   KafkaError,
   listOffsets,
   logPlace,
+  offsetsAt,
   partitionText,
   requireOffsets,
   type TopicPartition
@@ -58,8 +60,8 @@ type ClusterAccess = Pick<Session, 'cluster' | 'pause'>
 export async function offsetChanges(session: ClusterAccess, request: OffsetRequest): Promise<OffsetChange[]> {
   const { cluster } = session
   const wanted = await wantedOffsets(session, request)
-  const starts = requireOffsets(wanted, await listOffsets(cluster, wanted, logPlace.earliest))
-  const ends = requireOffsets(wanted, await listOffsets(cluster, wanted, logPlace.latest))
+  const starts = await offsetsAt(cluster, wanted, logPlace.earliest)
+  const ends = await endOffsets(cluster, wanted)
   const before = offsetsByPartition(request.committed)
   return wanted.map(({ topic, partition, offset }, index) => {
     const end = ends[index]!.offset

@@ -29,9 +29,7 @@ export const resetOffsets = operation({
     group: s.string(),
     isShare: s.boolean(),
     executed: s.boolean(),
-    partitions: s.array(
-      s.object({ topic: s.string(), partition: s.integer(), from: s.nullable(s.integer()), to: s.integer() })
-    )
+    partitions: s.array(s.object({ ...s.partitionFields, from: s.nullable(s.integer()), to: s.integer() }))
   }),
   async run(session, { group, target, topics, share = false, execute = false }) {
     const { cluster, pause } = session

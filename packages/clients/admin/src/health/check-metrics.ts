@@ -1,9 +1,10 @@
 import { plural } from '@gregor/base/format'
-import { brokerSubject, type CheckResult, named, notChecked, type Observation, type Subject } from './check.ts'
+import { brokerSubject, type CheckResult, named, notChecked, type Observation } from './check.ts'
 import { running, vitalsOf } from './check-brokers.ts'
 import { type ConditionId, thresholdOf } from './conditions.ts'
 import type { BrokerVitals, Facts } from './facts.ts'
 import { eventsOf, type RateName } from './history.ts'
+import type { Subject } from './result.ts'
 
 /** A value to compare with the threshold of a condition. */
 type Measurement = { readonly count: number; readonly sinceMs?: number | undefined }

@@ -1,11 +1,6 @@
 import type { TopicPartition } from '@gregor/client'
 import type { ConditionId } from './conditions.ts'
-
-export type Subject =
-  | ({ readonly type: 'partition' } & TopicPartition)
-  | { readonly type: 'group'; readonly group: string }
-  | { readonly type: 'broker'; readonly broker: number }
-  | { readonly type: 'quorum' | 'transactions' }
+import type { Subject } from './result.ts'
 
 /** A condition that is true. Its texts start in lower case and have no final period. */
 export interface Observation {

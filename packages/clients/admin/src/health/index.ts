@@ -7,5 +7,5 @@ export { type Check, evaluate, type HealthFinding, needsAttention } from './eval
 export type * from './facts.ts'
 export { type Finding, some } from './finding.ts'
 export * from './history.ts'
-export { checkHealth } from './operations.ts'
+export { checkHealth } from './doctor.ts'
 export { probeBroker, readMoves, readQueues } from './read-facts.ts'

@@ -3,7 +3,7 @@ import { Semaphore } from '@gregor/base'
 import { ifAllowed, KafkaError, partitionText } from '@gregor/client'
 import { DescribeClusterApi } from '@gregor/protocol/messages/describe-cluster'
 import { brokerValues } from '../brokers/broker-values.ts'
-import { drainStatus, reasonsOfController } from '../brokers/drain-status.ts'
+import { drainStatus } from '../brokers/drain-status.ts'
 import { isDraining } from '../brokers/draining.ts'
 import { type KnownBroker, knownBrokers } from '../brokers/known.ts'
 import { configsOf } from '../configs/resources.ts'
@@ -64,9 +64,7 @@ export async function readPartitions({ cluster }: Session): Promise<PartitionFac
 
 export async function readMoves(session: Session) {
   const drainOf = async (broker: KnownBroker) =>
-    (await isDraining(session.cluster, broker))
-      ? [await drainStatus(session, broker.id, () => reasonsOfController(session, broker.id))]
-      : []
+    (await isDraining(session.cluster, broker)) ? [await drainStatus(session, broker.id)] : []
   const moves = await progressOf(session, await movingPartitions(session.cluster), WATCH_MS)
   const { brokers } = await knownBrokers(session.cluster)
   // A broker that does not respond has its own finding.

@@ -1,11 +1,14 @@
+import { knownBrokerFields } from '../brokers/known.ts'
 import * as s from '../schema.ts'
 
 const subject = s.union([
-  s.object({ type: s.oneOf(['partition']), topic: s.string(), partition: s.integer() }),
+  s.object({ type: s.oneOf(['partition']), ...s.partitionFields }),
   s.object({ type: s.oneOf(['group']), group: s.string() }),
   s.object({ type: s.oneOf(['broker']), broker: s.integer() }),
   s.object({ type: s.oneOf(['quorum', 'transactions']) })
 ])
+
+export type Subject = s.Infer<typeof subject>
 
 const finding = s.object({
   level: s.oneOf(['problem', 'remark'], 'Only a problem makes the cluster unhealthy.'),
@@ -30,11 +33,7 @@ export const checkSchema = s.object({
 })
 
 const broker = s.object({
-  id: s.integer(),
-  host: s.string(),
-  port: s.integer(),
-  rack: s.nullable(s.string()),
-  fenced: s.boolean(),
+  ...knownBrokerFields,
   reachable: s.boolean(),
   clockAheadMs: s.nullable(s.number('The offset from the clock of the process that ran the check.')),
   clockUncertainMs: s.nullable(s.number())

@@ -2,14 +2,12 @@ import { callAdminPort } from '../admin-port.ts'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 
-const partitionFields = { topic: s.string(), partition: s.integer() }
-
 export const balanceReportFields = {
   state: s.oneOf(['off', 'waiting', 'moving', 'balanced']),
   reason: s.optional(s.string('The reason why the balancer is waiting.')),
   moves: s.array(
     s.object({
-      ...partitionFields,
+      ...s.partitionFields,
       from: s.integer(),
       to: s.integer(),
       replicas: s.optional(s.array(s.integer(), 'The replicas after the move.')),
@@ -20,7 +18,7 @@ export const balanceReportFields = {
   ),
   notes: s.array(s.string(), 'The reasons why brokers remain unbalanced although no more moves are planned.'),
   stuck: s.array(
-    s.object({ ...partitionFields, broker: s.integer(), text: s.string() }),
+    s.object({ ...s.partitionFields, broker: s.integer(), text: s.string() }),
     'Replicas that must leave their broker but fit on no other broker.'
   )
 }

@@ -1,4 +1,4 @@
-import { type Cluster, KafkaError, listOffsets, logPlace, partitionText, type TopicPartition } from '@gregor/client'
+import { type Cluster, listOffsets, logPlace, partitionText, type TopicPartition, unlessFailed } from '@gregor/client'
 import { bytesToCopy } from '@gregor/metadata'
 
 /** Returns how many of a log's local bytes a new replica has to copy. */
@@ -7,9 +7,7 @@ export type CopySizes = (partition: TopicPartition, localBytes: number) => numbe
 /** A new replica skips tiered segments. If a leader does not report its tiered offsets, the whole log is counted. */
 export async function copySizes(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<CopySizes> {
   const offsetsAt = async (some: readonly TopicPartition[], place: number) => {
-    const responses = await listOffsets(cluster, some, place).catch((error: unknown) => {
-      if (!(error instanceof KafkaError)) throw error
-    })
+    const responses = await unlessFailed(listOffsets(cluster, some, place))
     return (partition: TopicPartition): number => responses?.get(partitionText(partition))?.offset ?? -1
   }
   const tierEnd = await offsetsAt(partitions, logPlace.earliestPendingUpload)

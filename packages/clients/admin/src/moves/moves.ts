@@ -5,8 +5,7 @@ import type { MetadataResponse } from '@gregor/protocol/messages/metadata'
 import * as s from '../schema.ts'
 
 export const moveFields = {
-  topic: s.string(),
-  partition: s.integer(),
+  ...s.partitionFields,
   replicas: s.array(s.integer(), 'The union of the old and the new replicas.'),
   adding: s.array(s.integer(), 'The brokers that receive a replica.'),
   removing: s.array(s.integer(), 'The brokers that lose their replica.')

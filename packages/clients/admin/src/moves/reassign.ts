@@ -5,7 +5,6 @@ import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import { requirePartition } from '../topics/require-partition.ts'
 
-const partitionFields = { topic: s.name('The topic.'), partition: s.id('The partition.') }
 const result = s.object({ previousReplicas: s.array(s.integer()) })
 
 export const startReassignment = operation({
@@ -14,7 +13,7 @@ export const startReassignment = operation({
   route: 'PUT /reassignments/{topic}/{partition}',
   permission: { cluster: 'Alter', topic: 'Describe' },
   input: s.object({
-    ...partitionFields,
+    ...s.partitionInput,
     replicas: s.array(s.id(), 'The new replicas. The first is the preferred leader.', { min: 1 })
   }),
   result,
@@ -26,7 +25,7 @@ export const cancelReassignment = operation({
   summary: 'Cancels the reassignment of a partition, which keeps its original replicas.',
   route: 'DELETE /reassignments/{topic}/{partition}',
   permission: { cluster: 'Alter', topic: 'Describe' },
-  input: s.object(partitionFields),
+  input: s.object(s.partitionInput),
   result,
   run: (session, partition) => reassign(session, partition, null)
 })
@@ -38,9 +37,7 @@ async function reassign(
 ) {
   const previousReplicas = (await requirePartition(cluster, { topic, partition })).replicaNodes
   const resource = `partition ${partitionText({ topic, partition })}`
-  const response = await (
-    await cluster.any()
-  ).request(AlterPartitionReassignmentsApi, {
+  const response = await cluster.request(AlterPartitionReassignmentsApi, {
     topics: [{ name: topic, partitions: [{ partitionIndex: partition, replicas }] }]
   })
   for (const { errorCode, errorMessage } of [response, ...response.responses.flatMap((each) => each.partitions)])

@@ -4,8 +4,8 @@ import {
   KafkaError,
   logPlace,
   offsetsAt,
-  partitionText,
-  type TopicPartition
+  type TopicPartition,
+  without
 } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import type { Session } from '../session.ts'
@@ -62,8 +62,7 @@ export async function partitionsWithoutStart(
   const started = (await shareOffsets(coordinator, group)).filter(
     ({ startOffset, errorCode }) => startOffset !== null || errorCode !== ErrorCode.NONE
   )
-  const names = new Set(started.map(partitionText))
-  return all.flat().filter((partition) => !names.has(partitionText(partition)))
+  return without(all.flat(), started)
 }
 
 /** Creates the group if it does not exist. Resolves with false if the group has members. */

@@ -8,7 +8,7 @@ import { type DeadLetter, type FoundJob, jobOf } from './letters.ts'
 import { bytesJson, headersJson, jsonOf } from './record-json.ts'
 import { SourceRecords } from './source-records.ts'
 
-const positionFields = { topic: s.string(), partition: s.integer(), offset: s.integer() }
+const positionFields = { ...s.partitionFields, offset: s.integer() }
 
 const letterFields = {
   ...positionFields,

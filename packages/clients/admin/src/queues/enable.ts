@@ -21,8 +21,7 @@ export const enableQueues = operation({
     const before = await shareLevelOf(cluster)
     const level = ShareLevel.deadLetters
     if (before >= level) return { feature: shareFeature, before, level: before }
-    const connection = await cluster.any()
-    const response = await connection.request(
+    const response = await cluster.request(
       UpdateFeaturesApi,
       {
         timeoutMs: UPDATE_TIMEOUT_MS,

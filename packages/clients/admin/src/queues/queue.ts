@@ -1,6 +1,6 @@
 import { type Cluster, ifAllowed, InvalidInputError, KafkaError, type TopicPartition } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
-import { type ConfigEntry, configsOf, type Resource, resourceText } from '../configs/resources.ts'
+import { type ConfigEntry, configsOfOne, type Resource } from '../configs/resources.ts'
 
 /** A queue is a share group together with the topics that it reads. */
 export interface Queue {
@@ -40,8 +40,7 @@ export async function partitionsOfQueue(cluster: Cluster, topic: string): Promis
 export type Settings = ReadonlyMap<string, ConfigEntry>
 
 export async function settingsOf(cluster: Cluster, resource: Resource): Promise<Settings> {
-  const entries = (await configsOf(cluster, [resource])).get(resourceText(resource)) ?? []
-  return new Map(entries.map((entry) => [entry.name, entry]))
+  return new Map((await configsOfOne(cluster, resource)).map((entry) => [entry.name, entry]))
 }
 
 export const offsetResetKey = 'share.auto.offset.reset'

@@ -6,7 +6,7 @@ import { shareOffsets } from '../groups/share-offsets.ts'
 import { type InputOf, operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
-import { createTopic } from '../topics/create.ts'
+import { createTopic, creationText } from '../topics/create.ts'
 import { isShareGroup, partitionsWithoutStart, startAtOldest } from './begin.ts'
 import { deadLetterRules } from './dead-letter-topic.ts'
 import {
@@ -137,9 +137,7 @@ async function topicStep(session: Session, topic: string, options: SetupOptions)
 }
 
 async function create(session: Session, input: InputOf<typeof createTopic>): Promise<string> {
-  const { topic, created } = await createTopic.run(session, input)
-  const size = `${count(topic.partitions, 'partition')}, ${count(topic.replicationFactor, 'replica')}`
-  return `${created ? 'created' : 'could be created'}: ${topic.name}, ${size}`
+  return creationText(await createTopic.run(session, input))
 }
 
 async function deadLetterStep(

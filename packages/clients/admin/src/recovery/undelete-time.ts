@@ -1,4 +1,4 @@
-import { type Cluster, KafkaError } from '@gregor/client'
+import { type Cluster, unlessFailed } from '@gregor/client'
 import { brokerValues } from '../brokers/broker-values.ts'
 import { configsOf, resourceText } from '../configs/resources.ts'
 
@@ -8,9 +8,7 @@ export async function undeletable(
   names: readonly string[]
 ): Promise<{ readonly topics: readonly string[]; readonly forMs: number } | undefined> {
   const resources = names.map((name) => ({ kind: 'topic', name }) as const)
-  const configs = await configsOf(cluster, resources, ['remote.storage.enable']).catch((error: unknown) => {
-    if (!(error instanceof KafkaError)) throw error
-  })
+  const configs = await unlessFailed(configsOf(cluster, resources, ['remote.storage.enable']))
   const tiered = resources.filter((resource) => configs?.get(resourceText(resource))?.[0]?.value === 'true')
   if (tiered.length === 0) return undefined
   const [id = -1] = (await cluster.brokers()).keys()

@@ -1,5 +1,4 @@
 export {
-  isTieredBy,
   type LeaderTier,
   tierPath,
   type TierQuery,
@@ -9,4 +8,4 @@ export {
   type TierState
 } from './tier-reports.ts'
 export { troubleText } from './tier-text.ts'
-export { causeAndTodo, type TierTrouble, tierTroubles } from './troubles.ts'
+export { type TierTrouble, tierTroubles } from './troubles.ts'

@@ -1,5 +1,4 @@
-import { sizeText } from '@gregor/base'
-import { count, duration } from '@gregor/base/format'
+import { count, duration, sizeText } from '@gregor/base/format'
 import type { UploadHold } from '@gregor/tier'
 import type { LeaderTier } from './tier-reports.ts'
 import type { TierTrouble } from './troubles.ts'

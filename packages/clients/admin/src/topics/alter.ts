@@ -53,8 +53,7 @@ async function addPartitions(
   { cluster }: Session,
   { name, count, validateOnly }: { name: string; count: number; validateOnly: boolean }
 ): Promise<void> {
-  const connection = await cluster.any()
-  const { results } = await connection.request(
+  const { results } = await cluster.request(
     CreatePartitionsApi,
     { topics: [{ name, count, assignments: null }], timeoutMs: PARTITIONS_MS, validateOnly },
     { extraMs: PARTITIONS_MS }

@@ -1,7 +1,8 @@
+import { count } from '@gregor/base/format'
 import { checked, KafkaError } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
-import { operation } from '../operation.ts'
+import { operation, type ResultOf } from '../operation.ts'
 import * as s from '../schema.ts'
 
 /** How long the broker may wait for the leaders. */
@@ -37,8 +38,7 @@ export const createTopic = operation({
     created: s.boolean('False in a dry run.')
   }),
   async run({ cluster }, { topic: name, dryRun = false, ...input }) {
-    const connection = await cluster.any()
-    const { topics } = await connection.request(
+    const { topics } = await cluster.request(
       CreateTopicsApi,
       {
         timeoutMs: CREATION_MS,
@@ -69,3 +69,8 @@ export const createTopic = operation({
     return { topic: { name, id: dryRun ? null : id, partitions, replicationFactor }, created: !dryRun }
   }
 })
+
+export function creationText({ topic, created }: ResultOf<typeof createTopic>): string {
+  const size = `${count(topic.partitions, 'partition')}, ${count(topic.replicationFactor, 'replica')}`
+  return `${created ? 'created' : 'could be created'}: ${topic.name}, ${size}`
+}

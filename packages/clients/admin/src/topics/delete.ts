@@ -2,7 +2,7 @@ import { ZERO_TOPIC_ID } from '@gregor/base'
 import { responseText, type Cluster, ifAllowed, KafkaError, unknownTopic } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
-import { configsOf, resourceText } from '../configs/resources.ts'
+import { configsOfOne } from '../configs/resources.ts'
 import { operation } from '../operation.ts'
 import { undeletable } from '../recovery/undelete-time.ts'
 import * as s from '../schema.ts'
@@ -39,8 +39,7 @@ export const deleteTopic = operation({
 /** Deletes as many topics as possible in one request, and fails if any of them could not be deleted. */
 export async function deleteTopics({ cluster }: Session, names: readonly string[]): Promise<s.Infer<typeof result>> {
   const kept = await undeletable(cluster, names)
-  const connection = await cluster.any()
-  const { responses } = await connection.request(
+  const { responses } = await cluster.request(
     DeleteTopicsApi,
     { topics: names.map((name) => ({ name, topicId: ZERO_TOPIC_ID })), timeoutMs: DELETION_MS },
     { min: 6, extraMs: DELETION_MS }
@@ -59,9 +58,8 @@ export async function deleteTopics({ cluster }: Session, names: readonly string[
 
 /** Returns what an operator needs to recreate the topic. Omits the configs if the caller may not read them. */
 async function settingsOf(cluster: Cluster, name: string): Promise<object> {
-  const resource = { kind: 'topic', name } as const
   const { partitions } = await cluster.topic(name)
-  const configs = (await ifAllowed(configsOf(cluster, [resource])))?.get(resourceText(resource))
+  const configs = await ifAllowed(configsOfOne(cluster, { kind: 'topic', name }))
   const own = configs?.filter(({ source }) => source === 'topic').map(({ name, value }) => [name, value] as const)
   return { partitions: partitions.length, configs: own && Object.fromEntries(own) }
 }

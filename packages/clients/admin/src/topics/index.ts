@@ -1,5 +1,5 @@
 export { alterTopic } from './alter.ts'
-export { createTopic } from './create.ts'
+export { createTopic, creationText } from './create.ts'
 export { deleteTopic, deleteTopics } from './delete.ts'
 export { describeTopic, describeTopics } from './describe.ts'
 export { listTopics } from './list.ts'

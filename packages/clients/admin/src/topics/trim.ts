@@ -11,6 +11,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { DeleteRecordsApi } from '@gregor/protocol/messages/delete-records'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
+import { unknownPartition } from './require-partition.ts'
 
 /** In a DeleteRecords request, this offset means the high watermark. */
 const HIGH_WATERMARK = -1
@@ -43,10 +44,7 @@ export const trimTopic = operation({
       .map(({ partitionIndex }) => ({ topic, partition: partitionIndex }))
       .filter(({ partition }) => only === undefined || partition === only)
       .toSorted((a, b) => a.partition - b.partition)
-    if (partitions.length === 0)
-      throw new KafkaError(`topic ${topic} has no partition ${only}; valid partitions are 0 to ${all.length - 1}`, {
-        code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-      })
+    if (partitions.length === 0) throw unknownPartition({ topic, partition: only! }, all.length)
     if (before !== 'latest' && partitions.length > 1)
       throw new InvalidInputError('offsets differ between partitions: choose one partition, or trim before "latest"')
     const offset = before === 'latest' ? HIGH_WATERMARK : before

@@ -1,14 +1,10 @@
-import { checked, type Cluster, type Connection } from '@gregor/client'
+import { checked, type Connection } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DescribeTransactionsApi } from '@gregor/protocol/messages/describe-transactions'
-import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { InitProducerIdApi } from '@gregor/protocol/messages/init-producer-id'
 import { ConflictError } from '../errors.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
-
-/** The key type of a transactional id in FindCoordinator. */
-const TRANSACTION_KEY = 1
 
 const ended = (): ConflictError => new ConflictError('Nothing was aborted: this transaction has already ended.')
 
@@ -29,7 +25,7 @@ export const abortTransaction = operation({
   }),
   result: s.object({ aborted: s.string('The transactional id.') }),
   async run({ cluster, audit }, { transactionalId: id, startMs }) {
-    const coordinator = await coordinatorOf(cluster, id)
+    const coordinator = await cluster.transactionCoordinator(id)
     const { transactionState, transactionStartTimeMs, transactionTimeoutMs, producerId, producerEpoch } = await stateOf(
       coordinator,
       id
@@ -50,18 +46,6 @@ export const abortTransaction = operation({
     return { aborted: id }
   }
 })
-
-async function coordinatorOf(cluster: Cluster, id: string): Promise<Connection> {
-  const connection = await cluster.any()
-  const { coordinators } = await connection.request(
-    FindCoordinatorApi,
-    { keyType: TRANSACTION_KEY, coordinatorKeys: [id] },
-    { min: 4 }
-  )
-  const found = coordinators[0]!
-  checked(found.errorCode, `the coordinator of transaction ${id}`, found.errorMessage)
-  return cluster.at(found)
-}
 
 async function stateOf(coordinator: Connection, id: string) {
   const { transactionStates } = await coordinator.request(DescribeTransactionsApi, { transactionalIds: [id] })

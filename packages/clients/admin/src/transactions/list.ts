@@ -35,8 +35,6 @@ async function allPartitions(cluster: Cluster): Promise<TopicPartition[]> {
 
 /** The id `*` matches only a wildcard ACL. */
 async function mayDescribeAll(cluster: Cluster): Promise<boolean> {
-  const { transactionStates } = await (
-    await cluster.any()
-  ).request(DescribeTransactionsApi, { transactionalIds: ['*'] })
+  const { transactionStates } = await cluster.request(DescribeTransactionsApi, { transactionalIds: ['*'] })
   return transactionStates[0]?.errorCode !== ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
 }

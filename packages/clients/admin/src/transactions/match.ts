@@ -6,8 +6,7 @@ import { thresholdOf } from '../health/conditions.ts'
 import * as s from '../schema.ts'
 
 const transactionHold = s.object({
-  topic: s.string(),
-  partition: s.integer(),
+  ...s.partitionFields,
   offset: s.integer("The offset of the transaction's first record."),
   waiting: s.integer('The number of offsets from there to the end of the log.')
 })

@@ -11,7 +11,6 @@ export async function alterUser(
   failure: string,
   request: AlterUserScramCredentialsRequestInput
 ): Promise<void> {
-  const connection = await cluster.any()
-  const { results } = await connection.request(AlterUserScramCredentialsApi, request)
+  const { results } = await cluster.request(AlterUserScramCredentialsApi, request)
   for (const { errorCode, errorMessage } of results) checked(errorCode, failure, errorMessage)
 }

@@ -16,8 +16,7 @@ export const listUsers = operation({
     )
   }),
   async run({ cluster }) {
-    const connection = await cluster.any()
-    const { errorCode, errorMessage, results } = await connection.request(DescribeUserScramCredentialsApi, {
+    const { errorCode, errorMessage, results } = await cluster.request(DescribeUserScramCredentialsApi, {
       users: null
     })
     checked(errorCode, 'the users were not listed', errorMessage)

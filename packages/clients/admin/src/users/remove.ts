@@ -12,9 +12,8 @@ export const removeUser = operation({
   input: s.object({ user: s.name() }),
   result: s.object({ removed: s.string() }),
   async run(session, { user: name }) {
-    const connection = await session.cluster.any()
     const failure = `user ${name} was not removed`
-    const response = await connection.request(DescribeUserScramCredentialsApi, { users: [{ name }] })
+    const response = await session.cluster.request(DescribeUserScramCredentialsApi, { users: [{ name }] })
     checked(response.errorCode, failure, response.errorMessage)
     const { results } = response
     for (const { errorCode, errorMessage } of results) checked(errorCode, failure, errorMessage)

@@ -1,5 +1,4 @@
-import { sizeText } from '@gregor/base'
-import { duration } from '@gregor/base/format'
+import { duration, sizeText } from '@gregor/base/format'
 
 /** The growth of a lagging replica's log and of its leader's log, in bytes per second. */
 export interface Growth {

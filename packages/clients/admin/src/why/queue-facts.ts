@@ -6,7 +6,7 @@ import type { Session } from '../session.ts'
 import { thresholdOf } from '../health/conditions.ts'
 import { type Finding, problem, remark, some } from '../health/finding.ts'
 import { membersAt, describeShareOffsets, type SharePartitionLag } from '../groups/describe-share.ts'
-import { totalLag } from '../groups/lag.ts'
+import { isBehind, totalLag } from '../groups/lag.ts'
 import { shareOffsets } from '../groups/share-offsets.ts'
 import { type GroupState, groupState } from '../groups/state.ts'
 import { deadLetterFault } from '../queues/dead-letter-topic.ts'
@@ -62,14 +62,12 @@ async function retentionOf(
   partitions: readonly SharePartitionLag[]
 ): Promise<Map<string, number>> {
   const found = new Map<string, number>()
-  for (const name of new Set(partitions.filter(hasLag).map(({ topic }) => topic))) {
+  for (const name of new Set(partitions.filter(isBehind).map(({ topic }) => topic))) {
     const ms = retentionMsIn(await ifAllowed(settingsOf(cluster, { kind: 'topic', name })))
     if (ms < Infinity) found.set(name, ms)
   }
   return found
 }
-
-const hasLag = ({ lag }: SharePartitionLag): boolean => lag !== null && lag > 0
 
 export function queueFindings(facts: QueueFacts): Finding[] {
   return [
@@ -81,7 +79,7 @@ export function queueFindings(facts: QueueFacts): Finding[] {
 }
 
 export function retentionFindings({ state, partitions, retentionMs }: QueueFacts): Finding[] {
-  return [...groupBy(partitions.filter(hasLag), ({ topic }) => topic)].flatMap(([topic, own]) => {
+  return [...groupBy(partitions.filter(isBehind), ({ topic }) => topic)].flatMap(([topic, own]) => {
     const ageMs = 1000 * Math.max(...own.map(({ lagSeconds }) => lagSeconds ?? 0))
     const keptMs = retentionMs.get(topic) ?? Infinity
     if (ageMs < thresholdOf('queue-expires') * keptMs) return []
@@ -98,7 +96,7 @@ export function workerFindings({ state: { id, members }, partitions, reports }: 
     reports.partitions.filter(({ sessions }) => members.length > 0 && sessions > 0).map(partitionText)
   )
   const unserved = partitions.filter(
-    (at) => hasLag(at) && membersAt(members, at).length === 0 && !fetched.has(partitionText(at))
+    (at) => isBehind(at) && membersAt(members, at).length === 0 && !fetched.has(partitionText(at))
   )
   if (unserved.length === 0) return []
   const topics = [...new Set(unserved.map(({ topic }) => topic))]

@@ -1,5 +1,4 @@
-import { sizeText } from '@gregor/base'
-import { count } from '@gregor/base/format'
+import { count, sizeText } from '@gregor/base/format'
 import type { KnownBroker } from '../brokers/known.ts'
 import { type Move, requiredReplicas } from '../moves/moves.ts'
 import * as s from '../schema.ts'

@@ -23,11 +23,7 @@ export interface RecordFacts {
   readonly deadLetter: { readonly letter: DeadLetter; readonly wasRedriven: boolean } | undefined
 }
 
-const positionFields = {
-  topic: s.name('The topic.'),
-  partition: s.id('The partition.'),
-  offset: s.integer('The offset.', { min: 0 })
-}
+const positionFields = { ...s.partitionInput, offset: s.integer('The offset.', { min: 0 }) }
 
 export const explainRecord = operation({
   name: 'why record',

@@ -1,7 +1,7 @@
 import { type Cluster, failedLeaderLogs, KafkaError, partitionText } from '@gregor/client'
 import { type KnownBroker, knownBrokers } from '../brokers/known.ts'
 import { logDirsOf } from '../brokers/log-dirs.ts'
-import { configsOf } from '../configs/resources.ts'
+import { configsOfOne } from '../configs/resources.ts'
 import { moveFields, movesOf } from '../moves/moves.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
@@ -21,7 +21,7 @@ export const explainPartition = operation({
     'Explains the state of a partition: its leader, why replicas lag, whether acks=all is accepted, and what to do.',
   route: 'GET /why/partitions/{topic}/{partition}',
   permission: { cluster: 'Describe', topic: ['Describe', 'DescribeConfigs'] },
-  input: s.object({ topic: s.name('The topic.'), partition: s.id('The partition.') }),
+  input: s.object(s.partitionInput),
   result: s.object({
     topic: s.string(),
     ...partitionStateFields,
@@ -36,7 +36,7 @@ export const explainPartition = operation({
     const state = partitions.find((candidate) => candidate.partition === partition)
     if (state === undefined) throw unknownPartition({ topic, partition }, partitions.length)
     const { brokers } = await knownBrokers(cluster)
-    const configs = (await configsOf(cluster, [{ kind: 'topic', name: topic }])).get(`topic ${topic}`) ?? []
+    const configs = await configsOfOne(cluster, { kind: 'topic', name: topic })
     const minInsyncReplicas = Number(configs.find((config) => config.name === 'min.insync.replicas')?.value ?? 1)
     const throttled = configs.some((config) => throttledKeys.includes(config.name) && (config.value ?? '') !== '')
     const queryAll = async (ids: readonly number[]): Promise<Map<number, ReplicaFacts>> => {

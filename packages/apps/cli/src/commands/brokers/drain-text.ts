@@ -1,6 +1,6 @@
 import type { DrainStatus, StuckReplica } from '@gregor/admin/brokers'
-import { sizeText } from '@gregor/base'
-import { count, duration } from '@gregor/base/format'
+import { count, duration, sizeText } from '@gregor/base/format'
+import { bullets } from '../../format/table.ts'
 
 export interface DrainRate {
   /** Null if nothing is being copied, or if the rate is not known yet. */
@@ -32,14 +32,7 @@ export function drainText(status: DrainStatus): string {
   return [`Broker ${broker} has ${left} left to move. ${now}`.trimEnd(), ...stuckText(stuck)].join('\n')
 }
 
-const REASONS_MAX = 20
-
 export function stuckText(stuck: readonly StuckReplica[]): string[] {
   if (stuck.length === 0) return []
-  const more = stuck.length - REASONS_MAX
-  return [
-    `${count(stuck.length, 'replica')} cannot be moved now:`,
-    ...stuck.slice(0, REASONS_MAX).map(({ reason }) => `- ${reason}`),
-    ...(more > 0 ? [`- and ${more} more`] : [])
-  ]
+  return [`${count(stuck.length, 'replica')} cannot be moved now:`, ...bullets(stuck.map(({ reason }) => reason))]
 }

@@ -1,5 +1,4 @@
-import { sizeText } from '@gregor/base'
-import { count, duration } from '@gregor/base/format'
+import { count, duration, sizeText } from '@gregor/base/format'
 import { Consumer, endOffsets, type FetchPosition, partitionText, type TopicPartition } from '@gregor/client'
 import { CommandError } from '../../errors.ts'
 import { wantedPartitions } from '../consume/consume.ts'

@@ -1,5 +1,6 @@
 import type { ConfigEntry } from '@gregor/admin/configs'
 import type { ListedGroup } from '@gregor/admin/groups'
+import { some } from '@gregor/admin/health'
 import { checkTopicConfigs } from '@gregor/config'
 import { copyName } from './mirror-file.ts'
 
@@ -55,8 +56,3 @@ export function leftBehind(
       : [])
   ]
 }
-
-const NAMED_MAX = 10
-
-export const some = (names: readonly string[]): string =>
-  names.slice(0, NAMED_MAX).join(', ') + (names.length > NAMED_MAX ? ` and ${names.length - NAMED_MAX} more` : '')

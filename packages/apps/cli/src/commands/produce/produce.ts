@@ -1,4 +1,4 @@
-import { configsOf, resourceText } from '@gregor/admin/configs'
+import { configsOfOne } from '@gregor/admin/configs'
 import { count } from '@gregor/base/format'
 import { DEFAULT_BATCH_BYTES_MAX, holdBack, ifAllowed, LongLineError, partitionOfKey, Producer } from '@gregor/client'
 import { CompressionCodec } from '@gregor/protocol'
@@ -131,9 +131,8 @@ function lineBytesMax({ messageBytesMax, options }: Writing): number {
 }
 
 async function messageBytesMaxOf({ cluster }: TerminalSession, topic: string): Promise<number> {
-  const resource = { kind: 'topic', name: topic } as const
-  const configs = await ifAllowed(configsOf(cluster, [resource], ['max.message.bytes']))
-  return Number(configs?.get(resourceText(resource))?.[0]?.value ?? READ_BYTES_MAX)
+  const configs = await ifAllowed(configsOfOne(cluster, { kind: 'topic', name: topic }, ['max.message.bytes']))
+  return Number(configs?.[0]?.value ?? READ_BYTES_MAX)
 }
 
 function checkPartition(topic: string, partition: number | undefined, partitions: number): void {

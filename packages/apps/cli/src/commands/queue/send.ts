@@ -20,7 +20,8 @@ export type SendOptions = Omit<ProduceOptions, 'acks' | 'headersAt'> & Schedule
 
 export async function sendJobs(
   session: TerminalSession,
-  { topic, jobs }: { readonly topic: string; readonly jobs: readonly string[] },
+  topic: string,
+  jobs: readonly string[],
   options: SendOptions
 ): Promise<Report> {
   const nowMs = session.clock.wallMs()

@@ -14,7 +14,7 @@ import {
   settingsOf
 } from '@gregor/admin/queues'
 import { count } from '@gregor/base/format'
-import { ifAllowed, KafkaError, retry, ShareConsumer } from '@gregor/client'
+import { ifAllowed, retry, ShareConsumer, unlessFailed } from '@gregor/client'
 import type { Program } from './program.ts'
 import { type Tally, Worker, type WorkerOptions } from './worker.ts'
 import type { Report } from '../../report.ts'
@@ -82,14 +82,9 @@ async function warnOfLosses(
 
 /** Whether the group has completed all records of the topics. Returns false if that cannot be determined. */
 async function isEmpty({ cluster, pause }: Session, { group, topics }: Queue): Promise<boolean> {
-  try {
-    const offsets = await shareOffsets(await cluster.coordinator(group, pause), group)
-    const own = offsets.filter(({ topic }) => topics.includes(topic))
-    return own.length > 0 && own.every(({ lag }) => lag === 0)
-  } catch (error) {
-    if (error instanceof KafkaError) return false
-    throw error
-  }
+  const reading = cluster.coordinator(group, pause).then((coordinator) => shareOffsets(coordinator, group))
+  const own = (await unlessFailed(reading))?.filter(({ topic }) => topics.includes(topic)) ?? []
+  return own.length > 0 && own.every(({ lag }) => lag === 0)
 }
 
 function tallyText({ accepted, released, rejected, unconfirmed }: Tally): string {

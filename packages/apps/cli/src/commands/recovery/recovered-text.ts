@@ -1,5 +1,4 @@
-import { sizeText } from '@gregor/base'
-import { printable, time } from '@gregor/base/format'
+import { printable, sizeText, time } from '@gregor/base/format'
 import type { RecoveredTopic } from '@gregor/tier'
 import { table } from '../../format/table.ts'
 

@@ -5,16 +5,16 @@ import type { RecoveredTopic, RestoreReport } from '@gregor/tier'
 import { missingOffsets, missingTail, missingText, partitionsTable, remarkLines } from './recovered-text.ts'
 import type { Report } from '../../report.ts'
 
-export type RestoreInput = InputOf<typeof restoreCluster>
+type RestoreOptions = Omit<InputOf<typeof restoreCluster>, 'topics'>
 
 /** Print a notice after this delay. */
 const NOTICE_AFTER_MS = 3000
 
-export async function restore(session: Session, input: RestoreInput): Promise<Report> {
+export async function restore(session: Session, topics: readonly string[], options: RestoreOptions): Promise<Report> {
   const finished = new AbortController()
-  void explainWait(session, input, finished.signal)
-  const report = await restoreCluster.run(session, input).finally(() => finished.abort())
-  const dryRun = input.dryRun === true
+  void explainWait(session, options, finished.signal)
+  const report = await restoreCluster.run(session, { ...options, topics }).finally(() => finished.abort())
+  const dryRun = options.dryRun === true
   const missing = missingOf(report)
   return {
     json: { ...report, dryRun, missing },
@@ -23,11 +23,11 @@ export async function restore(session: Session, input: RestoreInput): Promise<Re
   }
 }
 
-async function explainWait({ pause, remark }: Session, input: RestoreInput, finished: AbortSignal): Promise<void> {
+async function explainWait({ pause, remark }: Session, options: RestoreOptions, finished: AbortSignal): Promise<void> {
   await pause(NOTICE_AFTER_MS, finished)
   if (finished.aborted) return
   const watches =
-    input.dryRun || input.force
+    options.dryRun || options.force
       ? ''
       : ' It waits up to 70 seconds to check whether the former cluster is still writing to it.'
   remark(`A broker is reading the bucket.${watches}`)

@@ -1,22 +1,22 @@
 import type { InputOf, Session } from '@gregor/admin'
-import { alterTopic, createTopic, deleteTopics, trimTopic } from '@gregor/admin/topics'
-import { count, duration } from '@gregor/base/format'
+import { alterTopic, createTopic, creationText, deleteTopics, trimTopic } from '@gregor/admin/topics'
+import { duration } from '@gregor/base/format'
 import { InvalidInputError } from '@gregor/client'
 import { changeWords } from '../configs.ts'
 import { table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
 
-export async function create(session: Session, input: InputOf<typeof createTopic>): Promise<Report> {
-  const json = await createTopic.run(session, input)
-  const { name, partitions, replicationFactor } = json.topic
-  const size = `${count(partitions, 'partition')}, ${count(replicationFactor, 'replica')}`
-  return { json, text: `${json.created ? 'created' : 'could be created'}: ${name}, ${size}` }
+type Options<Row> = Omit<InputOf<Row>, 'topic'>
+
+export async function create(session: Session, topic: string, options: Options<typeof createTopic>): Promise<Report> {
+  const json = await createTopic.run(session, { ...options, topic })
+  return { json, text: creationText(json) }
 }
 
-export async function alter(session: Session, input: InputOf<typeof alterTopic>): Promise<Report> {
-  if ((input.partitions ?? input.config ?? input.deleteConfig) === undefined)
+export async function alter(session: Session, topic: string, options: Options<typeof alterTopic>): Promise<Report> {
+  if ((options.partitions ?? options.config ?? options.deleteConfig) === undefined)
     throw new InvalidInputError('nothing to change: use --partitions, --config or --delete-config')
-  const { partitionsBefore, ...json } = await alterTopic.run(session, input)
+  const { partitionsBefore, ...json } = await alterTopic.run(session, { ...options, topic })
   const { name, partitions } = json.topic
   const grown =
     partitions === partitionsBefore ? [] : [`increased from ${partitionsBefore} to ${partitions} partitions`]
@@ -24,8 +24,8 @@ export async function alter(session: Session, input: InputOf<typeof alterTopic>)
   return { json, text: `${name}: ${done || `already has ${partitions} partitions`}` }
 }
 
-export async function trim(session: Session, input: InputOf<typeof trimTopic>): Promise<Report> {
-  const json = await trimTopic.run(session, input)
+export async function trim(session: Session, topic: string, options: Options<typeof trimTopic>): Promise<Report> {
+  const json = await trimTopic.run(session, { ...options, topic })
   const rows = json.partitions.map(({ partition, start }) => [partition, start ?? ''])
   return { json, text: table(['partition', 'begins at'], rows) }
 }

@@ -47,7 +47,7 @@ function fakeCluster() {
   }
   const cluster = new Cluster({ bootstrap: [{ host: 'broker', port: 1 }], dial })
   const trim = (options: { before: number | 'latest'; partition?: number }) =>
-    trimTopic({ cluster } as Session, { topic: 'orders', ...options })
+    trimTopic({ cluster } as Session, 'orders', options)
   return { asked, trim }
 }
 

@@ -1,6 +1,6 @@
 import { KafkaError } from '@gregor/client'
 import { knownBrokers } from '../brokers/known.ts'
-import { type Operation, operation } from '../operation.ts'
+import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { recoveryHint } from './check-quorum.ts'
 import { collectFacts } from './collect.ts'
@@ -38,5 +38,3 @@ function explainClosedPort(error: unknown): never {
   const hint = `A broker that is waiting for the quorum reports this in its log and at /readyz. ${recoveryHint}`
   throw new KafkaError(`${error.message}. ${hint}`, { cause: error })
 }
-
-export const operations: readonly Operation[] = [checkHealth]
