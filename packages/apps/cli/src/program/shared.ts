@@ -78,21 +78,21 @@ export function timeSpan({ minMs = 1, maxMs = Number.MAX_SAFE_INTEGER } = {}): (
 
 export const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value]
 
+type Pair = readonly [key: string, value: string]
+
 /** Parses `key=value`; the value may be empty and may contain equals signs. */
-export function collectPair(text: string, before: Readonly<Record<string, string>> = {}): Record<string, string> {
+function pairOf(text: string): Pair {
   const equals = text.indexOf('=')
   if (equals < 1) throw new InvalidArgumentError('Expected key=value.')
-  return { ...before, [text.slice(0, equals)]: text.slice(equals + 1) }
+  return [text.slice(0, equals), text.slice(equals + 1)]
 }
 
-export function collectHeader(
-  text: string,
-  before: readonly (readonly [string, string])[] = []
-): readonly (readonly [string, string])[] {
-  const equals = text.indexOf('=')
-  if (equals < 1) throw new InvalidArgumentError('Expected key=value.')
-  return [...before, [text.slice(0, equals), text.slice(equals + 1)]]
+export function collectPair(text: string, before: Readonly<Record<string, string>> = {}): Record<string, string> {
+  const [key, value] = pairOf(text)
+  return { ...before, [key]: value }
 }
+
+export const collectHeader = (text: string, before: readonly Pair[] = []): readonly Pair[] => [...before, pairOf(text)]
 
 /** Replaces `\t` with a tab, which is hard to type in a shell. */
 export const unescaped = (text: string): string => text.replaceAll(String.raw`\t`, '\t')
