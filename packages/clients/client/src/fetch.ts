@@ -39,7 +39,6 @@ export async function fetchRecords(
   options: {
     readonly waitMs: number
     readonly bytesMax: number
-    readonly partitionBytesMax?: number
     /** Excludes aborted transactions, and reads only up to the last stable offset. */
     readonly readCommitted?: boolean
   }
@@ -59,7 +58,7 @@ export async function fetchRecords(
         partitions: items.map(({ partition, offset }) => ({
           partition,
           fetchOffset: offset,
-          partitionMaxBytes: options.partitionBytesMax ?? bytesMax
+          partitionMaxBytes: bytesMax
         }))
       }))
     },
