@@ -1,4 +1,4 @@
-import { type Operation, permissionText, routeOf } from '@gregor/admin'
+import { type InputField, type Operation, permissionText, routeOf } from '@gregor/admin'
 import * as s from '@gregor/admin/schema'
 import { version } from '../version.ts'
 
@@ -15,6 +15,9 @@ export const errorStatuses = {
 } as const
 
 const jsonOf = (schema: object): object => ({ 'application/json': { schema } })
+
+export const objectOf = (fields: readonly InputField[]): s.Schema<Readonly<Record<string, unknown>>> =>
+  s.object(Object.fromEntries(fields.map((it) => [it.name, it.isRequired ? it.schema : s.optional(it.schema)])))
 
 export function openApi(operations: readonly Operation[]): object {
   const paths: Record<string, object> = {}
@@ -45,9 +48,6 @@ function entryOf(operation: Operation): object {
   const { name, summary, permission, result } = operation
   const { method, fields } = routeOf(operation)
   const inBody = fields.filter((field) => field.in === 'body')
-  const body = s.object(
-    Object.fromEntries(inBody.map(({ name, schema, isRequired }) => [name, isRequired ? schema : s.optional(schema)]))
-  )
   return {
     operationId: name.replaceAll(/[ -](\w)/g, (_, letter: string) => letter.toUpperCase()),
     tags: name.split(' ', 1),
@@ -64,7 +64,7 @@ function entryOf(operation: Operation): object {
       })),
     // A POST always has a body, because its content type proves that it is not a cross-site form submission.
     ...((inBody.length > 0 || method === 'POST') && {
-      requestBody: { required: true, content: jsonOf({ ...body, additionalProperties: false }) }
+      requestBody: { required: true, content: jsonOf({ ...objectOf(inBody), additionalProperties: false }) }
     }),
     responses: {
       200: { description: 'The operation succeeded.', content: jsonOf(result) },

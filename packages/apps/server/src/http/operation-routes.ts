@@ -7,7 +7,6 @@ import {
   routeOf,
   validate
 } from '@gregor/admin'
-import * as s from '@gregor/admin/schema'
 import {
   type Caller,
   HttpError,
@@ -17,7 +16,7 @@ import {
   permissions,
   type Route
 } from '@gregor/http'
-import { openApi } from './openapi.ts'
+import { objectOf, openApi } from './openapi.ts'
 
 type Input = Readonly<Record<string, unknown>>
 
@@ -58,10 +57,7 @@ function operationRoute(operation: Operation): Route {
 
 async function inputOf(request: HttpRequest, fields: readonly InputField[]): Promise<Input> {
   const { query, param } = request
-  const schemaOf = (place: InputField['in']): s.Schema<Input> => {
-    const here = fields.filter((field) => field.in === place)
-    return s.object(Object.fromEntries(here.map((it) => [it.name, it.isRequired ? it.schema : s.optional(it.schema)])))
-  }
+  const schemaOf = (place: InputField['in']) => objectOf(fields.filter((field) => field.in === place))
   const entryOf = (name: string, values: readonly string[]): [string, unknown] => {
     const type = fields.find((field) => field.name === name)?.schema.type
     if (type === 'array') return [name, values]

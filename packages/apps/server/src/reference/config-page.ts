@@ -1,3 +1,4 @@
+import { groupBy } from '@gregor/base'
 import { type ConfigKey, defaultConfigText, describeAllowed } from '@gregor/config'
 import { table } from './table.ts'
 
@@ -49,12 +50,9 @@ function byReason(
   show: (key: ConfigKey) => string
 ): string {
   if (keys.length === 0) return ''
-  const groups = new Map<string, string[]>()
-  for (const key of keys) {
-    const reason = key.unsupported ?? key.doc.slice(key.doc.indexOf(': ') + 2)
-    groups.set(reason, [...(groups.get(reason) ?? []), `\`${show(key)}\``])
-  }
-  const items = [...groups].map(([reason, names]) => `- ${sentence(reason)}\\\n  ${names.join(', ')}\n`)
+  const groups = groupBy(keys, (key) => key.unsupported ?? key.doc.slice(key.doc.indexOf(': ') + 2))
+  const names = (alike: readonly ConfigKey[]): string => alike.map((key) => `\`${show(key)}\``).join(', ')
+  const items = [...groups].map(([reason, alike]) => `- ${sentence(reason)}\\\n  ${names(alike)}\n`)
   return `\n## ${title}\n\n${introduction}\n\n${items.join('')}`
 }
 

@@ -33,88 +33,69 @@ export async function referencePages(): Promise<ReferencePage[]> {
   const program = gregorProgram()
   await addCommandsFor(program, ['help'])
   return [
-    {
-      name: 'config-broker.md',
-      text: page(
-        'Broker configuration',
-        "The keys of `server.properties`. Names, units and defaults are Kafka's. Kafka does not have the keys marked (own). Those marked (dynamic) can change without a restart, with `gregor configs set broker`, and those marked (dynamic for a listener) only for one listener of one broker. Keys that begin with `ssl.` can be set for one listener: `listener.name.external.ssl.client.auth`.",
-        configReference(allBrokerKeys)
+    page(
+      'config-broker.md',
+      'Broker configuration',
+      "The keys of `server.properties`. Names, units and defaults are Kafka's. Kafka does not have the keys marked (own). Those marked (dynamic) can change without a restart, with `gregor configs set broker`, and those marked (dynamic for a listener) only for one listener of one broker. Keys that begin with `ssl.` can be set for one listener: `listener.name.external.ssl.client.auth`.",
+      configReference(allBrokerKeys)
+    ),
+    page(
+      'config-topic.md',
+      'Topic configuration',
+      'Set when a topic is created, or later with `gregor configs set topic` or `kafka-configs`. Kafka does not have the keys marked (own).',
+      configReference(allTopicKeys)
+    ),
+    page(
+      'config-group.md',
+      'Group configuration',
+      'Set for one group with `kafka-configs --entity-type groups`, even before the group exists.',
+      configReference(allGroupKeys)
+    ),
+    page(
+      'config-client-metrics.md',
+      'Client metrics configuration',
+      'A subscription to the metrics of clients (KIP-714). `kafka-client-metrics` sets it, under a name of your choice.',
+      configReference(allClientMetricsKeys)
+    ),
+    page(
+      'metrics.md',
+      'Metrics',
+      "The admin port serves the metrics at `/metrics`. Kafka's metrics have the names that the usual Prometheus exporter rules give them, and Gregor's own metrics start with `gregor_`. A summary consists of a gauge with the label `quantile` and the counters `_sum` and `_count`. The process metrics of prom-client (`process_*`, `nodejs_*`) are also included.",
+      metricTable(metricTables.flatMap((table) => Object.values(table)))
+    ),
+    page('health.md', 'Health conditions', healthIntroduction, healthTable()),
+    page('cli.md', 'Command line', commandIntroduction, commandReference(program)),
+    page(
+      'apis.md',
+      'Protocol',
+      'The Kafka APIs that Gregor serves, with their versions and the [permissions](../operate/security.md#acls) that a client needs if an authorizer is configured.',
+      table(
+        ['key', 'name', 'versions', 'access'],
+        advertisedApis.map(({ apiKey, name, minVersion, maxVersion }) => [
+          String(apiKey),
+          name,
+          `${minVersion}-${maxVersion}`,
+          accessText(neededAccess.get(apiKey)!)
+        ])
       )
-    },
-    {
-      name: 'config-topic.md',
-      text: page(
-        'Topic configuration',
-        'Set when a topic is created, or later with `gregor configs set topic` or `kafka-configs`. Kafka does not have the keys marked (own).',
-        configReference(allTopicKeys)
-      )
-    },
-    {
-      name: 'config-group.md',
-      text: page(
-        'Group configuration',
-        'Set for one group with `kafka-configs --entity-type groups`, even before the group exists.',
-        configReference(allGroupKeys)
-      )
-    },
-    {
-      name: 'config-client-metrics.md',
-      text: page(
-        'Client metrics configuration',
-        'A subscription to the metrics of clients (KIP-714). `kafka-client-metrics` sets it, under a name of your choice.',
-        configReference(allClientMetricsKeys)
-      )
-    },
-    {
-      name: 'metrics.md',
-      text: page(
-        'Metrics',
-        "The admin port serves the metrics at `/metrics`. Kafka's metrics have the names that the usual Prometheus exporter rules give them, and Gregor's own metrics start with `gregor_`. A summary consists of a gauge with the label `quantile` and the counters `_sum` and `_count`. The process metrics of prom-client (`process_*`, `nodejs_*`) are also included.",
-        metricTable(metricTables.flatMap((table) => Object.values(table)))
-      )
-    },
-    { name: 'health.md', text: page('Health conditions', healthIntroduction, healthTable()) },
-    {
-      name: 'cli.md',
-      text: page('Command line', commandIntroduction, commandReference(program))
-    },
-    {
-      name: 'apis.md',
-      text: page(
-        'Protocol',
-        'The Kafka APIs that Gregor serves, with their versions and the [permissions](../operate/security.md#acls) that a client needs if an authorizer is configured.',
-        table(
-          ['key', 'name', 'versions', 'access'],
-          advertisedApis.map(({ apiKey, name, minVersion, maxVersion }) => [
-            String(apiKey),
-            name,
-            `${minVersion}-${maxVersion}`,
-            accessText(neededAccess.get(apiKey)!)
-          ])
-        )
-      )
-    },
-    {
-      name: 'http.md',
-      text: page(
-        'HTTP',
-        'Every broker serves these paths on its admin port, and on `schema.registry.port` and `rest.port`. [Authentication and permissions](../operate/security.md#http) are the same as on the Kafka port. An error is JSON with `error_code` and `message`.',
-        await httpReference()
-      )
-    },
-    { name: 'admin-api.md', text: page('Admin API', adminApiIntroduction, adminApiReference(operations)) },
+    ),
+    page(
+      'http.md',
+      'HTTP',
+      'Every broker serves these paths on its admin port, and on `schema.registry.port` and `rest.port`. [Authentication and permissions](../operate/security.md#http) are the same as on the Kafka port. An error is JSON with `error_code` and `message`.',
+      await httpReference()
+    ),
+    page('admin-api.md', 'Admin API', adminApiIntroduction, adminApiReference(operations)),
     { name: 'openapi.json', text: `${JSON.stringify(openApi(operations), undefined, 2)}\n` },
-    {
-      name: 'errors.md',
-      text: page(
-        'Errors',
-        'The error codes of the Kafka protocol. A retriable request may succeed later, unchanged.',
-        table(
-          ['code', 'name', 'retriable', 'meaning'],
-          ERRORS.map(({ code, name, retriable, message }) => [String(code), name, retriable ? 'yes' : '', message])
-        )
+    page(
+      'errors.md',
+      'Errors',
+      'The error codes of the Kafka protocol. A retriable request may succeed later, unchanged.',
+      table(
+        ['code', 'name', 'retriable', 'meaning'],
+        ERRORS.map(({ code, name, retriable, message }) => [String(code), name, retriable ? 'yes' : '', message])
       )
-    }
+    )
   ]
 }
 
@@ -135,8 +116,9 @@ function healthTable(): string {
   return table(['condition', 'reported when', 'severity', 'level', 'pending for', 'alert', 'runbook'], rows)
 }
 
-function page(title: string, introduction: string, body: string): string {
-  return `# ${title}\n\n<!-- Generated by \`npm run generate -- docs\` from the tables in code. -->\n\n${introduction}\n\n${body}`
+function page(name: string, title: string, introduction: string, body: string): ReferencePage {
+  const text = `# ${title}\n\n<!-- Generated by \`npm run generate -- docs\` from the tables in code. -->\n\n${introduction}\n\n${body}`
+  return { name, text }
 }
 
 function metricTable(metrics: readonly MetricDefinition[]): string {
