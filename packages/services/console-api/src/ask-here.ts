@@ -1,12 +1,13 @@
-import { HttpError, type HttpRequest } from '@gregor/http'
+import { type BrokerRequest, HttpError, type HttpRequest } from '@gregor/http'
 
 /** Calls another route of this broker on behalf of the caller, and rethrows its error response. */
 export async function askHere<HttpResponse>(
   { node, caller }: Pick<HttpRequest, 'node' | 'caller'>,
-  url: string
+  question: BrokerRequest
 ): Promise<HttpResponse> {
-  const { status, body } = await caller.askBroker(node.nodeId, { method: 'GET', url })
+  const { status, body } = await caller.askBroker(node.nodeId, question)
   const response: unknown = JSON.parse(body.toString())
-  if (status !== 200) throw new HttpError(status, (response as { readonly message: string }).message)
-  return response as HttpResponse
+  if (status === 200) return response as HttpResponse
+  const { error_code: code, message } = response as { readonly error_code: number; readonly message: string }
+  throw new HttpError(status, message, { code })
 }

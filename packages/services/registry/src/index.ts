@@ -1,6 +1,6 @@
 export { missingPermission } from './access.ts'
 export { type ReadRules, readRulesOf } from './core/rules.ts'
 export { registryOf } from './registry-of.ts'
-export type { NewSchema, Registry, ResolvedSchema, SubjectOverview } from './registry.ts'
+export type { ResolvedSchema } from './registry.ts'
 export { registryRoutes } from './routes/index.ts'
 export { RecordChecker } from './validation/record-checker.ts'

@@ -2,14 +2,7 @@ import { type Caller, HttpError } from '@gregor/http'
 import type { CompatibilityLevel, SchemaService, SchemaSource, SchemaTag, SchemaType, Verdict } from '@gregor/schemas'
 import { mayRead, mayReadVersion, requirePermission, requireVersion } from './access.ts'
 import { Comparer } from './comparer.ts'
-import {
-  effectiveConfig,
-  existingVersion,
-  existingVersions,
-  candidateSubjectWith,
-  unaliased,
-  versionsTagged
-} from './core/queries.ts'
+import { effectiveConfig, existingVersion, candidateSubjectWith, unaliased, versionsTagged } from './core/queries.ts'
 import { sourceOf } from './core/references.ts'
 import { writeRulesOf } from './core/rules.ts'
 import { isLive, readDraft, type Reference, type Version, type VersionName } from './core/schema.ts'
@@ -27,7 +20,6 @@ export interface NewSchema {
 }
 
 export interface SubjectOverview extends Pick<Version, 'subject' | 'schemaType' | 'id' | 'version' | 'deleted'> {
-  readonly versions: number
   readonly level: CompatibilityLevel
 }
 
@@ -161,16 +153,8 @@ export class Registry {
     const subjects = state.subjects().filter((subject) => mayRead(caller, subject))
     return subjects.map((subject) => {
       const { schemaType, id, version, deleted } = existingVersion(state, subject, 'latest', { deleted: true })
-      const versions = existingVersions(state, subject, { deleted }).length
-      return {
-        subject,
-        schemaType,
-        id,
-        version,
-        versions,
-        deleted,
-        level: effectiveConfig(state, subject).compatibilityLevel
-      }
+      const level = effectiveConfig(state, subject).compatibilityLevel
+      return { subject, schemaType, id, version, deleted, level }
     })
   }
 

@@ -1,4 +1,5 @@
 import { json, type Route } from '@gregor/http'
+import { apiPath, route } from '../route.ts'
 import { checkAccess, describeAccess } from './acls.ts'
 import { lossesOf } from './losses.ts'
 import { givePassword } from './users.ts'
@@ -6,32 +7,22 @@ import { givePassword } from './users.ts'
 const toChange = 'Alter on the cluster'
 
 export const accessRoutes: readonly Route[] = [
-  {
-    method: 'GET',
-    path: '/console/api/access',
-    doc: 'Lists users and ACLs.',
-    permission: 'Describe on the cluster',
-    handle: async (request) => json(await describeAccess(request))
-  },
-  {
-    method: 'POST',
-    path: '/console/api/access/check',
-    doc: 'Checks whether a principal may perform an operation, and returns the rule that decides.',
-    permission: 'Describe and DescribeConfigs on the cluster',
-    isReadOnly: true,
-    handle: async (request) => json(await checkAccess(request))
-  },
+  route.get('access', 'Lists users and ACLs.', 'Describe on the cluster', describeAccess),
+  route.ask(
+    'access/check',
+    'Checks whether a principal may perform an operation, and returns the rule that decides.',
+    'Describe and DescribeConfigs on the cluster',
+    checkAccess
+  ),
+  route.ask(
+    'access/losses',
+    'Lists the callers of the last hour that would lose a permission through a change.',
+    toChange,
+    lossesOf
+  ),
   {
     method: 'POST',
-    path: '/console/api/access/losses',
-    doc: 'Lists the callers of the last hour that would lose a permission through a change.',
-    permission: toChange,
-    isReadOnly: true,
-    handle: async (request) => json(await lossesOf(request))
-  },
-  {
-    method: 'POST',
-    path: '/console/api/users',
+    path: apiPath('users'),
     doc: 'Adds a user or replaces a password, and returns the new password.',
     permission: toChange,
     handle: async (request) => json(await givePassword(request), { headers: { 'cache-control': 'no-store' } })

@@ -1,6 +1,5 @@
 import type { AclEntry } from '@gregor/admin/acls'
 
-export type AclRow = AclEntry
 export type AclResourceKind = AclEntry['resource']
 
 export interface UserRow {
@@ -12,7 +11,7 @@ export interface AccessResponse {
   /** Without an authorizer, everything is allowed. */
   readonly hasAuthorizer: boolean
   readonly users: readonly UserRow[]
-  readonly acls: readonly AclRow[]
+  readonly acls: readonly AclEntry[]
   /** Empty for a caller who may not read the configs of brokers. */
   readonly superUsers: readonly string[]
   readonly denied: { readonly change?: string | undefined }
@@ -45,11 +44,6 @@ export interface AccessLossesResponse {
   readonly missing: readonly number[]
   /** True if the caller would lose the permission to change ACLs, and so could not undo the change. */
   readonly locksOut: boolean
-}
-
-/** The ACLs that were actually added or removed. */
-export interface AclsChangedResponse {
-  readonly acls: readonly AclRow[]
 }
 
 export interface PasswordResponse extends UserRow {

@@ -1,30 +1,27 @@
-import { HttpError, type HttpRequest, json, permissions, type Route } from '@gregor/http'
+import { HttpError, type HttpRequest, permissions, type Route } from '@gregor/http'
+import { route } from '../route.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
 import type { BrokerResponse, BrokersResponse } from './responses.ts'
-import { surveyCluster } from './survey.ts'
-
-const path = '/console/api/brokers'
+import { surveyBrokers } from './survey.ts'
 
 export const brokersRoutes = (local: LocalNode): readonly Route[] => [
-  {
-    method: 'GET',
-    path,
-    doc: 'Lists all registered brokers, including those that are down.',
-    permission: 'Describe on the cluster',
-    handle: async (request) => json(await list(request, local))
-  },
-  {
-    method: 'GET',
-    path: `${path}/{id}`,
-    doc: 'Describes a broker with its log directories, memory and clock.',
-    permission: 'Describe on the cluster',
-    handle: async (request) => json(await describe(request, local))
-  }
+  route.get(
+    'brokers',
+    'Lists all registered brokers, including those that are down.',
+    'Describe on the cluster',
+    (request) => list(request, local)
+  ),
+  route.get(
+    'brokers/{id}',
+    'Describes a broker with its log directories, memory and clock.',
+    'Describe on the cluster',
+    (request) => describe(request, local)
+  )
 ]
 
 async function list({ node, caller }: HttpRequest, local: LocalNode): Promise<BrokersResponse> {
   caller.require(permissions.cluster.describe)
-  const { brokers } = await surveyCluster(node, local)
+  const brokers = await surveyBrokers(node, local)
   return { clusterId: node.metadata.image.clusterId ?? null, brokers }
 }
 

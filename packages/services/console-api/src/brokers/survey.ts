@@ -9,14 +9,8 @@ import { clusterVitals, type ReportedVitals } from '../vitals/index.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
 import type { BrokerReport, BrokerRow, BrokerState } from './responses.ts'
 
-export interface ClusterSurvey {
-  readonly brokers: readonly BrokerRow[]
-  readonly quorum: QuorumView
-  readonly vitals: readonly ReportedVitals[]
-}
-
-/** Collects the state for the overview and the broker pages. The result is not filtered by permissions. */
-export async function surveyCluster(node: HttpNode, local: LocalNode): Promise<ClusterSurvey> {
+/** The result is not filtered by permissions. */
+export async function surveyBrokers(node: HttpNode, local: LocalNode): Promise<BrokerRow[]> {
   const [quorum, vitals] = await Promise.all([readQuorum(node, local), node.part(clusterVitals).read()])
   const { image } = node.metadata
   const brokers = Array.from(image.brokers.values(), (broker): BrokerRow => {
@@ -29,7 +23,7 @@ export async function surveyCluster(node: HttpNode, local: LocalNode): Promise<C
       report: heard === undefined ? null : reportOf(heard)
     }
   })
-  return { brokers: brokers.sort((a, b) => a.id - b.id), quorum, vitals }
+  return brokers.sort((a, b) => a.id - b.id)
 }
 
 function fromMetadata(image: MetadataImage, { id, rack, endpoints }: BrokerRegistration) {

@@ -21,7 +21,7 @@ type RequestContext = Pick<HttpRequest, 'node' | 'caller'>
 export const noReports: GroupReports = { partitions: [], missing: [] }
 
 export const reportsOf = (request: RequestContext, question: ReportQuestion): Promise<GroupReports> =>
-  askHere<GroupReports>(request, reportsUrl(question))
+  askHere(request, { method: 'GET', url: reportsUrl(question) })
 
 export async function lookUpRecord(request: HttpRequest, group: string): Promise<DeliveriesResponse> {
   const place = queryOf(request, s.object({ topic: s.name(), partition: s.id(), offset: s.optional(long) }))

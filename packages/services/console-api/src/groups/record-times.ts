@@ -1,10 +1,11 @@
 import type { PartitionLag, UnreadTimes } from '@gregor/admin/groups'
+import { LruMap } from '@gregor/base'
 
 const ENTRIES_MAX = 20_000
 
 /** Caches the timestamps of the oldest unread records. They never change, so an idle group costs only one read. */
 export class RecordTimes implements UnreadTimes {
-  readonly #times = new Map<string, { readonly timeMs: number; readonly endOffset: number | null }>()
+  readonly #times = new LruMap<{ readonly timeMs: number; readonly endOffset: number | null }>(ENTRIES_MAX)
   readonly #idOf: (topic: string) => string | undefined
 
   /** Entries are keyed by topic id, because a topic name can be reused. */
@@ -20,7 +21,6 @@ export class RecordTimes implements UnreadTimes {
 
   set(lag: PartitionLag, timeMs: number): void {
     this.#times.set(this.#keyOf(lag), { timeMs, endOffset: lag.endOffset })
-    if (this.#times.size > ENTRIES_MAX) this.#times.delete(this.#times.keys().next().value!)
   }
 
   #keyOf({ topic, partition, committedOffset }: PartitionLag): string {

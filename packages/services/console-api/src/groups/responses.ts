@@ -1,3 +1,5 @@
+import type { GroupMember } from '@gregor/admin/groups'
+
 export interface GroupRow {
   readonly id: string
   /** Kafka's name for the state, such as Stable, Empty or Reconciling. */
@@ -73,12 +75,7 @@ export interface ShareGroupFacts extends DeliveriesResponse {
   } | null
 }
 
-export interface GroupMemberRow {
-  readonly id: string
-  readonly clientId: string
-  readonly host: string
-  readonly instanceId: string | null
-  readonly assignment: readonly { readonly topic: string; readonly partitions: readonly number[] }[]
+export interface GroupMemberRow extends GroupMember {
   readonly heardAtMs: number | null
 }
 

@@ -1,27 +1,25 @@
 import { progressOf } from '@gregor/admin/moves'
-import { HttpError, type HttpRequest, json, permissions, type Route } from '@gregor/http'
+import { HttpError, type HttpRequest, permissions, type Route } from '@gregor/http'
 import { addingReplicas, type MetadataImage, type PartitionImage, removingReplicas } from '@gregor/metadata'
 import { bootstrapOf } from '../brokers/survey.ts'
 import { minIsrOf } from '../partition-health.ts'
+import { route } from '../route.ts'
+import { topicOf } from '../topics/topic-of.ts'
 import type { PlacementResponse, ReassignmentsResponse } from './responses.ts'
 
-const path = '/console/api/reassignments'
-
 export const movesRoutes: readonly Route[] = [
-  {
-    method: 'GET',
-    path,
-    doc: 'Lists the reassignments in progress, with the progress of each new replica.',
-    permission: 'Describe on the cluster',
-    handle: async (request) => json(await list(request))
-  },
-  {
-    method: 'GET',
-    path: `${path}/{topic}/{partition}`,
-    doc: 'Returns the replicas of a partition and the brokers that it could be moved to.',
-    permission: 'Describe on the topic',
-    handle: (request) => json(placement(request))
-  }
+  route.get(
+    'reassignments',
+    'Lists the reassignments in progress, with the progress of each new replica.',
+    'Describe on the cluster',
+    list
+  ),
+  route.get(
+    'reassignments/{topic}/{partition}',
+    'Returns the replicas of a partition and the brokers that it could be moved to.',
+    'Describe on the topic',
+    placement
+  )
 ]
 
 /** Reads the reassignments from this broker's metadata, so that the list is available without a controller. */
@@ -62,12 +60,9 @@ function placement(request: HttpRequest): PlacementResponse {
   }
 }
 
-function partitionOf({ node, caller, param }: HttpRequest): PartitionImage {
-  const name = param('topic')
-  caller.require(permissions.topic.describe, name)
-  const partitions = node.metadata.image.topicByName(name)?.partitions
-  if (partitions === undefined) throw new HttpError(404, `There is no topic ${name}.`)
-  const found = partitions.find(({ partition }) => String(partition) === param('partition'))
+function partitionOf(request: HttpRequest): PartitionImage {
+  const { name, partitions } = topicOf(request, permissions.topic.describe)
+  const found = partitions.find(({ partition }) => String(partition) === request.param('partition'))
   if (found === undefined) throw new HttpError(404, `Topic ${name} has partitions 0 to ${partitions.length - 1}.`)
   return found
 }

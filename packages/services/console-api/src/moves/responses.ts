@@ -1,3 +1,5 @@
+import type { Copy } from '@gregor/admin/moves'
+
 export interface ReassignmentRow {
   readonly topic: string
   readonly partition: number
@@ -5,13 +7,7 @@ export interface ReassignmentRow {
   readonly original: readonly number[]
   readonly target: readonly number[]
   readonly hasLeader: boolean
-  readonly copies: readonly {
-    readonly broker: number
-    readonly state: 'in sync' | 'copying' | 'down'
-    readonly bytes: number | null
-    readonly totalBytes: number | null
-    readonly bytesPerSecond: number | null
-  }[]
+  readonly copies: readonly Copy[]
   readonly secondsLeft: number | null
 }
 

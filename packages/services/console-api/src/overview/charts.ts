@@ -1,5 +1,5 @@
 import { sum } from '@gregor/admin/health'
-import type { HttpNode } from '@gregor/http'
+import { type HttpNode, type HttpRequest, permissions } from '@gregor/http'
 import { combined, timesOf, valuesAt } from '../vitals/history.ts'
 import { clusterVitals } from '../vitals/index.ts'
 import type { ChartName, ChartsResponse, OverviewResponse, TrendName } from './responses.ts'
@@ -15,7 +15,9 @@ const chartNames: readonly ChartName[] = [
   'memory'
 ]
 
-export function chartsOf(node: HttpNode): ChartsResponse {
+export async function charts({ node, caller }: HttpRequest): Promise<ChartsResponse> {
+  caller.require(permissions.cluster.describe)
+  await node.part(clusterVitals).read()
   const { histories } = node.part(clusterVitals)
   const timesMs = timesOf([...histories.values()], node.clock.wallMs())
   const brokers = Array.from(histories, ([id, history]) => {

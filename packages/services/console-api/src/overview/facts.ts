@@ -5,6 +5,7 @@ import { failedLeaderLogs } from '@gregor/client'
 import { type HttpNode, type HttpRequest, type Part, permissions } from '@gregor/http'
 import { asBroker } from '../as-broker.ts'
 import { partitionFactsOf } from '../partition-health.ts'
+import { allPartitions } from '../topics/topic-of.ts'
 import { clusterVitals } from '../vitals/index.ts'
 import { CachedValue } from '../vitals/cached-value.ts'
 import type { LocalNode, Vitals } from '../vitals/vitals.ts'
@@ -18,9 +19,6 @@ function cached<Value>(node: HttpNode, key: string, freshMs: number, read: (sess
   if (!all.has(key)) all.set(key, new CachedValue(node, freshMs, () => asBroker(node, read)))
   return all.get(key)!.get() as Promise<Fact<Value>>
 }
-
-const allPartitions = (node: HttpNode) =>
-  [...node.metadata.image.topics.values()].flatMap(({ partitions }) => partitions)
 
 function denial({ caller }: HttpRequest) {
   const missing = caller.lacks(permissions.cluster.describe)

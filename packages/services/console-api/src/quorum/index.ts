@@ -1,18 +1,18 @@
-import { type HttpRequest, json, permissions, type Route } from '@gregor/http'
+import { type HttpRequest, permissions, type Route } from '@gregor/http'
 import { bootstrapOf } from '../brokers/survey.ts'
+import { route } from '../route.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
 import type { QuorumResponse } from './responses.ts'
 import { readQuorum } from './read.ts'
 import { marginOf } from './view.ts'
 
 export const quorumRoutes = (local: LocalNode): readonly Route[] => [
-  {
-    method: 'GET',
-    path: '/console/api/quorum',
-    doc: 'Describes the leader, the voters and the observers of the metadata quorum.',
-    permission: 'Describe on the cluster',
-    handle: async (request) => json(await describe(request, local))
-  }
+  route.get(
+    'quorum',
+    'Describes the leader, the voters and the observers of the metadata quorum.',
+    'Describe on the cluster',
+    (request) => describe(request, local)
+  )
 ]
 
 async function describe({ node, caller }: HttpRequest, local: LocalNode): Promise<QuorumResponse> {

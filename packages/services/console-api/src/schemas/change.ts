@@ -17,7 +17,10 @@ export async function changeLevel(request: HttpRequest): Promise<void> {
   const { level } = await bodyOf(request, s.object({ level: s.optional(s.oneOf(compatibilityLevels)) }))
   const registry = new RegistryClient(request)
   const address = subject === undefined ? '/config' : url`/config/${subject}`
-  if (level !== undefined) return registry.ask('PUT', address, { compatibility: level })
+  if (level !== undefined) {
+    await registry.ask('PUT', address, { compatibility: level })
+    return
+  }
   // The API can only delete a whole config, so its other settings are written back afterwards.
   const { compatibilityLevel: _, ...others } = await registry.ask<Record<string, unknown>>('GET', address)
   await registry.ask('DELETE', address)

@@ -1,5 +1,7 @@
+import * as s from '@gregor/admin/schema'
 import { type HttpRequest, permissions } from '@gregor/http'
 import { missingPermission, registryOf } from '@gregor/registry'
+import { queryOf } from '../input.ts'
 import type {
   SchemaText,
   SchemaVersionResponse,
@@ -22,7 +24,8 @@ export async function listSubjects(request: HttpRequest): Promise<SubjectsRespon
   }
 }
 
-export async function describeSubject(request: HttpRequest, subject: string): Promise<SubjectResponse> {
+export async function describeSubject(request: HttpRequest): Promise<SubjectResponse> {
+  const { subject } = queryOf(request, s.object({ subject: s.name() }))
   const { caller, node } = request
   const registry = new RegistryClient(request)
   const [live = [], level, { configs }, { mode }] = await Promise.all([
@@ -50,10 +53,9 @@ export async function describeSubject(request: HttpRequest, subject: string): Pr
   }
 }
 
-export async function describeVersion(
-  registry: RegistryClient,
-  { subject, version }: SubjectVersion
-): Promise<SchemaVersionResponse> {
+export async function describeVersion(request: HttpRequest): Promise<SchemaVersionResponse> {
+  const { subject, version } = queryOf(request, s.object({ subject: s.name(), version: s.id() }))
+  const registry = new RegistryClient(request)
   const text = await schemaText(registry, { subject, version })
   const referrers =
     (await registry.find<number[]>('GET', url`/subjects/${subject}/versions/${version}/referencedby`)) ?? []
@@ -66,6 +68,11 @@ export async function describeVersion(
   )
   const sameAs = own.filter((other) => other.subject !== subject || other.version !== version)
   return { ...text, sameAs, referencedBy: referring.flatMap((versions) => versions ?? []) }
+}
+
+export async function versionsWithId(request: HttpRequest): Promise<SubjectVersion[]> {
+  const address = url`/schemas/ids/${request.param('id')}/versions?deleted=true`
+  return (await new RegistryClient(request).find<SubjectVersion[]>('GET', address)) ?? []
 }
 
 async function schemaText(registry: RegistryClient, { subject, version }: SubjectVersion): Promise<SchemaText> {

@@ -1,4 +1,5 @@
 import { HttpError, type HttpRequest, type Method } from '@gregor/http'
+import { askHere } from '../ask-here.ts'
 
 const headers = { 'content-type': 'application/json', 'confluent-accept-unknown-properties': 'true' }
 
@@ -16,19 +17,9 @@ export class RegistryClient {
     this.#request = request
   }
 
-  async ask<HttpResponse>(method: Method, url: string, body?: object): Promise<HttpResponse> {
-    const { caller, node, signal } = this.#request
-    const response = await caller.askBroker(node.nodeId, {
-      method,
-      url,
-      headers,
-      signal,
-      body: JSON.stringify(body) ?? ''
-    })
-    const value: unknown = JSON.parse(response.body.toString())
-    if (response.status === 200) return value as HttpResponse
-    const { error_code: code, message } = value as { error_code: number; message: string }
-    throw new HttpError(response.status, message, { code })
+  ask<HttpResponse>(method: Method, url: string, body?: object): Promise<HttpResponse> {
+    const { signal } = this.#request
+    return askHere(this.#request, { method, url, headers, signal, body: JSON.stringify(body) ?? '' })
   }
 
   /** Returns undefined for a 404 response. */

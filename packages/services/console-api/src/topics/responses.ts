@@ -1,11 +1,11 @@
-export type TopicHealth = 'inSync' | 'underReplicated' | 'underMinIsr' | 'offline'
+import type { PartitionHealth } from '@gregor/admin/health'
 
 export interface TopicRow {
   readonly name: string
   readonly isInternal: boolean
   readonly partitions: number
   readonly replicas: number
-  readonly health: TopicHealth
+  readonly health: PartitionHealth
 }
 
 export interface TopicList {
@@ -54,7 +54,7 @@ export interface TopicPartitionRow {
   readonly leader: number
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
-  readonly health: TopicHealth
+  readonly health: PartitionHealth
   /** A sentence for each replica that is not in sync. */
   readonly gaps: readonly string[]
   /** The time when the partition became under-replicated, if this broker observed it. */

@@ -6,7 +6,7 @@ import {
   type TopicConfigValues
 } from '@gregor/config'
 import { HttpError, type HttpNode, type HttpRequest, type Permission } from '@gregor/http'
-import type { TopicImage } from '@gregor/metadata'
+import type { PartitionImage, TopicImage } from '@gregor/metadata'
 
 /** Checks the permission first, so that unauthorized callers cannot learn whether the topic exists. */
 export function topicOf(request: HttpRequest, permission: Permission, name = request.param('topic')): TopicImage {
@@ -15,6 +15,9 @@ export function topicOf(request: HttpRequest, permission: Permission, name = req
   if (topic === undefined) throw new HttpError(404, `There is no topic ${name}.`)
   return topic
 }
+
+export const allPartitions = ({ metadata }: HttpNode): PartitionImage[] =>
+  [...metadata.image.topics.values()].flatMap(({ partitions }) => partitions)
 
 export const sourcesOf = ({ metadata, nodeId, config }: HttpNode): BrokerConfigSources =>
   brokerConfigSources(metadata.image, nodeId, config)

@@ -1,30 +1,26 @@
 import type { TransactionHold } from '@gregor/admin/transactions'
 import { groupBy } from '@gregor/base'
 import { partitionText } from '@gregor/client'
-import { type HttpRequest, json, noContent, permissions, type Route } from '@gregor/http'
+import { type HttpRequest, permissions, type Route } from '@gregor/http'
 import { groupLags } from '../groups/lags.ts'
+import { route } from '../route.ts'
 import { abortOrphan } from './abort.ts'
 import type { TransactionsResponse } from './responses.ts'
 import { openTransactions } from './open.ts'
 
 export const transactionsRoutes: readonly Route[] = [
-  {
-    method: 'GET',
-    path: '/console/api/transactions',
-    doc: 'Lists the open transactions, oldest first, with the groups that they block.',
-    permission: 'Describe on each transactional id and topic',
-    handle: async (request) => json(await listTransactions(request))
-  },
-  {
-    method: 'POST',
-    path: '/console/api/transactions/abort',
-    doc: 'Aborts a transaction that no coordinator knows.',
-    permission: 'Alter on the cluster and Read on the topic',
-    handle: async (request) => {
-      await abortOrphan(request)
-      return noContent
-    }
-  }
+  route.get(
+    'transactions',
+    'Lists the open transactions, oldest first, with the groups that they block.',
+    'Describe on each transactional id and topic',
+    listTransactions
+  ),
+  route.post(
+    'transactions/abort',
+    'Aborts a transaction that no coordinator knows.',
+    'Alter on the cluster and Read on the topic',
+    abortOrphan
+  )
 ]
 
 async function listTransactions(request: HttpRequest): Promise<TransactionsResponse> {

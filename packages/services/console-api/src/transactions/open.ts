@@ -1,7 +1,7 @@
 import { type OpenTransaction, orphanOf, surveyTransactions } from '@gregor/admin/transactions'
-import type { TopicPartition } from '@gregor/client'
-import { type HttpNode, type HttpRequest, permissions } from '@gregor/http'
+import { type HttpRequest, permissions } from '@gregor/http'
 import { asBroker } from '../as-broker.ts'
+import { allPartitions } from '../topics/topic-of.ts'
 
 /** Returns the open transactions that the caller may see, oldest first. `missing` says why some may be absent. */
 export async function openTransactions({
@@ -22,10 +22,4 @@ export async function openTransactions({
       .map((write) => orphanOf(write, node.clock.wallMs()))
   ]
   return { transactions: visible.sort((a, b) => a.startMs - b.startMs), missing }
-}
-
-function allPartitions({ metadata }: HttpNode): TopicPartition[] {
-  return [...metadata.image.topics.values()].flatMap(({ name, partitions }) =>
-    partitions.map(({ partition }) => ({ topic: name, partition }))
-  )
 }

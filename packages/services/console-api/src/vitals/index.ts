@@ -1,4 +1,4 @@
-import type { History } from '@gregor/admin/health'
+import type { BrokerVitals, History } from '@gregor/admin/health'
 import { type HttpNode, json, type Part, permissions, type Route } from '@gregor/http'
 import { CachedValue } from './cached-value.ts'
 import type { LocalNode, Vitals } from './vitals.ts'
@@ -9,7 +9,7 @@ const TIMEOUT_MS = 5000
 
 export interface ReportedVitals extends Vitals {
   /** The offset of the reporting broker's clock from this broker's clock. */
-  readonly clock: { readonly aheadMs: number; readonly uncertainMs: number }
+  readonly clock: BrokerVitals['clock']
 }
 
 export const vitalsRoutes = (local: LocalNode): readonly Route[] => [

@@ -1,12 +1,11 @@
-import { type LeaderTier, type TierTrouble, tierTroubles } from '@gregor/admin/tier'
+import type { TierFacts } from '@gregor/admin/health'
+import { type LeaderTier, tierTroubles } from '@gregor/admin/tier'
 
 const TROUBLES_MAX = 10
 const PLACES_MAX = 10
 
 /** A broker's tiered storage failures. The size is bounded even if thousands of partitions fail. */
-export interface TierVitals {
-  /** `places` lists only the first of the affected `partitions`. */
-  readonly troubles: readonly (TierTrouble & { readonly partitions: number })[]
+export interface TierVitals extends Pick<TierFacts, 'troubles'> {
   /** Why the broker has been unable to use the bucket since it started. */
   readonly claimProblem: string | null
 }

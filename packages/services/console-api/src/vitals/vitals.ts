@@ -1,4 +1,4 @@
-import type { History } from '@gregor/admin/health'
+import type { BrokerVitals, PartitionFacts } from '@gregor/admin/health'
 import type { PartitionImage } from '@gregor/metadata'
 import type { BrokerDir, BrokerMemoryUse } from '../brokers/responses.ts'
 import type { TierVitals } from './tier-vitals.ts'
@@ -11,21 +11,11 @@ interface QueueStall {
 }
 
 /** State that only the broker itself knows. Other versions read it, so fields may be added but never changed. */
-export interface Vitals {
-  readonly id: number
+export interface Vitals extends Omit<BrokerVitals, 'clock'> {
   readonly version: string
   readonly startedMs: number
-  readonly clockMs: number
-  readonly isController: boolean
-  /** Why clients are delayed or rejected, each with advice. */
-  readonly shortages: readonly string[]
   readonly dirs: readonly BrokerDir[]
   readonly memory: BrokerMemoryUse
-  readonly failedLogs: number
-  /** The average time to commit a metadata change. */
-  readonly commitMs: number
-  readonly certificateDays: readonly (readonly [listener: string, days: number])[]
-  readonly followerLags: readonly (readonly [follower: string, records: number])[]
   /** The topics for which this broker delivers no new records to a share group. Only older brokers read this. */
   readonly stalls?: readonly QueueStall[]
   /**
@@ -35,16 +25,10 @@ export interface Vitals {
   readonly retentionUsed?: readonly (readonly [group: string, part: number])[]
   /** Absent in versions without tiered storage. */
   readonly tier?: TierVitals
-  readonly history: History
 }
 
 /** When a partition became unhealthy. A time is absent if it was before this broker started. */
-export interface PartitionOnset {
-  /** When the partition stopped being fully replicated or lost its leader. */
-  readonly lackingMs?: number
-  /** When the partition last lost a replica or its leader. */
-  readonly worseMs?: number
-}
+export type PartitionOnset = NonNullable<PartitionFacts['onset']>
 
 export interface LocalNode {
   readonly vitals: () => Promise<Vitals>

@@ -1,11 +1,10 @@
-import { aclOf, entryOf } from '@gregor/admin/acls'
+import { type AclEntry, aclOf, entryOf } from '@gregor/admin/acls'
 import { permissions } from '@gregor/http'
 import type { Acl } from '@gregor/metadata/acls'
 import { expect, test } from '@jest/globals'
-import type { AclRow } from '../../src/access/responses.ts'
 import { lostBy, type Policy, type PolicyChange, verdictOf } from '../../src/access/policy.ts'
 
-const acl = (row: Partial<AclRow> = {}): Acl =>
+const acl = (row: Partial<AclEntry> = {}): Acl =>
   aclOf({ principal: 'alice', operation: 'Write', resource: 'topic', name: 'orders', ...row })
 const policy = (...acls: Acl[]): Policy => ({ acls, superUsers: new Set(), allowsWithoutAcl: false })
 

@@ -1,4 +1,4 @@
-import { Checkbox, Dialog, letterKeys, Segments, theme, timeZone } from '../ui/index.ts'
+import { bound, Checkbox, Dialog, letterKeys, Segments, theme, timeZone } from '../ui/index.ts'
 import { isHelpOpen } from './keys.ts'
 
 const keys = {
@@ -18,8 +18,7 @@ export function Help() {
       <div class="toolbar">
         <Segments
           label="Theme"
-          value={theme.value}
-          onChange={(value) => (theme.value = value)}
+          {...bound(theme)}
           options={[
             ['system', 'System'],
             ['light', 'Light'],
@@ -28,8 +27,7 @@ export function Help() {
         />
         <Segments
           label="Times"
-          value={timeZone.value}
-          onChange={(value) => (timeZone.value = value)}
+          {...bound(timeZone)}
           options={[
             ['local', 'Local'],
             ['utc', 'UTC']

@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals'
 import { useLayoutEffect } from 'preact/hooks'
-import { api, Button, Callout, Form, TextField } from '../ui/index.ts'
+import { api, bound, Button, Callout, Form, TextField } from '../ui/index.ts'
 import { Brand } from './brand.tsx'
 
 interface LoginProps {
@@ -32,21 +32,8 @@ export function Login({ onDone, isOptional }: LoginProps) {
           <Callout tone="warn">This connection is not encrypted. Others on the network can read your password.</Callout>
         )}
         <Form act="Log in" onAct={logIn}>
-          <TextField
-            label="User"
-            required
-            autocomplete="username"
-            value={user.value}
-            onChange={(text) => (user.value = text)}
-          />
-          <TextField
-            label="Password"
-            required
-            secret
-            autocomplete="current-password"
-            value={password.value}
-            onChange={(text) => (password.value = text)}
-          />
+          <TextField label="User" required autocomplete="username" {...bound(user)} />
+          <TextField label="Password" required secret autocomplete="current-password" {...bound(password)} />
         </Form>
       </div>
       {isOptional && (

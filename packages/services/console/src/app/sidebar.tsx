@@ -53,9 +53,7 @@ function Account({ onLogIn }: { readonly onLogIn: () => void }) {
   return (
     <div class="account">
       <div class="row">
-        <strong>
-          <Text value={user ?? 'Anonymous'} />
-        </strong>
+        <Text strong value={user ?? 'Anonymous'} />
         {canLogIn && (
           <Button small onClick={user === undefined ? onLogIn : () => api.delete('session')}>
             {user === undefined ? 'Log in' : 'Log out'}

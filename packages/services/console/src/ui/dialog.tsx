@@ -1,6 +1,7 @@
 import { useSignal } from '@preact/signals'
 import type { ComponentChildren } from 'preact'
 import { useId, useLayoutEffect, useRef } from 'preact/hooks'
+import { bound } from './bound.ts'
 import { Button, type ButtonProps } from './button.tsx'
 import { Command } from './copy.tsx'
 import { TextField } from './fields.tsx'
@@ -62,13 +63,7 @@ export function ActDialog(props: ActDialogProps) {
     <Dialog title={title} wide={wide} onClose={onClose}>
       <Form {...form} changes disabled={disabled || !isConfirmed} onAct={act} onCancel={onClose}>
         {children}
-        {confirmName !== undefined && (
-          <TextField
-            label={`Type ${confirmName} to confirm`}
-            value={typed.value}
-            onChange={(text) => (typed.value = text)}
-          />
-        )}
+        {confirmName !== undefined && <TextField label={`Type ${confirmName} to confirm`} {...bound(typed)} />}
         <div class="field">
           <small>Equivalent command</small>
           <Command line={command} />
@@ -78,12 +73,16 @@ export function ActDialog(props: ActDialogProps) {
   )
 }
 
-export function DialogButton(props: ButtonProps & { readonly dialog: (close: () => void) => ComponentChildren }) {
-  const { dialog, ...button } = props
+interface DialogButtonProps extends Omit<ButtonProps, 'changes' | 'onClick'> {
+  readonly dialog: (close: () => void) => ComponentChildren
+}
+
+/** Opens a dialog that changes the cluster. */
+export function DialogButton({ dialog, ...button }: DialogButtonProps) {
   const isOpen = useSignal(false)
   return (
     <>
-      <Button {...button} onClick={() => (isOpen.value = true)} />
+      <Button {...button} changes onClick={() => (isOpen.value = true)} />
       {isOpen.value && dialog(() => (isOpen.value = false))}
     </>
   )

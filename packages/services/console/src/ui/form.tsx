@@ -2,8 +2,8 @@ import { useSignal } from '@preact/signals'
 import type { ComponentChildren } from 'preact'
 import { asApiError } from '../io/api.ts'
 import { Button, type ButtonProps } from './button.tsx'
-import { Callout } from './status.tsx'
-import { Sentence, Text } from './text.tsx'
+import { Message } from './status.tsx'
+import { Text } from './text.tsx'
 
 export interface FormProps extends Pick<ButtonProps, 'changes' | 'denied' | 'off' | 'disabled'> {
   /** The button's label. It names the action, as in `Delete orders`, and is never `OK`. */
@@ -34,11 +34,7 @@ export function Form({ act, danger = false, onAct, onCancel, children, disabled 
   return (
     <form class="stack" onSubmit={(event) => void submit(event)}>
       {children}
-      {failure.value !== undefined && (
-        <Callout tone="bad">
-          <Sentence value={failure.value} />
-        </Callout>
-      )}
+      {failure.value !== undefined && <Message tone="bad" value={failure.value} />}
       <div class="actions">
         {onCancel && <Button onClick={onCancel}>Cancel</Button>}
         <Button {...button} submit kind={danger ? 'danger' : 'primary'} disabled={disabled || isBusy.value}>

@@ -1,8 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { useRef } from 'preact/hooks'
 import { type Resource, useResource, useSettled } from './resource.tsx'
-import { Callout } from './status.tsx'
-import { Sentence } from './text.tsx'
+import { Message } from './status.tsx'
 
 export interface Preview<HttpResponse> extends Pick<Resource<HttpResponse>, 'data' | 'error'> {
   readonly isAsked: boolean
@@ -37,12 +36,7 @@ export function Previewed<HttpResponse>({
   children
 }: PreviewedProps<HttpResponse>) {
   if (!isAsked) return idle === undefined ? null : <p class="muted">{idle}</p>
-  if (error !== undefined)
-    return (
-      <Callout tone="bad">
-        <Sentence value={error.message} />
-      </Callout>
-    )
+  if (error !== undefined) return <Message tone="bad" value={error.message} />
   return (
     <div class={isCurrent ? 'stack' : 'stack stale'} aria-busy={!isCurrent}>
       {data === undefined ? <p>Checking…</p> : children(data)}

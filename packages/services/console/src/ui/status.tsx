@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { Icon } from './icon.tsx'
+import { Sentence } from './text.tsx'
 
 export type Tone = 'ok' | 'warn' | 'bad' | 'info' | 'neutral'
 
@@ -28,6 +29,15 @@ export function Callout({ tone = 'info', children }: Props) {
       <Icon name={tone} />
       <div>{children}</div>
     </div>
+  )
+}
+
+/** A callout that contains only a message from the broker. */
+export function Message({ tone, value }: { readonly tone: Tone; readonly value: string }) {
+  return (
+    <Callout tone={tone}>
+      <Sentence value={value} />
+    </Callout>
   )
 }
 

@@ -1,8 +1,30 @@
+import { countText } from '@gregor/base/format'
 import { visible } from './hidden-characters.ts'
 
+interface TextProps {
+  readonly value: string
+  readonly mono?: boolean
+  readonly strong?: boolean
+}
+
 /** Renders untrusted text. Hidden characters are made visible, and cannot change the direction of adjacent text. */
-export function Text({ value, mono = false }: { readonly value: string; readonly mono?: boolean }) {
-  return <bdi class={mono ? 'mono' : undefined}>{visible(value)}</bdi>
+export function Text({ value, mono = false, strong = false }: TextProps) {
+  const text = <bdi class={mono ? 'mono' : undefined}>{visible(value)}</bdi>
+  return strong ? <strong>{text}</strong> : text
+}
+
+export function TextLink({ href, ...text }: TextProps & { readonly href: string }) {
+  return (
+    <a href={href}>
+      <Text {...text} />
+    </a>
+  )
+}
+
+export const Dash = () => <span class="muted">–</span>
+
+export function Count({ value }: { readonly value: string | null | undefined }) {
+  return value == null ? <Dash /> : <>{countText(value)}</>
 }
 
 export function TextBlock({ value, label }: { readonly value: string; readonly label: string }) {

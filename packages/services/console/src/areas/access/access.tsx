@@ -33,11 +33,10 @@ function Actions({ access }: { readonly access: AccessResponse }) {
   const denied = access.denied.change
   return (
     <>
-      <DialogButton changes denied={denied} dialog={(close) => <AddUser onClose={close} />}>
+      <DialogButton denied={denied} dialog={(close) => <AddUser onClose={close} />}>
         Add user
       </DialogButton>
       <DialogButton
-        changes
         kind="primary"
         icon="plus"
         denied={denied}

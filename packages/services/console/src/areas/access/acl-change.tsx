@@ -1,17 +1,17 @@
-import type { AclRow, AclsChangedResponse } from '@gregor/console-api/responses'
+import type { AclEntry } from '@gregor/admin/acls'
 import { api, Text } from '../../ui/index.ts'
 import { rulesOf, ruleText } from './rules.ts'
 
 const change =
   (route: string) =>
-  async (acls: readonly AclRow[]): Promise<readonly AclRow[]> =>
-    acls.length === 0 ? [] : (await api.post<AclsChangedResponse>(route, { acls })).acls
+  async (acls: readonly AclEntry[]): Promise<readonly AclEntry[]> =>
+    acls.length === 0 ? [] : (await api.post<{ acls: AclEntry[] }>(route, { acls })).acls
 
 /** Both functions resolve with the ACLs that they changed, so that the other function can undo the change. */
 export const addAcls = change('/admin/v1/acls')
 export const deleteAcls = change('/admin/v1/acls/remove')
 
-export function RuleSentences({ acls }: { readonly acls: readonly AclRow[] }) {
+export function RuleSentences({ acls }: { readonly acls: readonly AclEntry[] }) {
   if (acls.length === 0) return null
   return (
     <div class="card">

@@ -1,4 +1,5 @@
-import type { AccessResponse, AclRow } from '@gregor/console-api/responses'
+import type { AclEntry } from '@gregor/admin/acls'
+import type { AccessResponse } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import {
   ActDialog,
@@ -22,11 +23,7 @@ const columns: readonly Column<Rule>[] = [
   {
     title: 'Principal',
     sortBy: ({ principal }) => principal,
-    cell: ({ principal }) => (
-      <strong>
-        <Text value={principal} />
-      </strong>
-    )
+    cell: ({ principal }) => <Text strong value={principal} />
   },
   { title: 'Permission', cell: ({ deny }) => <Status tone={deny ? 'bad' : 'ok'}>{deny ? 'Deny' : 'Allow'}</Status> },
   { title: 'Operations', cell: (rule) => operationsOf(rule).join(', ') },
@@ -98,7 +95,7 @@ function DeleteRule({ rule, onClose }: { readonly rule: Rule; readonly onClose: 
   const chosen = useSignal(rule.acls)
   const acls = chosen.value
   const losses = useLosses(acls.length === 0 ? undefined : { remove: acls })
-  const choose = (acl: AclRow) => (isChosen: boolean) =>
+  const choose = (acl: AclEntry) => (isChosen: boolean) =>
     (chosen.value = isChosen ? [...acls, acl] : acls.filter((other) => other !== acl))
   async function remove(): Promise<void> {
     const removed = await deleteAcls(acls)

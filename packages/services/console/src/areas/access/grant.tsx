@@ -1,4 +1,5 @@
-import type { AccessResponse, AclRow } from '@gregor/console-api/responses'
+import type { AclEntry } from '@gregor/admin/acls'
+import type { AccessResponse } from '@gregor/console-api/responses'
 import { type Signal, useSignal } from '@preact/signals'
 import { ActDialog, bound, Checkbox, notify, plural, Segments, TextField } from '../../ui/index.ts'
 import { addAcls, deleteAcls, RuleSentences } from './acl-change.tsx'
@@ -79,7 +80,7 @@ function NameField({
   )
 }
 
-async function grant(acls: readonly AclRow[]): Promise<void> {
+async function grant(acls: readonly AclEntry[]): Promise<void> {
   const added = await addAcls(acls)
   if (added.length === 0) notify('These ACLs already exist.', { tone: 'info' })
   else notify(`Added ${plural(added.length, 'ACL')} for ${added[0]!.principal}.`, { undo: () => deleteAcls(added) })

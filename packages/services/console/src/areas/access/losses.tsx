@@ -1,4 +1,5 @@
-import type { AccessLoss, AccessLossesResponse, AclRow } from '@gregor/console-api/responses'
+import type { AclEntry } from '@gregor/admin/acls'
+import type { AccessLoss, AccessLossesResponse } from '@gregor/console-api/responses'
 import {
   Ago,
   Callout,
@@ -13,8 +14,8 @@ import {
 } from '../../ui/index.ts'
 
 interface Change {
-  readonly add?: readonly AclRow[]
-  readonly remove?: readonly AclRow[]
+  readonly add?: readonly AclEntry[]
+  readonly remove?: readonly AclEntry[]
   readonly user?: string
 }
 

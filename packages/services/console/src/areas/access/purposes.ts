@@ -1,4 +1,5 @@
-import type { AclResourceKind, AclRow } from '@gregor/console-api/responses'
+import type { AclEntry } from '@gregor/admin/acls'
+import type { AclResourceKind } from '@gregor/console-api/responses'
 
 export type Purpose = 'reads' | 'writes' | 'transactional' | 'custom'
 
@@ -33,7 +34,7 @@ export interface GrantForm {
 }
 
 /** Returns no ACLs while the form is incomplete. A name that ends with `*` is a prefix. */
-export function aclsFor(wanted: readonly Need[], { who, names, host, deny }: GrantForm): AclRow[] {
+export function aclsFor(wanted: readonly Need[], { who, names, host, deny }: GrantForm): AclEntry[] {
   const nameOf = ({ resource }: Need): string =>
     resource === 'cluster' ? 'kafka-cluster' : (names[resource] ?? '').trim()
   if (who.trim() === '' || wanted.some((need) => !need.isOptional && nameOf(need) === '')) return []

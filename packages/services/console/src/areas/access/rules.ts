@@ -1,4 +1,5 @@
-import type { AccessResponse, AclResourceKind, AclRow } from '@gregor/console-api/responses'
+import type { AclEntry } from '@gregor/admin/acls'
+import type { AccessResponse, AclResourceKind } from '@gregor/console-api/responses'
 import { commandLine } from '../../ui/command-line.ts'
 
 interface Kind {
@@ -30,12 +31,12 @@ export const kinds: Readonly<Record<AclResourceKind, Kind>> = {
 }
 
 /** A set of ACLs that differ only in their operation. */
-export interface Rule extends Omit<AclRow, 'operation'> {
+export interface Rule extends Omit<AclEntry, 'operation'> {
   readonly key: string
-  readonly acls: readonly AclRow[]
+  readonly acls: readonly AclEntry[]
 }
 
-export function rulesOf(acls: readonly AclRow[]): Rule[] {
+export function rulesOf(acls: readonly AclEntry[]): Rule[] {
   const rules = new Map<string, Rule>()
   for (const acl of acls) {
     const key = JSON.stringify([acl.principal, acl.resource, acl.name, acl.prefixed, acl.host, acl.deny])
@@ -47,7 +48,7 @@ export function rulesOf(acls: readonly AclRow[]): Rule[] {
 export const operationsOf = ({ acls }: Rule): string[] => acls.map(({ operation }) => operation).sort()
 
 /** `topic orders`, `all topics`, `topics that begin with eu.` */
-export function resourceText({ resource, name, prefixed }: Pick<AclRow, 'resource' | 'name' | 'prefixed'>): string {
+export function resourceText({ resource, name, prefixed }: Pick<AclEntry, 'resource' | 'name' | 'prefixed'>): string {
   if (resource === 'cluster') return 'the cluster'
   const { words } = kinds[resource]
   if (prefixed) return `${words}s that begin with ${name}`
@@ -59,7 +60,7 @@ export function ruleText(rule: Rule): string {
   return `${rule.deny ? 'Deny' : 'Allow'} ${rule.principal}: ${operationsOf(rule).join(', ')} on ${resourceText(rule)}${from}`
 }
 
-export function aclCommands(verb: 'add' | 'remove', acls: readonly AclRow[]): string[] {
+export function aclCommands(verb: 'add' | 'remove', acls: readonly AclEntry[]): string[] {
   return rulesOf(acls).map((rule) => {
     const { principal, resource, name, prefixed, host, deny } = rule
     const from = host === '*' ? [] : ['--host', host]

@@ -1,4 +1,5 @@
-import type { AccessResponse, AclRow, UserRow } from '@gregor/console-api/responses'
+import type { AclEntry } from '@gregor/admin/acls'
+import type { AccessResponse, UserRow } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import {
   ActDialog,
@@ -28,11 +29,7 @@ export function Users({ access }: { readonly access: AccessResponse }) {
   const columns: readonly Column<UserRow>[] = [
     {
       title: 'User',
-      cell: ({ name }) => (
-        <strong>
-          <Text value={name} />
-        </strong>
-      )
+      cell: ({ name }) => <Text strong value={name} />
     },
     { title: 'Login mechanism', cell: ({ mechanisms }) => mechanisms.join(', ') },
     { title: 'Permissions', cell: ({ name }) => <Permissions access={access} name={name} /> },
@@ -43,7 +40,6 @@ export function Users({ access }: { readonly access: AccessResponse }) {
         <div class="row">
           <DialogButton
             small
-            changes
             label={`New password for ${name}`}
             denied={denied}
             dialog={(close) => <ReplacePassword name={name} onClose={close} />}
@@ -85,7 +81,7 @@ export function Users({ access }: { readonly access: AccessResponse }) {
   )
 }
 
-const aclsOf = ({ acls }: AccessResponse, name: string): AclRow[] =>
+const aclsOf = ({ acls }: AccessResponse, name: string): AclEntry[] =>
   acls.filter(({ principal }) => principal === `User:${name}`)
 
 function Permissions({ access, name }: { readonly access: AccessResponse; readonly name: string }) {
@@ -99,7 +95,7 @@ function Permissions({ access, name }: { readonly access: AccessResponse; readon
 interface DeletedUser {
   readonly name: string
   /** The ACLs that can be deleted with the user. Empty for the caller, who can change nothing once deleted. */
-  readonly acls: readonly AclRow[]
+  readonly acls: readonly AclEntry[]
 }
 
 function DeleteUser({ name, acls, onClose }: DeletedUser & { readonly onClose: () => void }) {

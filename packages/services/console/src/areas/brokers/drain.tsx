@@ -4,13 +4,12 @@ import type { BrokerResponse } from '@gregor/console-api/responses'
 import {
   ActDialog,
   api,
-  Callout,
   DialogButton,
   Loading,
+  Message,
   navigate,
   notify,
   plural,
-  Sentence,
   sizeText,
   useResource,
   type Resource
@@ -27,12 +26,11 @@ export function BrokerActions({ id, state, isDraining, replicas, denied }: Broke
   const Asking = isDraining ? ReturnDialog : DrainDialog
   return (
     <>
-      <DialogButton changes denied={denied.drain} dialog={(close) => <Asking id={id} close={close} />}>
+      <DialogButton denied={denied.drain} dialog={(close) => <Asking id={id} close={close} />}>
         {isDraining ? 'Return to service' : 'Drain'}
       </DialogButton>
       {state === 'fenced' && (
         <DialogButton
-          changes
           kind="danger"
           denied={denied.remove}
           off={replicas > 0 ? 'Drain it first' : undefined}
@@ -72,11 +70,7 @@ function DrainCallout({
   const reasons = stuck.slice(0, REASONS_MAX).map(({ reason }) => `\n- ${reason}`)
   const details =
     stuck.length === 0 ? '' : `\n${plural(stuck.length, 'replica')} cannot be moved now:${reasons.join('')}`
-  return (
-    <Callout tone={error !== undefined || stuck.length > 0 ? 'warn' : 'info'}>
-      <Sentence value={summary + details} />
-    </Callout>
-  )
+  return <Message tone={error !== undefined || stuck.length > 0 ? 'warn' : 'info'} value={summary + details} />
 }
 
 function DrainDialog({ id, close }: DialogProps) {

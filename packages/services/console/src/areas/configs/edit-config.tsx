@@ -3,10 +3,10 @@ import { useState } from 'preact/hooks'
 import {
   ActDialog,
   api,
-  Callout,
   Checkbox,
   commandLine,
   Facts,
+  Message,
   notify,
   path,
   Select,
@@ -75,9 +75,7 @@ export function EditConfig({ owner, config, onClose }: Props) {
           }}
         />
         {effects.map(({ text, isHarmful }) => (
-          <Callout key={text} tone={isHarmful ? 'warn' : 'info'}>
-            <Sentence value={text} />
-          </Callout>
+          <Message key={text} tone={isHarmful ? 'warn' : 'info'} value={text} />
         ))}
       </div>
     </ActDialog>

@@ -97,9 +97,7 @@ const columns: readonly Column<ConfigRow>[] = [
     kind: 'wide',
     cell: ({ key, doc }) => (
       <>
-        <strong>
-          <Text value={key} />
-        </strong>
+        <Text strong value={key} />
         <small>
           <Text value={doc} />
         </small>

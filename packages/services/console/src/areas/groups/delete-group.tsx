@@ -1,8 +1,18 @@
 import type { GroupResponse, GroupPartition, OffsetsMovedResponse } from '@gregor/console-api/responses'
-import { ActDialog, api, type Column, commandLine, navigate, notify, Table, Text, withQuery } from '../../ui/index.ts'
+import {
+  ActDialog,
+  api,
+  type Column,
+  commandLine,
+  Count,
+  navigate,
+  notify,
+  Table,
+  Text,
+  withQuery
+} from '../../ui/index.ts'
 import { applyMoves, StopFirst } from './move-dialog.tsx'
 import { partitionName } from './offsets.ts'
-import { Count } from './words.tsx'
 
 const columnsOf = (isShare: boolean): readonly Column<GroupPartition>[] => [
   { title: 'Partition', cell: (row) => <Text value={partitionName(row)} /> },

@@ -8,7 +8,7 @@ import {
   Page,
   path,
   SearchedTable,
-  Text,
+  TextLink,
   useResource
 } from '../../ui/index.ts'
 import { Incomplete } from './incomplete.tsx'
@@ -20,11 +20,7 @@ const columns: readonly Column<GroupRow>[] = [
   {
     title: 'Group',
     sortBy: ({ id }) => id,
-    cell: ({ id }) => (
-      <a href={path`#/groups/${id}`}>
-        <Text value={id || '(no name)'} />
-      </a>
-    )
+    cell: ({ id }) => <TextLink href={path`#/groups/${id}`} value={id || '(no name)'} />
   },
   {
     title: 'State',

@@ -1,6 +1,7 @@
 import type { GroupResponse } from '@gregor/console-api/responses'
 import {
   Callout,
+  Count,
   countText,
   DialogButton,
   Facts,
@@ -26,7 +27,7 @@ import { Members } from './members.tsx'
 import { MoveOffsets } from './move-offsets.tsx'
 import { Partitions } from './partitions.tsx'
 import { Deliveries } from './share.tsx'
-import { Behind, Count, GroupState } from './words.tsx'
+import { Behind, GroupState } from './words.tsx'
 
 const ShareConfigs = ({ group }: { readonly group: GroupResponse }) => (
   <Configs type="group" name={group.id} keys={/^(?:share|errors)\./} />
@@ -74,11 +75,10 @@ function Actions({ group }: { readonly group: GroupResponse }) {
   const { denied } = group
   return (
     <>
-      <DialogButton changes denied={denied.move} dialog={(close) => <MoveOffsets group={group} onClose={close} />}>
+      <DialogButton denied={denied.move} dialog={(close) => <MoveOffsets group={group} onClose={close} />}>
         Move offsets
       </DialogButton>
       <DialogButton
-        changes
         kind="danger"
         denied={denied.delete}
         dialog={(close) => <DeleteGroup group={group} onClose={close} />}

@@ -1,6 +1,5 @@
 import type { GroupResponse, GroupMemberRow } from '@gregor/console-api/responses'
-import { Ago, type Column, countText, Empty, Table, Text } from '../../ui/index.ts'
-import { Dash } from './words.tsx'
+import { Ago, type Column, countText, Dash, Empty, Table, Text } from '../../ui/index.ts'
 
 export function Members({ group }: { readonly group: GroupResponse }) {
   const lags = new Map<string | null, bigint>()
@@ -30,9 +29,7 @@ export function Members({ group }: { readonly group: GroupResponse }) {
 function Client({ id, clientId, instanceId }: GroupMemberRow) {
   return (
     <>
-      <strong>
-        <Text value={clientId} />
-      </strong>
+      <Text strong value={clientId} />
       {instanceId !== null && (
         <small>
           Instance <Text value={instanceId} />

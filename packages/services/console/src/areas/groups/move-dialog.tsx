@@ -11,7 +11,9 @@ import {
   Badge,
   Callout,
   type Column,
+  Count,
   countText,
+  Dash,
   notify,
   plural,
   Previewed,
@@ -22,7 +24,6 @@ import {
   withQuery
 } from '../../ui/index.ts'
 import { effectText, exactCommands, partitionName } from './offsets.ts'
-import { Count, Dash } from './words.tsx'
 
 /** `isShare` sets the type of the group if the group does not exist yet. */
 export function applyMoves(

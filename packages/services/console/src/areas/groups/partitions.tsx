@@ -1,10 +1,22 @@
 import type { GroupResponse, GroupMemberRow, GroupPartition } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
-import { Button, type Column, countText, Empty, path, Table, Text, withQuery } from '../../ui/index.ts'
+import {
+  Button,
+  type Column,
+  Count,
+  countText,
+  Dash,
+  Empty,
+  path,
+  Table,
+  Text,
+  TextLink,
+  withQuery
+} from '../../ui/index.ts'
 import { MoveOffsets } from './move-offsets.tsx'
 import { partitionName } from './offsets.ts'
 import { PartitionStory, Waiting } from './share.tsx'
-import { Count, Dash, lagColumns } from './words.tsx'
+import { lagColumns } from './words.tsx'
 
 export function Partitions({ group }: { readonly group: GroupResponse }) {
   const moved = useSignal<GroupPartition | undefined>(undefined)
@@ -30,11 +42,7 @@ export function Partitions({ group }: { readonly group: GroupResponse }) {
     {
       title: 'Partition',
       sortBy: partitionName,
-      cell: (row) => (
-        <a href={nextRecords(row)}>
-          <Text value={partitionName(row)} />
-        </a>
-      )
+      cell: (row) => <TextLink href={nextRecords(row)} value={partitionName(row)} />
     },
     ...first,
     {

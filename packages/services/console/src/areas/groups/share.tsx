@@ -1,6 +1,17 @@
 import type { DeliveryCounts, PartitionDeliveries, ShareGroupFacts } from '@gregor/console-api/responses'
-import { Badge, Callout, countText, Facts, path, Sentence, Text, timeText, withQuery } from '../../ui/index.ts'
-import { Dash } from './words.tsx'
+import {
+  Badge,
+  Callout,
+  countText,
+  Dash,
+  Facts,
+  Message,
+  path,
+  Sentence,
+  Text,
+  timeText,
+  withQuery
+} from '../../ui/index.ts'
 
 const states = Object.entries({
   acquired: 'In flight',
@@ -26,11 +37,7 @@ export function Deliveries({ partitions, missing, deadLetters }: ShareGroupFacts
           <strong>These figures may be too low.</strong> <Sentence value={missing.join('\n')} />
         </Callout>
       )}
-      {deadLetters?.fault != null && (
-        <Callout tone="warn">
-          <Sentence value={deadLetters.fault} />
-        </Callout>
-      )}
+      {deadLetters?.fault != null && <Message tone="warn" value={deadLetters.fault} />}
       {deadLetters?.areCopies === false && (
         <Callout>
           <strong>Records are not copied to the dead-letter topic.</strong> A dead letter only refers to the original
@@ -89,9 +96,7 @@ export function PartitionStory(props: PartitionDeliveries & { readonly label?: s
         <WithTimes text={record.details.join(' ')} />
       </p>
       {findings.map((finding) => (
-        <Callout key={finding} tone="warn">
-          <Sentence value={finding} />
-        </Callout>
+        <Message key={finding} tone="warn" value={finding} />
       ))}
     </div>
   )

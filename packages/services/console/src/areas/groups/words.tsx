@@ -1,4 +1,4 @@
-import { countText, durationText, Status, type Tone } from '../../ui/index.ts'
+import { Count, countText, Dash, durationText, Status, type Tone } from '../../ui/index.ts'
 
 const states: Readonly<Record<string, readonly [Tone, string]>> = {
   Stable: ['ok', 'Stable'],
@@ -12,12 +12,6 @@ const states: Readonly<Record<string, readonly [Tone, string]>> = {
 export function GroupState({ state }: { readonly state: string }) {
   const [tone, words] = states[state] ?? ['neutral', state]
   return <Status tone={tone}>{words}</Status>
-}
-
-export const Dash = () => <span class="muted">–</span>
-
-export function Count({ value }: { readonly value: string | null }) {
-  return value === null ? <Dash /> : <>{countText(value)}</>
 }
 
 interface BehindProps {

@@ -14,6 +14,7 @@ import {
   useResource,
   useSettled
 } from '../../ui/index.ts'
+import { partitionName } from '../groups/offsets.ts'
 
 type PartitionRef = Pick<ReassignmentRow, 'topic' | 'partition'>
 type Brokers = readonly number[]
@@ -22,8 +23,6 @@ interface DialogProps {
   readonly bootstrap: string
   readonly close: () => void
 }
-
-export const nameOf = ({ topic, partition }: PartitionRef): string => `${topic}-${partition}`
 
 const brokersText = (ids: Brokers): string => `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}`
 
@@ -57,12 +56,12 @@ export function MoveDialog({ bootstrap, close }: DialogProps) {
   })
   async function move(): Promise<void> {
     await moveTo(place, after)
-    notify(`${nameOf(place)} is moving to ${brokersText(after)}.`, { undo: () => moveTo(place, before) })
+    notify(`${partitionName(place)} is moving to ${brokersText(after)}.`, { undo: () => moveTo(place, before) })
   }
   return (
     <ActDialog
       title="Move a partition"
-      act={data ? `Move ${nameOf(place)}` : 'Move'}
+      act={data ? `Move ${partitionName(place)}` : 'Move'}
       command={commandOf(place, after, bootstrap, '--execute --additional')}
       disabled={after.length === 0 || after.join() === before.join()}
       onAct={move}
@@ -112,8 +111,8 @@ function BrokerChoice(props: { placement: PlacementResponse; chosen: Brokers; on
 }
 
 export function CancelDialog({ move, bootstrap, close }: DialogProps & { readonly move: ReassignmentRow }) {
-  const act = `Stop moving ${nameOf(move)}`
-  const stays = `${nameOf(move)} stays on ${brokersText(move.original)}.`
+  const act = `Stop moving ${partitionName(move)}`
+  const stays = `${partitionName(move)} stays on ${brokersText(move.original)}.`
   async function cancel(): Promise<void> {
     await api.delete(reassignmentPath(move))
     notify(stays, { undo: () => moveTo(move, move.target) })

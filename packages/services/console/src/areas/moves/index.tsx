@@ -14,12 +14,13 @@ import {
   sizeText,
   Status,
   Table,
-  Text,
+  TextLink,
   useResource,
   type Column,
   type Pages
 } from '../../ui/index.ts'
-import { CancelDialog, MoveDialog, nameOf } from './dialogs.tsx'
+import { partitionName } from '../groups/offsets.ts'
+import { CancelDialog, MoveDialog } from './dialogs.tsx'
 
 export const pages: Pages = { '/reassignments': Reassignments }
 
@@ -28,7 +29,6 @@ function Reassignments() {
   const { data } = resource
   const move = data && (
     <DialogButton
-      changes
       kind="primary"
       denied={data.denied.alter}
       dialog={(close) => <MoveDialog bootstrap={data.bootstrap} close={close} />}
@@ -44,7 +44,7 @@ function Reassignments() {
             label="Moving partitions"
             columns={columnsOf(response)}
             rows={response.moving}
-            rowKey={nameOf}
+            rowKey={partitionName}
             empty={<NoMoves />}
           />
         )}
@@ -68,11 +68,9 @@ function NoMoves() {
 const columnsOf = ({ denied, bootstrap }: ReassignmentsResponse): readonly Column<ReassignmentRow>[] => [
   {
     title: 'Partition',
-    sortBy: nameOf,
+    sortBy: partitionName,
     cell: (move) => (
-      <a href={path`#/topics/${move.topic}/partitions?why=${move.partition}`}>
-        <Text value={nameOf(move)} />
-      </a>
+      <TextLink href={path`#/topics/${move.topic}/partitions?why=${move.partition}`} value={partitionName(move)} />
     )
   },
   { title: 'From brokers', cell: ({ original }) => original.join(', ') },
@@ -103,8 +101,7 @@ const columnsOf = ({ denied, bootstrap }: ReassignmentsResponse): readonly Colum
     cell: (move) => (
       <DialogButton
         small
-        changes
-        label={`Stop moving ${nameOf(move)}`}
+        label={`Stop moving ${partitionName(move)}`}
         denied={denied.alter}
         dialog={(close) => <CancelDialog move={move} bootstrap={bootstrap} close={close} />}
       >

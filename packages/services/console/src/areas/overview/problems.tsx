@@ -1,6 +1,6 @@
 import { capitalized, sentence } from '@gregor/base/format'
 import type { ClusterFinding } from '@gregor/console-api/responses'
-import { Badge, countText, Icon, path, Sentence, Text, Time } from '../../ui/index.ts'
+import { Badge, countText, Icon, path, Sentence, Text, TextLink, Time } from '../../ui/index.ts'
 
 export function Findings({
   label,
@@ -50,9 +50,7 @@ function Finding({ finding }: { readonly finding: ClusterFinding }) {
         {listed.length > 0 && (
           <p class="row problem-subjects">
             {listed.map(({ href, words }) => (
-              <a key={href} href={href}>
-                <Text mono value={words} />
-              </a>
+              <TextLink key={href} href={href} mono value={words} />
             ))}
             {moreSubjects > 0 && <small>and {countText(moreSubjects)} more</small>}
           </p>

@@ -21,7 +21,6 @@ export function VoteButton(props: VoteProps) {
   return (
     <DialogButton
       small
-      changes
       label={`${words} ${props.member.id}`}
       denied={props.quorum.denied.alter}
       off={whyNot(props)}

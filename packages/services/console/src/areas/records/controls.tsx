@@ -2,6 +2,7 @@ import type { TopicSummary } from '@gregor/console-api/responses'
 import { useSignal, type Signal } from '@preact/signals'
 import { useLayoutEffect } from 'preact/hooks'
 import {
+  bound,
   Button,
   Checkbox,
   nowMs,
@@ -83,12 +84,7 @@ export function Controls({ topic, view }: { readonly topic: TopicSummary; readon
         </div>
       </div>
       <div class="toolbar">
-        <SearchField
-          label="Filter"
-          placeholder="Filter: text, field.path = value, /pattern/"
-          value={search.value}
-          onChange={(text) => (search.value = text)}
-        />
+        <SearchField label="Filter" placeholder="Filter: text, field.path = value, /pattern/" {...bound(search)} />
         <Select hideLabel label="Where to search" options={scopes} {...field('scope')} />
         <Button submit>Search</Button>
         <Button
@@ -129,8 +125,7 @@ function PlaceField({
         numeric={from === 'offset'}
         placeholder={from === 'time' ? '15 min ago' : ''}
         error={problem || undefined}
-        value={place.value}
-        onChange={(text) => (place.value = text)}
+        {...bound(place)}
       />
     </div>
   )
@@ -139,18 +134,9 @@ function PlaceField({
 function Options({ topic, view }: { readonly topic: string; readonly view: View }) {
   return (
     <div class="toolbar options">
-      {(['key', 'value'] as const).map((side) => {
-        const choice = readAs(topic, side)
-        return (
-          <Select
-            key={side}
-            label={`Read ${side}s as`}
-            options={formats}
-            value={choice.value}
-            onChange={(format) => (choice.value = format)}
-          />
-        )
-      })}
+      {(['key', 'value'] as const).map((side) => (
+        <Select key={side} label={`Read ${side}s as`} options={formats} {...bound(readAs(topic, side))} />
+      ))}
       <Checkbox
         label="Include uncommitted and aborted records"
         value={view.uncommitted !== ''}

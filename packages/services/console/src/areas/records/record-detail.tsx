@@ -129,7 +129,6 @@ function Actions({
     <div class="row">
       <DialogButton
         small
-        changes
         off={draft === null ? 'The record is too large for the form. Select it and resend it instead' : undefined}
         dialog={(close) => draft && <WriteRecord topic={topic} draft={draft} onClose={close} />}
       >

@@ -5,15 +5,14 @@ import {
   type ApiError,
   Badge,
   Button,
-  Callout,
   Checkbox,
   type Column,
   countText,
   currentPath,
   DialogButton,
+  Message,
   plural,
   query,
-  Sentence,
   Table,
   Time,
   timeZone,
@@ -140,7 +139,6 @@ function Selection({
       </Button>
       <DialogButton
         small
-        changes
         kind="primary"
         dialog={(close) => <Resend topic={topic} records={chosen} onLeft={select} onClose={close} />}
       >
@@ -153,15 +151,9 @@ function Selection({
 export function Notes({ notes, error }: { readonly notes: readonly string[]; readonly error?: ApiError | undefined }) {
   return (
     <>
-      {error && (
-        <Callout tone="bad">
-          <Sentence value={error.message} />
-        </Callout>
-      )}
+      {error && <Message tone="bad" value={error.message} />}
       {notes.map((note) => (
-        <Callout key={note} tone="warn">
-          <Sentence value={note} />
-        </Callout>
+        <Message key={note} tone="warn" value={note} />
       ))}
     </>
   )

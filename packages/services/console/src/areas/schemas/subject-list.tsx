@@ -12,6 +12,7 @@ import {
   query,
   SearchedTable,
   Text,
+  TextLink,
   useResource,
   useSettled
 } from '../../ui/index.ts'
@@ -25,10 +26,7 @@ const columns: readonly Column<SubjectRow>[] = [
     sortBy: ({ subject }) => subject,
     cell: ({ subject, deleted }) => (
       <>
-        <a href={path`#/schemas/${subject}`}>
-          <Text value={subject} />
-        </a>{' '}
-        {deleted && <Badge tone="warn">deleted</Badge>}
+        <TextLink href={path`#/schemas/${subject}`} value={subject} /> {deleted && <Badge tone="warn">deleted</Badge>}
       </>
     )
   },
@@ -47,14 +45,10 @@ export function SubjectList() {
   const { data } = resource
   const actions = data && (
     <>
-      <DialogButton
-        changes
-        denied={data.denied.configure}
-        dialog={(close) => <ChangeLevel own={data.level} onClose={close} />}
-      >
+      <DialogButton denied={data.denied.configure} dialog={(close) => <ChangeLevel own={data.level} onClose={close} />}>
         Default compatibility
       </DialogButton>
-      <DialogButton changes kind="primary" icon="plus" dialog={(close) => <Register onClose={close} />}>
+      <DialogButton kind="primary" icon="plus" dialog={(close) => <Register onClose={close} />}>
         Register schema
       </DialogButton>
     </>

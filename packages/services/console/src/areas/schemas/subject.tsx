@@ -7,7 +7,7 @@ import {
   Page,
   type PageProps,
   path,
-  Text,
+  TextLink,
   useResource,
   withQuery
 } from '../../ui/index.ts'
@@ -38,14 +38,12 @@ function Actions({ subject, latest, ownLevel, deleted, denied }: SubjectResponse
   return (
     <>
       <DialogButton
-        changes
         denied={denied.configure}
         dialog={(close) => <ChangeLevel subject={subject} own={ownLevel} onClose={close} />}
       >
         Compatibility
       </DialogButton>
       <DialogButton
-        changes
         kind="danger"
         denied={denied.delete}
         dialog={(close) => <DeleteSchema subject={subject} permanent={deleted} isAll onClose={close} />}
@@ -53,7 +51,6 @@ function Actions({ subject, latest, ownLevel, deleted, denied }: SubjectResponse
         {deleted ? 'Purge subject' : 'Delete subject'}
       </DialogButton>
       <DialogButton
-        changes
         kind="primary"
         icon="plus"
         denied={denied.register}
@@ -84,12 +81,7 @@ function Summary({ latest, level, ownLevel, mode, topic, deleted }: SubjectRespo
             </>
           ),
           Mode: mode === 'READWRITE' ? undefined : mode,
-          Topic:
-            topic === null ? undefined : (
-              <a href={path`#/topics/${topic}`}>
-                <Text value={topic} />
-              </a>
-            )
+          Topic: topic === null ? undefined : <TextLink href={path`#/topics/${topic}`} value={topic} />
         }}
       />
     </>

@@ -50,7 +50,6 @@ export function Version({ of: { subject, versions, latest, denied } }: { readonl
           {resource.data && <CopyButton label="Copy schema" text={resource.data.schema} />}
           <DialogButton
             small
-            changes
             denied={denied.delete}
             dialog={(close) => (
               <DeleteSchema

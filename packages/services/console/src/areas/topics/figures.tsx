@@ -1,7 +1,8 @@
-import type { TopicFigures, TopicHealth } from '@gregor/console-api/responses'
-import { Ago, countText, path, roughCountText, sizeText, Status, Text, type Tone } from '../../ui/index.ts'
+import type { PartitionHealth } from '@gregor/admin/health'
+import type { TopicFigures } from '@gregor/console-api/responses'
+import { Ago, Dash, path, roughCountText, sizeText, Status, TextLink, type Tone } from '../../ui/index.ts'
 
-const healths: Readonly<Record<TopicHealth, readonly [Tone, string]>> = {
+const healths: Readonly<Record<PartitionHealth, readonly [Tone, string]>> = {
   inSync: ['ok', 'In sync'],
   underReplicated: ['warn', 'Under-replicated'],
   underMinIsr: ['bad', 'Rejects writes'],
@@ -9,17 +10,12 @@ const healths: Readonly<Record<TopicHealth, readonly [Tone, string]>> = {
 }
 
 /** Sorts the worst first. */
-export const healthRank = (health: TopicHealth): number => -Object.keys(healths).indexOf(health)
+export const healthRank = (health: PartitionHealth): number => -Object.keys(healths).indexOf(health)
 
-export function Health({ health }: { readonly health: TopicHealth }) {
+export function Health({ health }: { readonly health: PartitionHealth }) {
   const [tone, words] = healths[health]
   return <Status tone={tone}>{words}</Status>
 }
-
-export const Unknown = () => <span class="muted">–</span>
-
-export const Count = ({ count }: { readonly count: string | null | undefined }) =>
-  count == null ? <Unknown /> : <>{countText(count)}</>
 
 export function Size({
   bytes,
@@ -34,7 +30,7 @@ export function Size({
         missing permission: Describe
       </span>
     )
-  return bytes == null ? <Unknown /> : <>{sizeText(bytes)}</>
+  return bytes == null ? <Dash /> : <>{sizeText(bytes)}</>
 }
 
 interface Props {
@@ -43,25 +39,23 @@ interface Props {
 
 export function Rate({ figures }: Props) {
   const rate = figures?.recordsPerSecond
-  return rate == null ? <Unknown /> : <span class={rate === 0 ? 'muted' : undefined}>{roughCountText(rate)}</span>
+  return rate == null ? <Dash /> : <span class={rate === 0 ? 'muted' : undefined}>{roughCountText(rate)}</span>
 }
 
 export function LastWrite({ figures }: Props) {
   const ms = figures?.lastWriteMs
-  if (ms == null) return <Unknown />
+  if (ms == null) return <Dash />
   return ms < 0 ? <span class="muted">no records</span> : <Ago ms={ms} />
 }
 
 export function Readers({ figures, max }: Props & { readonly max: number }) {
   const groups = figures?.groups
-  if (groups == null) return <Unknown />
+  if (groups == null) return <Dash />
   if (groups.length === 0) return <span class="muted">none</span>
   return (
     <span class="row readers">
       {groups.slice(0, max).map(({ group }) => (
-        <a key={group} href={path`#/groups/${group}`}>
-          <Text value={group} />
-        </a>
+        <TextLink key={group} href={path`#/groups/${group}`} value={group} />
       ))}
       {groups.length > max && <span class="muted nowrap">+{groups.length - max} more</span>}
     </span>

@@ -3,7 +3,9 @@ import {
   Badge,
   Button,
   type Column,
+  Count,
   countText,
+  Dash,
   DialogButton,
   Loaded,
   path,
@@ -15,7 +17,7 @@ import {
   useResource
 } from '../../ui/index.ts'
 import { AddPartitions, DeleteRecords } from './change-topic.tsx'
-import { Count, Health, healthRank, Size, Unknown } from './figures.tsx'
+import { Health, healthRank, Size } from './figures.tsx'
 import { Why } from './why.tsx'
 
 export function Partitions({ topic }: { readonly topic: TopicSummary }) {
@@ -51,18 +53,13 @@ function Toolbar(props: { readonly topic: TopicSummary; readonly partitions: rea
       </span>
       <div class="actions push">
         <DialogButton
-          changes
           denied={topic.denied.delete}
           off={off}
           dialog={(close) => <DeleteRecords {...props} onClose={close} />}
         >
           Delete records
         </DialogButton>
-        <DialogButton
-          changes
-          denied={topic.denied.grow}
-          dialog={(close) => <AddPartitions topic={topic} onClose={close} />}
-        >
+        <DialogButton denied={topic.denied.grow} dialog={(close) => <AddPartitions topic={topic} onClose={close} />}>
           Add partitions
         </DialogButton>
       </div>
@@ -90,11 +87,11 @@ function columnsOf(topic: string, denied: TopicPartitions['denied']): Column<Top
     {
       title: 'Leader',
       sortBy: ({ leader }) => leader,
-      cell: ({ leader }) => (leader < 0 ? <Unknown /> : <a href={path`#/brokers/${leader}`}>Broker {leader}</a>)
+      cell: ({ leader }) => (leader < 0 ? <Dash /> : <a href={path`#/brokers/${leader}`}>Broker {leader}</a>)
     },
     { title: 'Replicas', cell: (row) => <Replicas row={row} /> },
-    { title: 'Start', kind: 'number', sortBy: ({ start }) => start, cell: ({ start }) => <Count count={start} /> },
-    { title: 'End', kind: 'number', sortBy: ({ end }) => end, cell: ({ end }) => <Count count={end} /> },
+    { title: 'Start', kind: 'number', sortBy: ({ start }) => start, cell: ({ start }) => <Count value={start} /> },
+    { title: 'End', kind: 'number', sortBy: ({ end }) => end, cell: ({ end }) => <Count value={end} /> },
     {
       title: 'Size',
       kind: 'number',

@@ -5,6 +5,7 @@ import {
   Callout,
   Checkbox,
   type Column,
+  Count,
   countText,
   DialogButton,
   Empty,
@@ -17,11 +18,11 @@ import {
   Sentence,
   setQuery,
   Table,
-  Text,
+  TextLink,
   useResource
 } from '../../ui/index.ts'
 import { CreateTopic, FirstTopic } from './create-topic.tsx'
-import { Count, Health, healthRank, LastWrite, Rate, Readers, Size } from './figures.tsx'
+import { Health, healthRank, LastWrite, Rate, Readers, Size } from './figures.tsx'
 
 /** With this many partitions or more, the leaders are polled less often. */
 const MANY_PARTITIONS = 1000
@@ -30,7 +31,6 @@ export function TopicListPage() {
   const list = useResource<TopicList>('topics', { everyMs: 5000 })
   const create = (
     <DialogButton
-      changes
       kind="primary"
       icon="plus"
       denied={list.data?.denied.create}
@@ -127,17 +127,14 @@ function columnsOf(list: TopicFiguresList | undefined): Column<TopicRow>[] {
       sortBy: (topic) => of(topic)?.groups?.[0]?.group,
       cell: (topic) => <Readers figures={of(topic)} max={1} />
     },
-    { title: 'Worst lag', kind: 'number', sortBy: lagOf, cell: (topic) => <Count count={lagOf(topic)} /> }
+    { title: 'Worst lag', kind: 'number', sortBy: lagOf, cell: (topic) => <Count value={lagOf(topic)} /> }
   ]
 }
 
 function Name({ topic: { name, isInternal } }: { readonly topic: TopicRow }) {
   return (
     <>
-      <a href={path`#/topics/${name}`}>
-        <Text value={name} />
-      </a>{' '}
-      {isInternal && <Badge>internal</Badge>}
+      <TextLink href={path`#/topics/${name}`} value={name} /> {isInternal && <Badge>internal</Badge>}
     </>
   )
 }

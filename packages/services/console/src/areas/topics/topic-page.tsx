@@ -2,15 +2,14 @@ import type { TopicFiguresList, TopicSummary, TopicTier } from '@gregor/console-
 import type { ComponentChildren } from 'preact'
 import {
   Badge,
-  Callout,
   DialogButton,
   durationText,
   Facts,
   Loaded,
+  Message,
   Page,
   path,
   plural,
-  Sentence,
   sizeText,
   Tabs,
   useResource
@@ -56,9 +55,7 @@ export function TopicPage({ name, children }: Props) {
           <>
             <Facts facts={{ State: <Health health={loaded.health} />, ...facts }} />
             {tier?.troubles.map((trouble, index) => (
-              <Callout key={index} tone="warn">
-                <Sentence value={trouble} />
-              </Callout>
+              <Message key={index} tone="warn" value={trouble} />
             ))}
             <Tabs label="Topic" tabs={tabs} />
             {children(loaded)}
@@ -80,14 +77,12 @@ function Actions({ topic, facts }: { readonly topic: TopicSummary; readonly fact
   return (
     <>
       <DialogButton
-        changes
         denied={topic.denied.delete}
         dialog={(close) => <DeleteTopic topic={topic} facts={facts} onClose={close} />}
       >
         Delete topic
       </DialogButton>
       <DialogButton
-        changes
         kind="primary"
         icon="plus"
         denied={topic.denied.write}

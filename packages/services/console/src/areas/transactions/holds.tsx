@@ -1,5 +1,5 @@
 import type { TransactionRow } from '@gregor/console-api/responses'
-import { countText, path, plural, Text } from '../../ui/index.ts'
+import { countText, path, plural, TextLink } from '../../ui/index.ts'
 
 const SHOWN_MAX = 5
 
@@ -13,11 +13,8 @@ export function Holds({ holds }: Pick<TransactionRow, 'holds'>) {
     <>
       {holds.slice(0, SHOWN_MAX).map(({ topic, partition, offset, waiting }) => (
         <p key={`${topic}-${partition}`}>
-          Consumers of{' '}
-          <a href={path`#/topics/${topic}/partitions`}>
-            <Text value={`${topic}-${partition}`} />
-          </a>{' '}
-          wait at {countText(offset)}
+          Consumers of <TextLink href={path`#/topics/${topic}/partitions`} value={`${topic}-${partition}`} /> wait at{' '}
+          {countText(offset)}
           <span class="muted"> · {plural(waiting, 'record')} held back</span>
         </p>
       ))}

@@ -58,9 +58,7 @@ const columnsOf = (abort: (row: TransactionRow) => void): readonly Column<Transa
     title: 'Transaction',
     cell: ({ id, producerId, producerEpoch }) => (
       <>
-        <strong>
-          <Text value={id ?? 'No coordinator'} />
-        </strong>
+        <Text strong value={id ?? 'No coordinator'} />
         <small>
           Producer {producerId}, epoch {producerEpoch}
         </small>

@@ -1,0 +1,28 @@
+import { type HttpRequest, json, type Method, noContent, type Route } from '@gregor/http'
+
+export const apiPath = (path: string): string => `/console/api/${path}`
+
+const jsonRoute =
+  (method: Method, options: Pick<Route, 'isReadOnly'> = {}) =>
+  (path: string, doc: string, permission: string, respond: (request: HttpRequest) => unknown): Route => ({
+    method,
+    path: apiPath(path),
+    doc,
+    permission,
+    ...options,
+    async handle(request) {
+      const result = await respond(request)
+      return result === undefined ? noContent : json(result)
+    }
+  })
+
+/** Defines a route below `/console/api/` that sends its handler's result as JSON, or status 204 if there is no result. */
+export const route = {
+  get: jsonRoute('GET'),
+  /** A POST that changes nothing, such as a preview. */
+  ask: jsonRoute('POST', { isReadOnly: true }),
+  post: jsonRoute('POST'),
+  put: jsonRoute('PUT'),
+  patch: jsonRoute('PATCH'),
+  delete: jsonRoute('DELETE')
+}
