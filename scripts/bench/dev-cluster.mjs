@@ -45,7 +45,7 @@ async function startOnce() {
     const { cpuSeconds, residentBytes } = await usageOfAll(pid)
     return {
       'until the first record, ms': readyMs,
-      'processor time, ms': cpuSeconds * 1000,
+      'CPU time, ms': cpuSeconds * 1000,
       'memory of all processes, MB': residentBytes / 1e6
     }
   } finally {

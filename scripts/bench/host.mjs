@@ -35,7 +35,7 @@ export async function runHost({ seconds }) {
       'one core, records/s': one.recordsPerSecond,
       'two cores, records/s': two.apart.recordsPerSecond,
       'two cores to one, times the records': two.apart.recordsPerSecond / one.recordsPerSecond,
-      'the same, from the processor time a record': (2 * one.cpuMicros) / two.apart.cpuMicros,
+      'the same, from the CPU time per record': (2 * one.cpuMicros) / two.apart.cpuMicros,
       'two replicas on two cores to one on one, times the records': two.copied.recordsPerSecond / one.recordsPerSecond
     })
   }

@@ -18,7 +18,7 @@ console.log(JSON.stringify({
   'first import, ms': importedMs - bare.ms,
   'until three brokers are ready, ms': readyMs - importedMs,
   'both, ms': readyMs - bare.ms,
-  'their processor time, ms': (user + system) / 1000,
+  'their CPU time, ms': (user + system) / 1000,
   'memory, MB': bytes / 1e6
 }))
 `

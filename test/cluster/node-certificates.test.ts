@@ -83,7 +83,7 @@ describe('a cluster under load', () => {
     await restartAll()
     const report = await doctor()
     expect(report).toMatch(/ok +certificates: 3 certificates/)
-    expect(report).not.toMatch(/in plaintext|in the clear/)
+    expect(report).not.toMatch(/in plaintext/)
   }, 240_000)
 
   test('logs the peers that it rejects on the inter-node port', async () => {

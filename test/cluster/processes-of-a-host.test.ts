@@ -57,7 +57,7 @@ afterAll(async () => {
 }, 60_000)
 
 async function get(path: string): Promise<{ readonly ok: boolean; readonly text: string }> {
-  const none = { ok: false, text: 'no answer' }
+  const none = { ok: false, text: 'no response' }
   const response = await fetch(`http://127.0.0.1:${adminPort}${path}`).catch(() => undefined)
   return response === undefined ? none : { ok: response.ok, text: await response.text() }
 }

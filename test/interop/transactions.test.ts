@@ -133,7 +133,7 @@ describe('after a topic is deleted and recreated', () => {
       'between transactions': 4,
       'within one that commits': 4,
       'within one that aborts': 4,
-      'deleted for good': 4
+      'deleted permanently': 4
     })
   })
 

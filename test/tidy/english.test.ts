@@ -7,7 +7,7 @@ import { repository, sourceFiles, testFiles } from '../support/sources.ts'
 /** Paraphrases that readers stumble over, each with the usual term. */
 const phrases: readonly (readonly [avoid: RegExp, use: string])[] = [
   [/\banew\b/i, 'again'],
-  [/\b(?:goes|go|went) on\b(?! (?:the|a|to the)\b)/i, 'continues'],
+  [/\b(?:goes|went) on\b(?! (?:the|a|to the)\b)/i, 'continues'],
   [/\bunder way\b/i, 'in progress'],
   [/\bmend(?:s|ed)?\b/i, 'fix'],
   [/\bcounts for\b/i, 'applies to'],
@@ -16,9 +16,10 @@ const phrases: readonly (readonly [avoid: RegExp, use: string])[] = [
   [/\bin the clear\b/i, 'in plaintext'],
   [/\bin peace\b/i, 'cleanly'],
   [/\bwhoever\b/i, 'the caller, the client or the user'],
-  [/\b(?:is|are|was|were) told\b/i, 'is notified, or is reported'],
-  [/\b(?:the|an|its|no|each|every) answers?\b/i, 'response'],
-  [/\b(?:a|each|another|next|first|last) try\b/i, 'attempt'],
+  [/\b(?:is|are|was|were) told\b(?! to\b)/i, 'is notified, or is reported'],
+  [/\b(?:the|an|its|no|each|every) answers?\b(?! is \$)/i, 'response'],
+  // Two statuses in the released JSON output of `gregor why` say "try".
+  [/\b(?:a|each|another|next|first|last) try\b(?<!status: '.*)/i, 'attempt'],
   [/\b(?:the right to|lacks? the right|rights)\b/i, 'permission'],
   [/\b(?:no|enough|free|is|of) room\b/i, 'space'],
   [/\b(?:the|a|its|this|each) folders?\b/i, 'directory'],

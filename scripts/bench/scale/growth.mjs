@@ -63,7 +63,7 @@ export function shortcomings({ steps }, points) {
   const found = steps.flatMap(({ field, label }) =>
     [
       ['Seconds', 'time'],
-      ['CpuSeconds', 'processor time']
+      ['CpuSeconds', 'CPU time']
     ].flatMap(([suffix, what]) => {
       const factor = last[`${field}${suffix}`] / Math.max(first[`${field}${suffix}`], SECONDS_MIN)
       const allowed = (COST_FACTOR_MAX / 10) * (last.size / first.size)

@@ -94,5 +94,5 @@ print(json.dumps({
     'between transactions': transactional('between'),
     'within one that commits': transactional('commits', 'commit'),
     'within one that aborts': transactional('aborts', 'abort'),
-    'deleted for good': transactional('gone', 'commit', again=False),
+    'deleted permanently': transactional('gone', 'commit', again=False),
 }))

@@ -55,10 +55,10 @@ test('a hanging log dir occupies only a few threads, and logs in other dirs keep
   time.advance(1000)
   for (const log of inA) {
     append(log, ['x'.repeat(100)])
-    append(log, ['goes on'])
+    append(log, ['continues'])
     await flushed(log)
     log.setHighWatermark(log.logEndOffset)
-    expect((await valuesOf(log)).at(-1)).toBe('2:goes on')
+    expect((await valuesOf(log)).at(-1)).toBe('2:continues')
   }
   inA[0]!.setConfig({ ...smallLog, 'segment.bytes': 150, 'retention.bytes': 100 })
   time.advance(1000)

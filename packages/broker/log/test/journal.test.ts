@@ -248,9 +248,9 @@ describe('a log that is recreated or reset', () => {
     await appendToAll(crowd, 'second')
     const { identity } = crowd[0]!
     await logs.setAsideDamaged(identity.topicId, identity.partition)
-    const anew = await logs.open(identity, smallLog)
-    append(anew, ['x'])
-    await flushed(anew)
+    const fresh = await logs.open(identity, smallLog)
+    append(fresh, ['x'])
+    await flushed(fresh)
     const again = await openCrowd(disk.crash())
     expect(await valuesOf(again.crowd[0]!)).toEqual(['0:x'])
     expect(await valuesOf(again.crowd[1]!)).toEqual(['0:first', '1:second'])

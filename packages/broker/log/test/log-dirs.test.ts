@@ -40,7 +40,7 @@ function mounts(inner: MemoryFileSystem = memoryFileSystem()) {
       failing = { dir, kinds, code }
       changes.length = 0
     },
-    mend: () => {
+    repair: () => {
       failing = undefined
     }
   }
@@ -82,7 +82,7 @@ describe('a log dir that fails', () => {
   test.each(kinds)(
     'takes all its logs offline after a failed %s (%s), while logs in other dirs keep working',
     async (kind, code) => {
-      const { disk, fail, mend, changes } = mounts()
+      const { disk, fail, repair, changes } = mounts()
       const lines: string[] = []
       const time = new ManualTime()
       const logs = await threeLogs(disk, { time, logger: recording(lines), fileIdleMs: 10 })
@@ -109,7 +109,7 @@ describe('a log dir that fails', () => {
       expect(lines.filter((line) => line.startsWith('error'))).toEqual([expect.stringContaining('"dir":"/b"')])
 
       // The disk recovers, but the broker must not use it again.
-      mend()
+      repair()
       changes.length = 0
       fail('/b', [])
       const refused = inB[0]!.appendAsLeader(batchOf(['x']), { leaderEpoch: epoch(0), origin: 'client' })
@@ -154,7 +154,7 @@ describe('a log dir that fails', () => {
   })
 
   test('is distinguished from a full one, whose logs wait for space', async () => {
-    const { disk, fail, mend } = mounts()
+    const { disk, fail, repair } = mounts()
     const time = new ManualTime()
     const logs = await threeLogs(disk, { time })
     fail('/a', ['write'], 'ENOSPC')
@@ -163,7 +163,7 @@ describe('a log dir that fails', () => {
     await Promise.all([flushed(logOf(logs, 1)), turns()])
     expect(logOf(logs, 0)).toMatchObject({ failure: undefined, flushedOffset: 1 })
     expect(logs.offlineDirs).toEqual([])
-    mend()
+    repair()
     time.advance(1000)
     await flushed(logOf(logs, 0))
     expect(await valuesOf(logOf(logs, 0))).toEqual(['0:first', '1:waits'])
@@ -219,11 +219,11 @@ describe('a log dir that fails', () => {
 
 describe('startup with a missing log dir', () => {
   async function restarted(disk: MemoryFileSystem, options: Partial<LogManagerOptions> = {}) {
-    const { fail, mend } = mounts(disk)
+    const { fail, repair } = mounts(disk)
     fail('/b', everything)
     const lines: string[] = []
     const logs = await openLogs(disk, { directories, logger: recording(lines), ...options })
-    return { logs, lines, fail, mend }
+    return { logs, lines, fail, repair }
   }
 
   async function stopped(): Promise<MemoryFileSystem> {
@@ -266,9 +266,9 @@ describe('startup with a missing log dir', () => {
   test('distrusts old copies in that dir on a later startup where another dir is missing', async () => {
     const disk = await stopped()
     const first = await restarted(disk, { metadataDirectory: '/c' })
-    const anew = await first.logs.open(partition(1), smallLog, { isNew: true })
-    append(anew, ['anew'], { inEpoch: 3 })
-    await flushed(anew)
+    const fresh = await first.logs.open(partition(1), smallLog, { isNew: true })
+    append(fresh, ['fresh'], { inEpoch: 3 })
+    await flushed(fresh)
     expect(await disk.list('/a')).toContain('orders-1')
     await first.logs.close()
     mounts(disk).fail('/a', everything)
@@ -287,7 +287,7 @@ describe('a log dir that comes back', () => {
   /** Creates orders-0 with the `old` values (by epoch) in /b, and a newer copy with other values in /a. */
   async function twoCopies(
     old: readonly (readonly [value: string, epoch: number])[],
-    anew: readonly (readonly [value: string, epoch: number])[]
+    fresh: readonly (readonly [value: string, epoch: number])[]
   ) {
     const disk = memoryFileSystem()
     const fill = async (logs: LogManager, values: typeof old): Promise<void> => {
@@ -296,10 +296,10 @@ describe('a log dir that comes back', () => {
       await logs.close()
     }
     await fill(await openLogs(disk, { directories: ['/b'] }), old)
-    const { fail, mend } = mounts(disk)
+    const { fail, repair } = mounts(disk)
     fail('/b', everything)
-    await fill(await openLogs(disk, { directories: ['/a', '/b'] }), anew)
-    mend()
+    await fill(await openLogs(disk, { directories: ['/a', '/b'] }), fresh)
+    repair()
     const lines: string[] = []
     const logs = await openLogs(disk, { directories: ['/a', '/b'], logger: recording(lines) })
     expect(logs.found).toEqual([orders])
@@ -413,8 +413,8 @@ describe('a log dir that comes back', () => {
     await (await threeLogs(disk)).close()
     const fewer = await openLogs(disk, { directories: ['/a', '/c'] })
     await expect(fewer.open(partition(1), smallLog)).rejects.toThrow('it is no longer in log.dirs')
-    const anew = await fewer.open(partition(1), smallLog, { isNew: true })
-    append(anew, ['a', 'b'], { inEpoch: 2 })
+    const fresh = await fewer.open(partition(1), smallLog, { isNew: true })
+    append(fresh, ['a', 'b'], { inEpoch: 2 })
     await fewer.close()
     const logs = await openLogs(disk, { directories })
     expect(await valuesOf(await logs.open(partition(1), smallLog))).toEqual(['0:a', '1:b'])

@@ -205,8 +205,8 @@ describe('the log manager', () => {
     expect(deleted).toEqual([expect.stringMatching(/^orders-0\.[\w-]{22}-delete$/)])
     expect((await disk.readFile('/data/recovery-point-offset-checkpoint')).toString()).toBe('0\n0\n')
 
-    const anew = await logs.open(orders, smallLog)
-    expect(anew).toMatchObject({ logEndOffset: 0, highWatermark: 0 })
+    const fresh = await logs.open(orders, smallLog)
+    expect(fresh).toMatchObject({ logEndOffset: 0, highWatermark: 0 })
     time.advance(60_000)
     for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate)
     expect((await disk.list('/data')).filter((name) => name.startsWith('orders'))).toEqual(['orders-0'])

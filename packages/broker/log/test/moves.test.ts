@@ -361,8 +361,8 @@ describe('a disk involved in a move', () => {
     await dirs.until(() => log.failure !== undefined)
     expect(log.failure).toBeInstanceOf(LogDirOfflineError)
     await dirs.pass(20)
-    const anew = await dirs.log(0, 0)
-    expect([anew.dir, (await valuesOf(anew)).length]).toEqual(['/b', 50])
+    const fresh = await dirs.log(0, 0)
+    expect([fresh.dir, (await valuesOf(fresh)).length]).toEqual(['/b', 50])
     await dirs.logs.close()
   })
 

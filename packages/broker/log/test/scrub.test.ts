@@ -241,12 +241,12 @@ describe('a damaged log', () => {
     expect(logs.get(orders.topicId, orders.partition)).toBeUndefined()
     expect(counts.get('gregor_log_repairs_total')).toBe(1)
 
-    const anew = await logs.open(orders, config)
-    expect(anew).not.toBe(log)
-    expect(anew.logEndOffset).toBe(0)
-    append(anew, ['again'])
-    await flushed(anew)
-    expect(await valuesOf(anew)).toEqual(['0:again'])
+    const fresh = await logs.open(orders, config)
+    expect(fresh).not.toBe(log)
+    expect(fresh.logEndOffset).toBe(0)
+    append(fresh, ['again'])
+    await flushed(fresh)
+    expect(await valuesOf(fresh)).toEqual(['0:again'])
     expect(await disk.readFile(`${aside}/00000000000000000000.log`)).toEqual(content)
 
     await logs.close()

@@ -234,7 +234,7 @@ describe('a full disk', () => {
     await pass(time)
     expect(log.logStartOffset).toBeGreaterThan(0)
     await flushed(log)
-    append(log, ['goes on'])
+    append(log, ['continues'])
     await flushed(log)
   })
 

@@ -278,7 +278,7 @@ export class Balancer {
       accepted--
       this.#ledger.end(keyOf(partition))
       const error =
-        outcome === undefined ? 'no answer' : (outcome.errorMessage ?? errorInfo(outcome.errorCode ?? 0).name)
+        outcome === undefined ? 'no response' : (outcome.errorMessage ?? errorInfo(outcome.errorCode ?? 0).name)
       this.#options.logger.warn(
         { topic: partition.topic, partition: partition.partition, error },
         'a replica move was rejected'

@@ -158,7 +158,7 @@ export class MarkerWriter {
       const codeOf = responseCodes(response)
       for (const item of items) this.completions.add(() => this.answered(item, codeOf(item)))
     } catch (error) {
-      this.options.onFailure('no answer')
+      this.options.onFailure('no response')
       this.options.logger.debug({ broker, err: asError(error) }, 'A broker did not respond to transaction markers')
       for (const item of items) this.strand(item)
     } finally {

@@ -21,8 +21,8 @@ test('after a power cut a topic keeps its records, and a later topic with the sa
     if (index < created) continue
     for (const fate of EXTREMES) {
       const content = model.survivors(fate)
-      const anew = await openLogs(diskOf(content))
-      expect(await valuesOf(await anew.open(later, smallLog))).toEqual([])
+      const fresh = await openLogs(diskOf(content))
+      expect(await valuesOf(await fresh.open(later, smallLog))).toEqual([])
       if (index < durable) continue
       const again = await openLogs(diskOf(content))
       expect(await valuesOf(await again.open(orders, smallLog))).toEqual(['0:of the first topic'])

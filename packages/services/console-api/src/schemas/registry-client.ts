@@ -17,15 +17,15 @@ export class RegistryClient {
     this.#request = request
   }
 
-  ask<HttpResponse>(method: Method, url: string, body?: object): Promise<HttpResponse> {
+  ask<Body>(method: Method, url: string, body?: object): Promise<Body> {
     const { signal } = this.#request
     return askHere(this.#request, { method, url, headers, signal, body: JSON.stringify(body) ?? '' })
   }
 
   /** Returns undefined for a 404 response. */
-  async find<HttpResponse>(method: Method, url: string, body?: object): Promise<HttpResponse | undefined> {
+  async find<Body>(method: Method, url: string, body?: object): Promise<Body | undefined> {
     try {
-      return await this.ask<HttpResponse>(method, url, body)
+      return await this.ask<Body>(method, url, body)
     } catch (error) {
       if (error instanceof HttpError && error.status === 404) return undefined
       throw error

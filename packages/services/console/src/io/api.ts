@@ -34,22 +34,22 @@ async function open(method: string, path: string, body?: unknown, abort?: AbortS
   throw new ApiError(response.status, message ?? `The request failed with status ${response.status}.`)
 }
 
-async function call<HttpResponse>(...request: Parameters<typeof open>): Promise<HttpResponse> {
+async function call<Body>(...request: Parameters<typeof open>): Promise<Body> {
   const text = await (await open(...request)).text()
-  return (text === '' ? undefined : JSON.parse(text)) as HttpResponse
+  return (text === '' ? undefined : JSON.parse(text)) as Body
 }
 
 const change =
   (method: string) =>
-  <HttpResponse = void>(path: string, body?: unknown): Promise<HttpResponse> =>
-    call<HttpResponse>(method, path, body).finally(() => changes.value++)
+  <Body = void>(path: string, body?: unknown): Promise<Body> =>
+    call<Body>(method, path, body).finally(() => changes.value++)
 
 /** A path either starts with `/admin/v1/`, or is relative to `/console/api/`. */
 export const api = {
   open,
-  get: <HttpResponse>(path: string, abort?: AbortSignal): Promise<HttpResponse> => call('GET', path, undefined, abort),
+  get: <Body>(path: string, abort?: AbortSignal): Promise<Body> => call('GET', path, undefined, abort),
   /** A POST that changes nothing, such as a preview. */
-  ask: <HttpResponse>(path: string, body: unknown, abort?: AbortSignal): Promise<HttpResponse> =>
+  ask: <Body>(path: string, body: unknown, abort?: AbortSignal): Promise<Body> =>
     call('POST', path, body, abort),
   post: change('POST'),
   put: change('PUT'),

@@ -3,7 +3,7 @@ import { useRef } from 'preact/hooks'
 import { type Resource, useResource, useSettled } from './resource.tsx'
 import { Message } from './status.tsx'
 
-export interface Preview<HttpResponse> extends Pick<Resource<HttpResponse>, 'data' | 'error'> {
+export interface Preview<Body> extends Pick<Resource<Body>, 'data' | 'error'> {
   readonly isAsked: boolean
   /** True if `data` is the response for the form's current values. */
   readonly isCurrent: boolean
@@ -13,28 +13,28 @@ export interface Preview<HttpResponse> extends Pick<Resource<HttpResponse>, 'dat
  * Requests a preview as the user types. The previous response stays until the next one arrives, so that the layout does
  * not jump. Sends no request if `body` is undefined.
  */
-export function usePreview<HttpResponse>(path: string, body: object | undefined): Preview<HttpResponse> {
+export function usePreview<Body>(path: string, body: object | undefined): Preview<Body> {
   const typed = body && JSON.stringify(body)
   const settled = useSettled(typed)
-  const resource = useResource<HttpResponse>(settled && path, { everyMs: 0, body: settled && JSON.parse(settled) })
-  const shown = useRef<Pick<Preview<HttpResponse>, 'data' | 'error'>>({})
+  const resource = useResource<Body>(settled && path, { everyMs: 0, body: settled && JSON.parse(settled) })
+  const shown = useRef<Pick<Preview<Body>, 'data' | 'error'>>({})
   if (body === undefined) shown.current = {}
   else if ((resource.data ?? resource.error) !== undefined) shown.current = resource
   const isCurrent = typed === settled && resource.data !== undefined && resource.error === undefined
   return { ...shown.current, isAsked: body !== undefined, isCurrent }
 }
 
-interface PreviewedProps<HttpResponse> {
-  readonly preview: Preview<HttpResponse>
+interface PreviewedProps<Body> {
+  readonly preview: Preview<Body>
   readonly idle?: string
-  readonly children: (data: HttpResponse) => ComponentChildren
+  readonly children: (data: Body) => ComponentChildren
 }
 
-export function Previewed<HttpResponse>({
+export function Previewed<Body>({
   preview: { data, error, isAsked, isCurrent },
   idle,
   children
-}: PreviewedProps<HttpResponse>) {
+}: PreviewedProps<Body>) {
   if (!isAsked) return idle === undefined ? null : <p class="muted">{idle}</p>
   if (error !== undefined) return <Message tone="bad" value={error.message} />
   return (

@@ -10,14 +10,14 @@ import { Empty } from './page.tsx'
 import { Sentence } from './text.tsx'
 import { Ago } from './time.tsx'
 
-interface Reading<HttpResponse> {
+interface Reading<Body> {
   /** The latest response. It is kept if a later request fails. */
-  readonly data?: HttpResponse
+  readonly data?: Body
   readonly error?: ApiError
   readonly readAtMs?: number
 }
 
-export interface Resource<HttpResponse> extends Reading<HttpResponse> {
+export interface Resource<Body> extends Reading<Body> {
   readonly isStale: boolean
   readonly reload: () => void
 }
@@ -41,13 +41,13 @@ function handOver(path: string, reading: Reading<unknown>): void {
 }
 
 /** Reads a path under `/console/api/` and polls it. Does nothing if `path` is undefined. */
-export function useResource<HttpResponse>(
+export function useResource<Body>(
   path: string | undefined,
   options: ResourceOptions = {}
-): Resource<HttpResponse> {
+): Resource<Body> {
   const { everyMs = 3000, body } = options
   const reading = useMemo(
-    () => signal((handedOver.get(path) ?? {}) as Reading<HttpResponse>),
+    () => signal((handedOver.get(path) ?? {}) as Reading<Body>),
     [path, JSON.stringify(body)]
   )
   const isLate = useMemo(
@@ -60,8 +60,8 @@ export function useResource<HttpResponse>(
     polling.current = poll(async (abort) => {
       try {
         const data = await (body === undefined
-          ? api.get<HttpResponse>(path, abort)
-          : api.ask<HttpResponse>(path, body, abort))
+          ? api.get<Body>(path, abort)
+          : api.ask<Body>(path, body, abort))
         reading.value = { data, readAtMs: nowMs() }
         return true
       } catch (thrown) {
@@ -87,13 +87,13 @@ export function useResource<HttpResponse>(
 
 const isFinal = ({ status }: ApiError): boolean => status === 403 || status === 404
 
-interface LoadedProps<HttpResponse> {
-  readonly resource: Resource<HttpResponse>
-  readonly children: (data: HttpResponse) => ComponentChildren
+interface LoadedProps<Body> {
+  readonly resource: Resource<Body>
+  readonly children: (data: Body) => ComponentChildren
 }
 
 /** Shows the data, a loading state or an error. Stale data is greyed out and labelled with its age. */
-export function Loaded<HttpResponse>({ resource, children }: LoadedProps<HttpResponse>) {
+export function Loaded<Body>({ resource, children }: LoadedProps<Body>) {
   const { data, error, isStale, readAtMs = 0, reload } = resource
   if (data === undefined) return error === undefined ? <Loading /> : <Failure error={error} retry={reload} />
   return (

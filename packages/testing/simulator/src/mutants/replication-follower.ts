@@ -10,7 +10,7 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     violates: ['P12', 'P13']
   },
   {
-    name: 'damaged-replica-begins-anew-uncounted',
+    name: 'damaged-replica-recreated-uncounted',
     in: 'mayStartEmpty',
     find: 'damaged?.withdrawnIn === undefined || leaderEpoch < damaged.withdrawnIn',
     replace: 'damaged === undefined',
@@ -23,7 +23,7 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     }
   },
   {
-    name: 'lost-log-begins-anew-uncounted',
+    name: 'lost-log-recreated-uncounted',
     in: 'open',
     find: 'logs.open(identity, settings, { isNew })',
     replace: 'logs.open(identity, settings, { isNew: true })',
