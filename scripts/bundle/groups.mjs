@@ -20,10 +20,8 @@ const core = compiled(
  */
 export const groups = [
   { name: 're2js', test: /node_modules\/re2js\//, priority: 1 },
-  // The command line parses its options with these helpers, and must not load a large chunk to do so.
-  { name: 'format', test: compiled('base/format/') },
-  // All that `gregor dev` needs before it starts brokers.
-  { name: 'address', test: compiled('base/address', 'server/dev/(?:layout|io/broker-process)') },
+  // Everything that option parsing needs, and that `gregor dev` needs before it starts brokers.
+  { name: 'basics', test: compiled('base/(?:address|format/)', 'server/dev/(?:layout|io/broker-process)') },
   // Used by brokers, their threads and the commands. The schema workers share the Protobuf reader with gRPC.
   { name: 'core', test: new RegExp(`${core.source}|protobufjs/minimal`) },
   // The code of a supervisor process, which starts brokers but is not one.

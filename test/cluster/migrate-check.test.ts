@@ -80,7 +80,7 @@ test(
       'group.consumer.min.heartbeat.interval.ms': '1'
     })
     const passed =
-      /check passed.* 3 topics, 101 log ends, 400 groups, (\d+) members?, 300 offsets, 200 transactional ids, 20 open transactions, 0 share partitions, 1 ACL\.(?: Another (\d+) changed)?/
+      /check passed.* 3 topics, 101 log ends, 400 groups, (\d+) members?, 300 offsets, 200 transactional ids, 20 open transactions, 0 share partitions, 1 ACL from Kafka's files on this node\.(?: Another (\d+) changed)?/
     expect(log).toMatch(passed)
     const { code, stdout } = await migrate()
     // The check may reach a member before or after its session ends.

@@ -44,9 +44,9 @@ describe('a new row', () => {
   })
   const result = { topic: 'orders', quotas: [{ client: 'a', bytesPerSecond: 5 }] }
 
-  function program(): Command {
+  async function program(): Promise<Command> {
     const gregor = gregorProgram()
-    addGeneratedCommands(gregor, [row])
+    await addGeneratedCommands(gregor, [row])
     return gregor
   }
 
@@ -55,7 +55,7 @@ describe('a new row', () => {
     const collect = (text: unknown): boolean => (output += String(text)) !== ''
     jest.spyOn(process.stdout, 'write').mockImplementation(collect)
     jest.spyOn(console, 'error').mockImplementation(collect)
-    await program().parseAsync(line.split(' '), { from: 'user' })
+    await (await program()).parseAsync(line.split(' '), { from: 'user' })
     return output
   }
 
@@ -67,12 +67,12 @@ describe('a new row', () => {
     expect(process.exitCode).toBe(2)
   })
 
-  test('appears in help, completion and the command reference', () => {
-    expect(subcommand(subcommand(program(), 'quotas'), 'set')?.helpInformation()).toMatch(
+  test('appears in help, completion and the command reference', async () => {
+    expect(subcommand(subcommand(await program(), 'quotas'), 'set')?.helpInformation()).toMatch(
       /--bytes-per-second <number> +the limit/
     )
-    expect(completionScript(program(), 'bash')).toContain('--bytes-per-second')
-    expect(commandReference(program())).toContain('`gregor quotas set <topic> [options]`')
+    expect(completionScript(await program(), 'bash')).toContain('--bytes-per-second')
+    expect(commandReference(await program())).toContain('`gregor quotas set <topic> [options]`')
   })
 
   test('gets a route that validates the input and checks the permission', async () => {

@@ -1,13 +1,15 @@
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
-import { type InputField, type Operation, routeOf, validate } from '@gregor/admin'
-import { operations as table } from '@gregor/admin/operations'
+import type { InputField, Operation } from '@gregor/admin'
 import type { Schema } from '@gregor/admin/schema'
 import type { ClusterOptions } from '../io/run.ts'
 import { adminOption, clusterCommand, collectPair, family, onCluster } from './shared.ts'
 
 /** Adds a command for each operation without a hand-written one. Path parameters are arguments, the rest options. */
-export function addGeneratedCommands(program: Command, operations: readonly Operation[] = table): void {
-  for (const operation of operations) {
+export async function addGeneratedCommands(program: Command, operations?: readonly Operation[]): Promise<void> {
+  // The admin package is large, so it is loaded only if a generated command may be needed.
+  const { routeOf } = await import('@gregor/admin')
+  for (const operation of operations ?? (await import('@gregor/admin/operations')).operations) {
+    const { fields } = routeOf(operation)
     const words = operation.name.split(' ')
     let parent = program
     for (const [index, word] of words.entries()) {
@@ -15,13 +17,13 @@ export function addGeneratedCommands(program: Command, operations: readonly Oper
       // A subcommand would hide an argument with the same name, so a command with arguments covers the operations below it.
       if (known !== undefined && known.registeredArguments.length > 0) break
       const isLast = index === words.length - 1
-      parent = known ?? (isLast ? generate(parent, word, operation) : family(parent, word, `commands for ${word}`))
+      parent =
+        known ?? (isLast ? generate(parent, word, operation, fields) : family(parent, word, `commands for ${word}`))
     }
   }
 }
 
-function generate(parent: Command, word: string, operation: Operation): Command {
-  const { fields } = routeOf(operation)
+function generate(parent: Command, word: string, operation: Operation, fields: readonly InputField[]): Command {
   const command = clusterCommand(parent, word, helpText(operation.summary))
   const inPath = fields.filter((field) => field.in === 'path')
   const flags = fields.filter((field) => field.in !== 'path')
@@ -36,6 +38,7 @@ function generate(parent: Command, word: string, operation: Operation): Command 
         ...inPath.map(({ name }, index) => [name, command.processedArgs[index] as unknown] as const),
         ...flags.map(({ name }) => [name, options[name]] as const)
       ])
+      const { validate } = await import('@gregor/admin')
       const json = await operation.run(
         session,
         validate(operation.input, given, { allowsQuotedNumbers: true }) as never

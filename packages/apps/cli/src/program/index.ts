@@ -6,6 +6,7 @@ import { addCompletion } from './completion.ts'
 import { addConfigs } from './configs.ts'
 import { addConsume } from './consume.ts'
 import { addExport } from './export.ts'
+import { addGeneratedCommands } from './generated.ts'
 import { addGroups } from './groups.ts'
 import { addLog } from './log.ts'
 import { addProduce } from './produce.ts'
@@ -46,7 +47,7 @@ export function addOperatorCommands(program: Command): void {
 /** Loads the table of operations and adds the generated commands, unless `args` names a hand-written command. */
 export async function addCommandsFor(program: Command, args: readonly string[]): Promise<void> {
   const isTopLevel = args[0]?.startsWith('-') ?? true
-  if (!isTopLevel && !isHandWritten(program, args)) (await import('./generated.ts')).addGeneratedCommands(program)
+  if (!isTopLevel && !isHandWritten(program, args)) await addGeneratedCommands(program)
 }
 
 function isHandWritten(parent: Command, [word, ...rest]: readonly string[]): boolean {

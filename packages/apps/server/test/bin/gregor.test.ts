@@ -84,7 +84,7 @@ describe('lazy loading in the gregor command', () => {
   test.each(['--version', '--help'])('%s loads the command line but no broker code', (option) => {
     const run = gregor([option])
     expect(run.code).toBe(0)
-    expect(run.own.toSorted()).toEqual(published('cli', 'rolldown-runtime'))
+    expect(run.own.toSorted()).toEqual(published('basics', 'cli', 'rolldown-runtime'))
     expect(run.others).toEqual([])
   })
 
@@ -99,7 +99,7 @@ describe('lazy loading in the gregor command', () => {
     const run = gregor(['brokers', '--bootstrap', '127.0.0.1:1'])
     expect(run.code).toBe(1)
     expect(run.output).toContain('nothing listens at 127.0.0.1:1')
-    const files = ['address', 'cli', 'core', 'operator', 're2js', 'rolldown-runtime']
+    const files = ['basics', 'cli', 'core', 'operator', 're2js', 'rolldown-runtime']
     expect(run.own.toSorted()).toEqual(published(...files))
   })
 

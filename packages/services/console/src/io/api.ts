@@ -49,8 +49,7 @@ export const api = {
   open,
   get: <Body>(path: string, abort?: AbortSignal): Promise<Body> => call('GET', path, undefined, abort),
   /** A POST that changes nothing, such as a preview. */
-  ask: <Body>(path: string, body: unknown, abort?: AbortSignal): Promise<Body> =>
-    call('POST', path, body, abort),
+  ask: <Body>(path: string, body: unknown, abort?: AbortSignal): Promise<Body> => call('POST', path, body, abort),
   post: change('POST'),
   put: change('PUT'),
   patch: change('PATCH'),

@@ -41,15 +41,9 @@ function handOver(path: string, reading: Reading<unknown>): void {
 }
 
 /** Reads a path under `/console/api/` and polls it. Does nothing if `path` is undefined. */
-export function useResource<Body>(
-  path: string | undefined,
-  options: ResourceOptions = {}
-): Resource<Body> {
+export function useResource<Body>(path: string | undefined, options: ResourceOptions = {}): Resource<Body> {
   const { everyMs = 3000, body } = options
-  const reading = useMemo(
-    () => signal((handedOver.get(path) ?? {}) as Reading<Body>),
-    [path, JSON.stringify(body)]
-  )
+  const reading = useMemo(() => signal((handedOver.get(path) ?? {}) as Reading<Body>), [path, JSON.stringify(body)])
   const isLate = useMemo(
     () => computed(() => everyMs > 0 && now.value > (reading.value.readAtMs ?? Infinity) + everyMs + GRACE_MS),
     [reading, everyMs]
@@ -59,9 +53,7 @@ export function useResource<Body>(
     if (path === undefined) return undefined
     polling.current = poll(async (abort) => {
       try {
-        const data = await (body === undefined
-          ? api.get<Body>(path, abort)
-          : api.ask<Body>(path, body, abort))
+        const data = await (body === undefined ? api.get<Body>(path, abort) : api.ask<Body>(path, body, abort))
         reading.value = { data, readAtMs: nowMs() }
         return true
       } catch (thrown) {

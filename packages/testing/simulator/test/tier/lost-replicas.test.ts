@@ -140,7 +140,10 @@ test.each([1, 3])(
 )
 
 test.each([
-  [true, [/transaction that starts at offset 0 may be incomplete: its records from offset 1 onward/, /other partitions/]],
+  [
+    true,
+    [/transaction that starts at offset 0 may be incomplete: its records from offset 1 onward/, /other partitions/]
+  ],
   [false, [/other partitions/]]
 ])(
   'a restore warns about a transaction that is only partly in the bucket (committed: %s)',

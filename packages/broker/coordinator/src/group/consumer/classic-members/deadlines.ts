@@ -15,7 +15,7 @@ export function setClassicDeadline(context: GroupContext, groupId: string, optio
   context.softStateOf(groupId).classicDeadlines.set(memberId, { timer, step })
 }
 
-/** Called when the member is told to rejoin. Its rebalance timeout runs from the first time it was told. */
+/** Called when the member is told to rejoin. Its rebalance timeout runs from the first such response. */
 export function expectJoin(
   context: GroupContext,
   groupId: string,
