@@ -5,7 +5,7 @@ export interface TerminalSession extends Session {
   readonly print: (bytes: Uint8Array) => Promise<void>
   /** Shows the number of records processed, and the total if it is known. Cheap enough to call often. */
   readonly progress: (done: number, total?: number) => void
-  /** Shows the state of work that continues in the cluster. In a terminal, each line replaces the previous one. */
+  /** Shows the status of work that is running in the cluster. In a terminal, each line replaces the previous one. */
   readonly status: (line: string) => void
   /** The lines of standard input, grouped as they arrive. Throws if a line is longer than `bytesMax`. */
   readonly lines: (bytesMax: number) => AsyncIterable<readonly Buffer[]>

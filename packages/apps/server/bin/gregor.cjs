@@ -1,7 +1,7 @@
 #!/usr/bin/env node
-// The `gregor` command in a clone of the repository. It runs the published package's bundle from `npm run build`, which
-// loads in a third of the time of the roughly 480 separate files. It falls back to the separate files if the bundle is
-// missing or outdated, or with GREGOR_BUNDLE=off.
+// The `gregor` command in a clone of the repository. It runs the bundle that `npm run build` creates for the published
+// package. The bundle loads three times as fast as the roughly 480 separate files. The separate files are used if the
+// bundle is missing or outdated, or if GREGOR_BUNDLE=off.
 'use strict'
 
 require('../../../../bin/check-node.cjs').checkNode()

@@ -17,7 +17,7 @@ const noReload =
 
 /**
  * Runs one node in this process until SIGTERM or SIGINT, and returns the exit code. `host` is the parent `gregor
- * server`, if any, which then logs config warnings and notifies systemd.
+ * server`, if any. If there is a parent, it logs the config warnings and notifies systemd.
  */
 export async function runBroker(config: NodeConfig, host?: Host): Promise<number> {
   sizeThreadPool(config.logDirs.length)

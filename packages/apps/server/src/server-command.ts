@@ -1,7 +1,7 @@
 import { readConfigOrExplain } from './io/read-config.ts'
 
 export interface ServerOptions {
-  /** Set for a child process of another `gregor server`, which supplies its config. */
+  /** Set if this process is a child of another `gregor server`. The parent supplies the config. */
   readonly ofHost?: string
 }
 

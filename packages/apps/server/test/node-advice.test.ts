@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { nodeAdvice } from '../src/node-advice.ts'
 
-test.each(['20.19.0', '22.24.0'])('advises on the cost of Node %s and how to upgrade', (version) => {
+test.each(['20.19.0', '22.24.0'])('warns that Node %s is slower, and explains how to upgrade', (version) => {
   expect(nodeAdvice(version)).toMatch(
     new RegExp(`^Node ${version.replaceAll('.', '\\.')} uses .* more CPU time .* PATH`)
   )

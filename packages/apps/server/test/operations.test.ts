@@ -21,7 +21,7 @@ afterEach(() => {
 const subcommand = (parent: Command | undefined, word: string): Command | undefined =>
   parent?.commands.find((command) => command.name() === word)
 
-describe('a new row', () => {
+describe('a new row in the operations table', () => {
   const row = operation({
     name: 'quotas set',
     summary: 'Sets a quota of a topic.',
@@ -113,7 +113,7 @@ describe('a new row', () => {
   })
 })
 
-describe('the table', () => {
+describe('the operations table', () => {
   const router = new Router(operationRoutes(operations))
 
   test('has no two rows with the same name', () => {
@@ -126,7 +126,8 @@ describe('the table', () => {
       const program = gregorProgram()
       expect(program.helpInformation()).toContain(`\n  ${name.split(' ')[0]} `)
       await addCommandsFor(program, name.split(' '))
-      // A command with arguments covers the operations below it, as `brokers drain <id>` covers `brokers drain status`.
+      // A command with arguments handles the operations below it. For example, `brokers drain <id>` handles `brokers
+      // drain status`.
       const command = name
         .split(' ')
         .reduce<Command | undefined>(

@@ -7,7 +7,7 @@ import { ConflictError } from './errors.ts'
 import { quorumState } from './brokers/quorum-state.ts'
 import type { AdminRequest, AdminServer, Session } from './session.ts'
 
-/** The node that has the state. For `leaders`, any broker gathers it from the partition leaders. */
+/** The node that has the requested state. With `leaders`, any broker gathers the state from the partition leaders. */
 type Target =
   | { readonly runsOn: 'controller' }
   | { readonly runsOn: 'coordinator'; readonly group: string }
@@ -40,7 +40,7 @@ export async function callAdminPort<Body>(session: Session, call: Call): Promise
       continue
     }
     rejection ??= errorOf(status, message)
-    // A change that one broker rejected must not be attempted at another.
+    // If one broker rejects a change, do not retry the change on another broker.
     if (call.method === 'POST') break
   }
   if (rejection !== undefined) throw rejection
@@ -63,7 +63,7 @@ async function* serversFor(session: Session, target: Target): AsyncGenerator<Adm
   } else if (nodeId !== undefined) yield { id: nodeId, host: '', port: 0 }
   else if (adminAddress !== undefined) yield { ...adminAddress, id: -1 }
   else {
-    // Most admin servers accept only local connections, so start with the host that the user named.
+    // Most admin servers accept only local connections, so start with the host that the user specified.
     const { host: named } = (await cluster.any()).address
     const brokers = [...(await cluster.brokers()).values()]
     for (const { id, host } of brokers.toSorted((a, b) => Number(b.host === named) - Number(a.host === named))) {

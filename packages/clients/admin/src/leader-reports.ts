@@ -2,14 +2,14 @@ import { KafkaError } from '@gregor/client'
 import { callAdminPort } from './admin-port.ts'
 import type { Session } from './session.ts'
 
-/** State that only the leaders of partitions have, and that no Kafka request returns. */
+/** State that only partition leaders have, and that no Kafka request returns. */
 export interface LeaderReports<Report> {
   readonly partitions: readonly Report[]
   /** The reasons why reports may be missing. */
   readonly missing: readonly string[]
 }
 
-/** A failure is returned in `missing`, because callers can do without the reports. */
+/** Reports a failure in `missing` instead of throwing, because the reports are optional for callers. */
 export async function askLeaders<Reports extends LeaderReports<unknown>>(
   session: Session,
   url: string

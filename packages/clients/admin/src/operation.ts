@@ -4,7 +4,10 @@ import type { Session } from './session.ts'
 /** The required ACL operations, by resource type. If the object is empty, any user may run the operation. */
 export interface Permission {
   readonly cluster?: OneOrMore<'Describe' | 'DescribeConfigs' | 'Alter' | 'AlterConfigs' | 'Create'>
-  /** The HTTP route checks the resource in the input field of the same name. Brokers check other resources, because an operation sends its requests on behalf of the caller. */
+  /**
+   * The HTTP route checks this permission on the resource named by the input field with the same name. Brokers check
+   * any other resources, because an operation sends its requests on behalf of the caller.
+   */
   readonly topic?: OneOrMore<
     'Describe' | 'DescribeConfigs' | 'Alter' | 'AlterConfigs' | 'Create' | 'Delete' | 'Read' | 'Write'
   >
@@ -16,9 +19,11 @@ export interface Permission {
 
 type OneOrMore<Item> = Item | readonly Item[]
 
-/** An operation's command, its route under `/admin/v1` and its reference entry are all derived from this. */
+/**
+ * The definition of an operation. Its command, its route under `/admin/v1` and its reference entry are derived from it.
+ */
 export interface Operation<Input = never, Result = unknown> {
-  /** The words of its command, such as `topics create`. If no such command is written by hand, one is generated. */
+  /** The command name, such as `topics create`. The command is generated unless there is a hand-written one. */
   readonly name: string
   /** One sentence that starts with a verb, such as "Creates a topic." */
   readonly summary: string
@@ -27,7 +32,9 @@ export interface Operation<Input = never, Result = unknown> {
    * for GET and DELETE, and the JSON body for the other methods.
    */
   readonly route: `${'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'} /${string}`
-  /** Set this if the operation changes nothing although its method is not GET, so that read-only mode allows it. */
+  /**
+   * Marks an operation that changes nothing even though its method is not GET. Read-only mode allows such operations.
+   */
   readonly isReadOnly?: true
   /** Set this if the operation needs a broker's own state, which no Kafka request returns. */
   readonly runsOn?: 'leaders' | 'coordinator' | 'controller' | 'any broker'

@@ -37,7 +37,7 @@ import { explainQueue } from './why/why-queue.ts'
 import { explainRecord } from './why/why-record.ts'
 import { explainPartition } from './why/why.ts'
 
-/** One row for each area, in the order of the reference. */
+/** One row per area, in the same order as the reference documentation. */
 export const operations: readonly Operation[] = [
   [listTopics, createTopic, describeTopic, alterTopic, trimTopic, deleteTopic, listDeletedTopics, undeleteTopic],
   [describeConfigs, alterConfigs],

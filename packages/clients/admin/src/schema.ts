@@ -1,8 +1,9 @@
 /**
  * Builders for the inputs and results of operations. Import them as `import * as s from '../schema.ts'`.
  *
- * A schema is a plain JSON Schema that also carries a static type, so the OpenAPI file and the command flags read it directly. A
- * validation library would add its load time to every command, for the few keywords that are needed here.
+ * A schema is a plain JSON Schema that also carries a static type, so the OpenAPI file and the command flags are
+ * derived from it directly. Only a few keywords are needed, and a validation library would add its load time to every
+ * command.
  */
 
 export type JsonType = 'string' | 'integer' | 'number' | 'boolean' | 'array' | 'object' | 'null'

@@ -26,7 +26,7 @@ export interface Session extends ClientContext {
   readonly adminAddress?: Address | undefined
   /** The id of the broker in which the session runs. Undefined on the command line. */
   readonly nodeId?: number
-  /** Adds details that the Kafka request lacks, such as an old value, to the audit log. Set only inside a broker. */
+  /** Adds details to the audit log that the Kafka request lacks, such as an old value. Set only inside a broker. */
   readonly audit?: (change: {
     readonly operation: string
     readonly resource: string

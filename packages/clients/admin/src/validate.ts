@@ -58,7 +58,7 @@ function validFields(schema: Schema, object: object, leniency: Leniency, path: s
   return Object.fromEntries(fields)
 }
 
-/** The objects of a union in an input are distinguished by their field `kind`. */
+/** In an input, the `kind` field selects the member of a union. */
 function chosen(choices: readonly Schema[], value: unknown, path: string): Schema {
   if (choices.length === 1 || choices[0]!.type !== 'object') return choices[0]!
   const kindsOf = ({ properties }: Schema): readonly string[] => properties?.['kind']?.enum ?? []

@@ -18,7 +18,7 @@ export interface Wire {
   close(): void
 }
 
-/** Supported since Kafka 2.4. Older brokers respond with an error in version 0. */
+/** Supported since Kafka 2.4. Older brokers return an error in a version 0 response. */
 const API_VERSIONS_VERSION = 3
 
 export async function handshake(wire: Wire, address: Address): Promise<ApiVersionsResponse> {

@@ -65,7 +65,7 @@ export class Cluster {
   readonly request: Connection['request'] = async (api, message, options) =>
     (await this.any()).request(api, message, options)
 
-  /** Returns the connection to an address, which all callers share. */
+  /** Returns the connection to an address. All callers share the connection. */
   async at(address: Address): Promise<Connection> {
     const name = addressText(address)
     for (let before; (before = this.#connections.get(name)) !== undefined;) {

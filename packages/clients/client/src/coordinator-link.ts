@@ -18,7 +18,7 @@ interface RequiredApi {
 
 type LinkSession = Pick<ClientContext, 'cluster' | 'clock' | 'pause' | 'remark'>
 
-/** A member's connection to its group coordinator, which follows coordinator changes. */
+/** A member's connection to its group coordinator. Reconnects when the coordinator moves. */
 export class CoordinatorLink {
   readonly #session: LinkSession
   readonly #group: string
@@ -51,7 +51,7 @@ export class CoordinatorLink {
     this.#outage = undefined
   }
 
-  /** Records that the coordinator is unavailable. Reports a longer outage once, and throws after the timeout. */
+  /** Records that the coordinator is unavailable. Reports a prolonged outage once, and throws after the timeout. */
   failed(why: string, { waitsForever }: { readonly waitsForever: boolean }): void {
     const nowMs = this.#session.clock.monotonicMs()
     this.forget()

@@ -21,18 +21,20 @@ export interface OpenSession extends Session {
   readonly close: () => void
 }
 
-/** A principal at an address. It may outlive its request, and is always checked against the current ACLs. */
+/**
+ * A principal at a client address. A caller may outlive its request, and is always checked against the current ACLs.
+ */
 export interface Caller {
   /** As in `User:alice`. */
   readonly principal: string
   readonly address: string
-  /** For example `may(permissions.topic.read, 'orders')`. The cluster needs no name. Nothing is logged. */
+  /** For example `may(permissions.topic.read, 'orders')`. Cluster permissions take no name. Nothing is logged. */
   may(permission: Permission, name?: string): boolean
-  /** Returns the permission in words, such as 'Delete on topic orders', if the caller lacks it. Logs nothing. */
+  /** If the caller lacks the permission, returns its description, such as 'Delete on topic orders'. Logs nothing. */
   lacks(permission: Permission, name?: string): string | undefined
   /** Fails with 403 and writes to the audit log if the caller lacks the permission. */
   require(permission: Permission, name?: string): void
-  /** Writes a change to the audit log, or details that the Kafka request lacks, such as the old value. */
+  /** Writes a change to the audit log, or adds details that the Kafka request lacks, such as the old value. */
   changed(change: { readonly operation: string; readonly resource: string; readonly details?: string }): void
   /** The session's Kafka requests have the caller's permissions and quotas. It must be closed after use. */
   openSession(options?: { readonly clientId?: string; readonly timeoutMs?: number }): OpenSession

@@ -17,8 +17,8 @@ const COMMENT_EVERY_MS = 15_000
 const RETURN_WITHIN_MS = 3000
 
 /**
- * Streams server-sent events. `produce` must return when the request's `signal` aborts. If it throws, the client gets
- * an `error` event. When the node shuts down, the last event is `bye`.
+ * Streams server-sent events. `produce` must return when the request's `signal` aborts. If `produce` throws, the client
+ * gets an `error` event. When the node shuts down, the last event is `bye`.
  */
 export function eventStream(
   { node, signal }: Pick<HttpRequest, 'node' | 'signal'>,

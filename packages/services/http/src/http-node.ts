@@ -30,7 +30,7 @@ export interface HttpNode {
   readonly recordsIn: () => number
   /** The maximum number of concurrent HTTP connections. */
   readonly connectionsMax: number
-  /** Request bodies and unsent responses are already accounted for. */
+  /** The broker's memory budget. Request bodies and unsent responses are already counted against it. */
   readonly memory: BrokerMemory
   /** The broker as a caller, with all permissions. */
   readonly self: Caller

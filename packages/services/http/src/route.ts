@@ -13,14 +13,14 @@ export interface Route {
   readonly path: string
   /** One sentence for the reference page. */
   readonly doc: string
-  /** For example 'Write on the topic'. The handler's Kafka requests or `caller.require` enforce the permission. */
+  /** For example 'Write on the topic'. This is enforced by the handler's Kafka requests or by `caller.require`. */
   readonly permission: string
   /**
    * The clients that may call the route. `users` (default): clients that could use the Kafka port. `guests`: also
    * clients that have not logged in. `brokers`: only `askBroker`, never an external request.
    */
   readonly access?: 'users' | 'guests' | 'brokers'
-  /** The route changes nothing although its method is not GET, so read-only mode allows it. */
+  /** Marks a route that changes nothing even though its method is not GET. Read-only mode allows such routes. */
   readonly isReadOnly?: true
   /** The route is a GET that delivers its data only once. HEAD is rejected, because it would discard that data. */
   readonly consumes?: true

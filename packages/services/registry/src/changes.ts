@@ -11,7 +11,9 @@ import { register, type Setting } from './proposals.ts'
 interface Kind<Input, Output> {
   /** `administer` requires a permission on the cluster, regardless of the scope. */
   readonly action: Action | 'administer'
-  /** Whether the change sets a value. Such changes are idempotent, and need a valid name and free capacity. */
+  /**
+   * Whether the change sets a value. Such a change is idempotent. It requires a valid name and space in the registry.
+   */
   readonly sets: boolean
   readonly decide: (setting: Setting, input: Input) => Decision<Output> | Promise<Decision<Output>>
 }

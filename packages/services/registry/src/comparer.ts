@@ -18,7 +18,9 @@ export interface Parsed {
   readonly normalize: boolean
 }
 
-/** Performs the comparisons that need a parser, which the core lacks. Stored schemas are parsed lazily. */
+/**
+ * Performs the comparisons that need a schema parser, which the core does not have. Stored schemas are parsed lazily.
+ */
 export class Comparer {
   readonly #formats: SchemaService
   readonly #plain = new WeakMap<Version, Facts | undefined>()
@@ -51,7 +53,7 @@ export class Comparer {
     sent: Proposal,
     { normalize, versions }: { readonly normalize: boolean; readonly versions: readonly Version[] }
   ): Promise<Version | undefined> {
-    // Most producers send the latest version exactly as stored, which needs no parsing.
+    // Most producers send the latest version exactly as it is stored, so no parsing is needed.
     const best = versions[0] && state.ownerOfId(versions[0])
     const isVerbatim = best?.schema === sent.schema && best.schemaType === sent.schemaType
     if (isVerbatim && referencesText(best) === referencesText(sent)) return versions[0]
@@ -92,7 +94,7 @@ export class Comparer {
     return this.#findSame(state, parsed, possibleEquivalents(state, proposal, ids))
   }
 
-  /** Returns undefined for an unparseable schema from another registry, which must not block other schemas. */
+  /** Returns undefined if a schema from another registry cannot be parsed, so that it does not block other schemas. */
   async factsOf(state: RegistryState, version: Version, normalize = false): Promise<Facts | undefined> {
     const cache = normalize ? this.#normalized : this.#plain
     if (cache.has(version)) return cache.get(version)

@@ -32,7 +32,10 @@ export interface Submission {
   readonly normalize: boolean
 }
 
-/** Finds an existing version that matches. Any broker can do this, as producers re-register on every start. */
+/**
+ * Finds a matching existing version. This works on any broker, because producers re-register their schemas on every
+ * start.
+ */
 export async function findRegistered(
   setting: Setting,
   { scope: subject, draft, normalize }: Submission

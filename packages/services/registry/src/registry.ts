@@ -43,7 +43,10 @@ export class Registry {
     return this.#resolved({ ...content, subject: use.subject, version: use.version, deleted: use.deleted })
   }
 
-  /** Returns the schema that a record in a topic refers to, from the context in which the topic's subjects use it. */
+  /**
+   * Returns the schema that a record in a topic refers to. The id is resolved in the context in which the topic's
+   * subjects use it.
+   */
   async schemaInTopic(caller: Caller, tag: SchemaTag, topic: string): Promise<ResolvedSchema | undefined> {
     const ofValue = await this.schemaOf(caller, tag, `${topic}-value`)
     return ofValue === undefined || topicOf(ofValue.subject) === topic
@@ -52,8 +55,8 @@ export class Registry {
   }
 
   /**
-   * Returns why Gregor must not encode a record for these subjects with this schema, or undefined if it may.
-   * `withLatest` also considers the rules of the latest version of the schema's subject.
+   * Returns why Gregor must not use this schema to encode a record for these subjects, or undefined if encoding is
+   * allowed. With `withLatest`, the rules of the latest version in the schema's subject also apply.
    */
   whyNotWritable(schema: Version, subjects: readonly string[], { withLatest = false } = {}): string | undefined {
     const { state } = this.store.reader
@@ -71,7 +74,7 @@ export class Registry {
       const hint = unaliased(state, qualified(subject))
       const all = versionsTagged(state, tag, hint)
       if (all.length === 0) return undefined
-      // The requested context may have assigned this id to a different schema since our copy was updated.
+      // The local copy may be stale. The requested context may since have assigned this id to a different schema.
       if (!isCurrent && 'id' in tag && contextOf(all[0]!.subject) !== contextOf(hint)) return undefined
       const readable = all.filter((version) => mayReadVersion(caller, state, version))
       // The message omits the subject, so that iterating over ids does not reveal all subjects.
@@ -158,7 +161,10 @@ export class Registry {
     })
   }
 
-  /** The source is built lazily, because most responses do not need it and a copied topic may lack references. */
+  /**
+   * The source is built lazily. Most responses do not need it, and a copied topic may be missing the referenced
+   * schemas.
+   */
   #resolved(version: Version): ResolvedSchema {
     const { state } = this.store.reader
     let source: SchemaSource | undefined

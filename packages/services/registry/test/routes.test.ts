@@ -128,7 +128,7 @@ describe('registration', () => {
     })
   })
 
-  test('version -1 re-registers an earlier schema as the latest version, unless it already is', async () => {
+  test('version -1 re-registers an earlier schema as the latest version, unless that schema is already the latest', async () => {
     const { register } = await filled()
     expect([await register('s', { ...first, version: -1 }), await register('s', { ...first, version: -1 })]).toEqual([
       3, 3
@@ -170,7 +170,7 @@ describe('deletion', () => {
 })
 
 describe('references', () => {
-  test('prevent deletion of their target, even if the referring schema is soft-deleted', async () => {
+  test('prevent the referenced schema from being deleted, even if the referring schema is soft-deleted', async () => {
     const { ask, register } = new Registries()
     await register('part', avro('Part', 'a'))
     await register('whole', referring('part', -1))
@@ -240,7 +240,7 @@ describe('contexts', () => {
     expect([await ask('DELETE /contexts/.c'), await ask('GET /contexts')]).toEqual([204, ['.']])
   })
 
-  test('are searched for a version that the default context lacks, such as a reference of a schema found by id', async () => {
+  test('are searched if the default context lacks a version, such as one referenced by a schema that was found by id', async () => {
     const { ask } = await filled()
     for (const subject of ['s', 't']) await ask(`POST /contexts/.c/subjects/${subject}/versions`, third)
     for (const version of ['1', 'latest'])
@@ -283,7 +283,7 @@ describe('responses', () => {
     [{ accept: 'application/*;q=0.5, application/json' }, 200, 'application/json'],
     [{ accept: 'application/json;q=0' }, 406, 'application/vnd.schemaregistry.v1+json'],
     [{ accept: 'application/json', 'content-type': 'text/plain' }, 415, 'application/json']
-  ])('to a request with %j have status %i and content type %s', async (headers, status, type) => {
+  ])('to a request with %j use status %i and content type %s', async (headers, status, type) => {
     const response = await new Registries().send('PUT /config', { normalize: true }, { headers })
     expect(response).toMatchObject({ status, headers: { 'content-type': type } })
   })
@@ -324,7 +324,7 @@ describe('permissions', () => {
     expect(await ask(line, body, { permissions: [permission] })).not.toBe(40301)
   })
 
-  test('lists, aliases and references expose no unauthorized subject, except the references of a readable schema', async () => {
+  test('lists, aliases and references reveal no unauthorized subjects, except those that a readable schema references', async () => {
     const { ask, register } = new Registries()
     const as = { permissions: all }
     await register('part', avro('Part', 'a'))

@@ -76,7 +76,7 @@ describe('no id is assigned twice', () => {
     expect(await Promise.all([register('b', b), register('c', c)])).toEqual([2, 3])
   })
 
-  test('after any sequence of changes, with or without compaction, which changes no response', async () => {
+  test('after any sequence of changes, and compaction does not change any response', async () => {
     const step = fc.record({
       kind: fc.constantFrom('register', 'register', 'subject', 'version', 'purge', 'elect', 'compact'),
       subject: fc.constantFrom('s', 't'),
@@ -154,34 +154,31 @@ describe('a topic written by another registry', () => {
     ['Confluent', { keytype: 'SCHEMA', subject: 's', version: 1, magic: 0 }],
     ['Karapace', { subject: 's', version: 1, magic: 1, keytype: 'SCHEMA' }],
     ['Redpanda', { keytype: 'SCHEMA', subject: 's', version: 1, magic: 1, seq: 0, node: 2 }]
-  ])(
-    'may have keys encoded by %s, in which case schemas are found and deletions survive compaction',
-    async (_, key) => {
-      const registries = new Registries()
-      const { ask, register, log } = registries
-      log.add(
-        record(key, {
-          subject: 's',
-          version: 1,
-          id: 41,
-          schema: '{"fields": [], "name": "A", "type": "record"}',
-          references: null
-        }),
-        record({ keytype: 'CONFIG', subject: null, magic: 0 }, { compatibilityLevel: 'FULL' })
-      )
-      expect([await register('s', a), await ask('DELETE /config')]).toEqual([41, { compatibilityLevel: 'FULL' }])
-      for (const permanent of [false, true]) await ask(`DELETE /subjects/s/versions/1?permanent=${permanent}`)
-      log.add(record({ keytype: 'NOOP', magic: 0 }, null))
-      registries.compactAndRestart()
-      expect([await ask('GET /subjects?deleted=true'), await ask('GET /config')]).toEqual([
-        [],
-        { compatibilityLevel: 'BACKWARD' }
-      ])
-      expect(await register('t', b)).toBe(42)
-    }
-  )
+  ])('supports lookups, and deletions that survive compaction, if its keys were encoded by %s', async (_, key) => {
+    const registries = new Registries()
+    const { ask, register, log } = registries
+    log.add(
+      record(key, {
+        subject: 's',
+        version: 1,
+        id: 41,
+        schema: '{"fields": [], "name": "A", "type": "record"}',
+        references: null
+      }),
+      record({ keytype: 'CONFIG', subject: null, magic: 0 }, { compatibilityLevel: 'FULL' })
+    )
+    expect([await register('s', a), await ask('DELETE /config')]).toEqual([41, { compatibilityLevel: 'FULL' }])
+    for (const permanent of [false, true]) await ask(`DELETE /subjects/s/versions/1?permanent=${permanent}`)
+    log.add(record({ keytype: 'NOOP', magic: 0 }, null))
+    registries.compactAndRestart()
+    expect([await ask('GET /subjects?deleted=true'), await ask('GET /config')]).toEqual([
+      [],
+      { compatibilityLevel: 'BACKWARD' }
+    ])
+    expect(await register('t', b)).toBe(42)
+  })
 
-  test('may contain unreadable records, whose ids are not reused', async () => {
+  test('may contain unreadable records, and their ids are not reused', async () => {
     const { ask, register, log, warnings } = new Registries()
     log.add({ key: '', value: '{' }, record({ keytype: 'NEW' }, {}), record({ keytype: 'ASSOC' }, {}))
     log.add(
@@ -194,7 +191,7 @@ describe('a topic written by another registry', () => {
     expect(await register('a', a)).toBe(10)
   })
 
-  test('may assign one id to two schemas, in which case the first always wins', async () => {
+  test('may assign one id to two schemas, and the first schema always wins', async () => {
     const registries = new Registries()
     const { ask, register, log } = registries
     log.add(stored('a', 1, a), stored('b', 1, b))
@@ -203,7 +200,7 @@ describe('a topic written by another registry', () => {
     expect([await ask('GET /schemas/ids/1?subject=b'), await register('b', b)]).toEqual([a, 2])
   })
 
-  test('may contain a Redpanda write that lost a race, which is ignored even in a copy with different offsets', async () => {
+  test('may contain a Redpanda write that lost a race, and that write is ignored even in a copy with different offsets', async () => {
     const { ask, log } = new Registries()
     log.add(
       stored('a', 1, a, { seq: 7, node: 0 }),
@@ -213,7 +210,7 @@ describe('a topic written by another registry', () => {
     expect(await ask('GET /schemas')).toMatchObject([a, c])
   })
 
-  test('may have had its highest id deleted, in which case the first change preserves that id across compaction', async () => {
+  test('does not reuse its highest id after compaction, even if the other registry deleted that id', async () => {
     const registries = new Registries()
     const { ask, register, log } = registries
     log.add(stored('a', 5, a), { ...stored('a', 5, a), value: null }, stored('b', 1, { ...b, deleted: true }))

@@ -2,8 +2,8 @@ import { type HttpNode, type HttpRequest, onAbort, type Part } from '@gregor/htt
 import { refusal, RestCode } from './errors.ts'
 
 /**
- * Limits concurrent requests of one kind that hold memory while they wait. The returned function counts a request until
- * it ends, or rejects it if the limit is reached.
+ * Limits how many requests of one kind can hold memory while they wait. The returned function counts a request until
+ * the request ends, and rejects the request if the limit has been reached.
  */
 export function concurrencyLimit(
   limit: number | ((node: HttpNode) => number),

@@ -1,7 +1,7 @@
 import { errorResponse, type Route } from '@gregor/http'
 import { restErrorOf } from './errors.ts'
 
-/** Makes a route's errors use Confluent's codes, and ends its responses with a line break for terminals. */
+/** Makes a route use Confluent's error codes, and appends a line break to its responses for display in a terminal. */
 export const finished = (route: Route): Route => ({
   ...route,
   async handle(request) {

@@ -22,7 +22,7 @@ export const list = (ids: readonly (number | string)[]): string => (ids.length =
 
 const BULLETS_MAX = 20
 
-/** Formats the first lines as a bulleted list, and counts the rest. */
+/** Formats the first few lines as a bulleted list, followed by the number of omitted lines. */
 export function bullets(lines: readonly string[]): string[] {
   const more = lines.length - BULLETS_MAX
   return [...lines.slice(0, BULLETS_MAX), ...(more > 0 ? [`and ${more} more`] : [])].map((line) => `- ${line}`)

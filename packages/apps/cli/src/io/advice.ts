@@ -1,6 +1,6 @@
 import type { KafkaError } from '@gregor/client'
 
-/** The client package does not know the command-line flags, so advice that names them is passed in. */
+/** The client package does not know the command-line flags, so any advice that mentions a flag is passed in. */
 export const dialAdvice = {
   timeout: 'use --timeout to wait longer',
   tls: 'use --command-config to set up TLS'
@@ -8,7 +8,7 @@ export const dialAdvice = {
 
 export function bootstrapAdvice(failures: readonly KafkaError[]): string {
   const other = 'use --bootstrap or GREGOR_BOOTSTRAP to connect to other brokers'
-  // A server that closes the connection or responds in another protocol is running.
+  // The server closed the connection or responded in another protocol, so it is clearly running.
   if (failures.some(({ message }) => message.includes('a port for Kafka clients'))) return other
   return `is the cluster running? Start one on this machine with \`npm start\`, or ${other}`
 }

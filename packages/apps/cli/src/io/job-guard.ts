@@ -1,15 +1,15 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
 
-/** Remembers the last line of its input, and kills those process groups when the input ends. */
+/** The script remembers its last input line, a list of process groups, and kills those groups when the input ends. */
 const script = `trap '' HUP INT TERM
 while read -r line; do groups=$line; done
 for group in $groups; do kill -s KILL -- "-$group" 2>/dev/null; done`
 
 /**
- * Kills a worker's commands if the worker dies without cleaning up, for example on SIGKILL. The broker immediately
- * redelivers their jobs, so a surviving command would run concurrently with the next job for its key. The guard is a
- * shell that reads from a pipe that only the worker holds open.
+ * Kills a worker's commands if the worker dies without cleaning up, for example on SIGKILL. The broker redelivers the
+ * jobs immediately, so a surviving command would run concurrently with the next job for its key. The guard is a shell
+ * that reads from a pipe, and only the worker holds that pipe open.
  */
 export class JobGuard {
   readonly #groups = new Set<number>()

@@ -16,7 +16,7 @@ const GRACE_MS = 5000
 /** With its own process group, a job does not receive Ctrl-C, and can be stopped together with its children. */
 const hasGroups = process.platform !== 'win32'
 
-/** Rejects if the command cannot be started. With `keepsOutputFree`, all of its output goes to stderr. */
+/** Rejects if the command cannot be started. With `keepsOutputFree`, all command output goes to stderr. */
 export async function openProgram(
   [name = '', ...args]: readonly string[],
   { keepsOutputFree }: { readonly keepsOutputFree: boolean }

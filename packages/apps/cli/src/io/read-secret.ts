@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
 
-/** Reads the first line of standard input, or '' if there is none. In a terminal, it prompts and disables echo. */
+/** Reads the first line of standard input, or '' if there is none. In a terminal, shows a prompt and disables echo. */
 export async function readSecret(prompt: string, stopping: AbortSignal): Promise<string> {
   const { stdin, stderr } = process
   const silent = new Writable({ write: (_chunk, _encoding, done) => done() })

@@ -4,7 +4,9 @@ import type { WriteStream } from 'node:tty'
 const LINE_EVERY_MS = 60_000
 const CLEAR_LINE = '\r\u001B[K'
 
-/** Shows the state of long-running work in the last line of a terminal. Other outputs get one line per minute. */
+/**
+ * Shows the status of long-running work on the last line of a terminal. Outside a terminal, prints one line per minute.
+ */
 export class StatusLine {
   readonly #output: Pick<WriteStream, 'write' | 'columns' | 'isTTY'>
   readonly #nowMs: () => number
@@ -19,7 +21,7 @@ export class StatusLine {
   show(line: string): void {
     if (this.#output.isTTY) {
       this.#shown = true
-      // A line that wraps could not be cleared.
+      // Truncate the line, because a wrapped line cannot be cleared.
       this.#output.write(`${CLEAR_LINE}${line.slice(0, Math.max(this.#output.columns - 1, 0))}`)
     } else if (this.#nowMs() - this.#printedMs >= LINE_EVERY_MS) {
       this.#printedMs = this.#nowMs()

@@ -4,7 +4,10 @@ import type { Schema } from '@gregor/admin/schema'
 import type { ClusterOptions } from '../io/run.ts'
 import { adminOption, clusterCommand, collectPair, family, onCluster } from './shared.ts'
 
-/** Adds a command for each operation without a hand-written one. Path parameters are arguments, the rest options. */
+/**
+ * Generates a command for each operation that has no hand-written command. Path parameters become arguments, and all
+ * other fields become options.
+ */
 export async function addGeneratedCommands(program: Command, operations?: readonly Operation[]): Promise<void> {
   // The admin package is large, so it is loaded only if a generated command may be needed.
   const { routeOf } = await import('@gregor/admin')
@@ -14,7 +17,8 @@ export async function addGeneratedCommands(program: Command, operations?: readon
     let parent = program
     for (const [index, word] of words.entries()) {
       const known = parent.commands.find((command) => command.name() === word)
-      // A subcommand would hide an argument with the same name, so a command with arguments covers the operations below it.
+      // Do not add subcommands to a command that takes arguments, because a subcommand would shadow an argument with
+      // the same name. That command handles the operations below it.
       if (known !== undefined && known.registeredArguments.length > 0) break
       const isLast = index === words.length - 1
       parent =
@@ -31,7 +35,7 @@ function generate(parent: Command, word: string, operation: Operation, fields: r
   for (const field of flags) command.addOption(optionOf(field))
   if (operation.runsOn === 'leaders' || operation.runsOn === 'any broker') command.addOption(adminOption())
   return command.action(() => {
-    // A parent that is a command itself consumes the options that both have.
+    // If the parent command defines the same option, the parent consumes it, so include the parent's options.
     const options = command.optsWithGlobals<ClusterOptions & Readonly<Record<string, unknown>>>()
     return onCluster(options, async (session) => {
       const given = Object.fromEntries([

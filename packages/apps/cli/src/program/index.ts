@@ -36,7 +36,8 @@ export function addOperatorCommands(program: Command): void {
   addWhy(program)
   addDoctor(program)
   addRestore(program)
-  // These groups contain only generated commands. They are declared here so that `gregor --help` need not load the table.
+  // These groups contain only generated commands. Declaring the groups here lets `gregor --help` skip loading the
+  // operations table.
   family(program, 'tier', 'show the state of tiered storage')
   family(program, 'reassignments', 'start and cancel the reassignment of a partition')
   family(program, 'transactions', 'list and abort open transactions')
@@ -55,7 +56,7 @@ function isHandWritten(parent: Command, [word, ...rest]: readonly string[]): boo
   if (command === undefined || word === 'completion') return false
   const isGroup = command.options.length === 0
   if (isGroup) return isHandWritten(command, rest)
-  // A command without arguments may have generated subcommands, which its help lists.
+  // A command without arguments may have generated subcommands, and its help must list them.
   const mayHaveSubcommand = /^(?:[a-z]|-h$|--help$)/.test(rest[0] ?? '')
   return command.registeredArguments.length > 0 || !mayHaveSubcommand
 }

@@ -94,5 +94,5 @@ export function collectPair(text: string, before: Readonly<Record<string, string
 
 export const collectHeader = (text: string, before: readonly Pair[] = []): readonly Pair[] => [...before, pairOf(text)]
 
-/** Replaces `\t` with a tab, which is hard to type in a shell. */
+/** Replaces `\t` with a tab, because a literal tab is hard to type in a shell. */
 export const unescaped = (text: string): string => text.replaceAll(String.raw`\t`, '\t')

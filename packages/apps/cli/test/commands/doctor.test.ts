@@ -8,7 +8,7 @@ const linesFor = (change: Parameters<typeof facts>[0]): string[] =>
     .split('\n')
     .filter((line) => !line.startsWith('ok  '))
 
-test('a healthy cluster gets only passed checks and the conclusion', () => {
+test('the report for a healthy cluster contains only passed checks and the conclusion', () => {
   expect(linesFor({})).toEqual(['No problems found.'])
 })
 

@@ -27,7 +27,7 @@ test('distinguishes a signal from the time limit', async () => {
   expect(await shell('trap "exit 0" TERM; sleep 30 & wait', { timeLimitMs: 100 })).toEqual({ kind: 'time-limit' })
 })
 
-test('rejects a program that cannot be started before it runs any job', async () => {
+test('rejects a program that cannot be started, before any job runs', async () => {
   const script = join(directory, 'script')
   await expect(open('no-such-program')).rejects.toThrow('there is no program "no-such-program" in PATH')
   await expect(open('echo hello')).rejects.toThrow("write -- sh -c '…'")

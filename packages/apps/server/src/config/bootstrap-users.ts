@@ -32,7 +32,7 @@ export function parseBootstrapUsers(text: string): Result<readonly BootstrapUser
   return ok(users)
 }
 
-/** Returns the accounts that Kafka brokers use on their own listeners. In Kafka, these are created first. */
+/** Returns the accounts that Kafka brokers use to log in to their own listeners. Kafka creates these accounts first. */
 export function brokerAccounts(listeners: readonly SaslSettings[]): BootstrapUser[] {
   return listeners
     .flatMap(({ mechanisms }) => mechanisms.filter((mechanism) => mechanism.name !== 'OAUTHBEARER'))

@@ -70,7 +70,7 @@ export function checkProperties(file: string, resolved: ReturnType<typeof resolv
     if (tolerated.kept === undefined) entries.delete(key)
     else entries.set(key, tolerated.kept)
   }
-  // An unresolved variable is harmless in an unknown key, and so is a provider that no variable uses.
+  // An unresolved variable is harmless if its key is unknown. A provider that no variable uses is harmless too.
   const isIgnored = (key: string): boolean => brokerKey(key) === undefined || key === 'config.providers'
   const unresolved = resolved.problems.filter(({ property }) => !isIgnored(property.key))
   for (const { property, message } of resolved.problems) {

@@ -51,7 +51,10 @@ export interface NodeConfig {
   readonly logDirs: readonly string[]
   readonly metadataDir: string
   readonly rack: string | undefined
-  /** Undefined if the admin server is disabled. If the file sets the port explicitly (`asked`), it must be free. */
+  /**
+   * Undefined if the admin server is disabled. `asked` means that the file sets the port, so the port must be
+   * available.
+   */
   readonly admin: { readonly host: string; readonly port: number; readonly asked: boolean } | undefined
   readonly values: BrokerConfigValues
   readonly broker: BrokerConfig
@@ -236,7 +239,7 @@ function sameHost({ host }: HostPort, other: HostPort): boolean {
   return host === other.host || (isAnyHost(host) && isAnyHost(other.host))
 }
 
-/** Warns about keys for listeners that this node does not have, which Kafka silently ignores. */
+/** Warns about keys that refer to a listener that this node does not have. Kafka silently ignores such keys. */
 function strayListenerWarnings({ explicit }: BrokerConfig, names: readonly string[]): string[] {
   return strayListenerKeys(explicit, names).map((key) => {
     const known = names.map((name) => `listener.name.${name.toLowerCase()}.…`).join(', ')
@@ -287,7 +290,10 @@ function readServers(texts: readonly string[], refuse: Refuse): HostPort[] {
   })
 }
 
-/** Returns this node's entry in controller.quorum.voters, else its advertised listener, else its listen address. */
+/**
+ * Returns this node's entry in controller.quorum.voters. Falls back to its advertised listener, then its listen
+ * address.
+ */
 function advertisedRpc(options: {
   readonly values: BrokerConfigValues
   readonly nodeId: number
@@ -306,7 +312,9 @@ function readRoles(names: readonly string[]): NodeConfig['roles'] {
   return { broker: names.includes('broker'), controller: names.includes('controller') }
 }
 
-/** Kafka's sample files list their own controller as the only bootstrap server. This means a single-node quorum. */
+/**
+ * Kafka's sample files list the node's own controller as the only bootstrap server, which implies a single-node quorum.
+ */
 function loneVoter(
   servers: readonly string[],
   nodeId: number,

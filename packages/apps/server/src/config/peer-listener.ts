@@ -18,9 +18,9 @@ export function peerTlsValues(
 }
 
 /**
- * Returns the principals that may act as nodes, in addition to this node's own. Undefined means any trusted
- * certificate. In Kafka, nodes need the ClusterAction permission, which only super users have before the ACLs are
- * loaded.
+ * Returns the principals that may act as nodes, besides this node's own principal. Undefined means that any trusted
+ * certificate is accepted. In Kafka, nodes need the ClusterAction permission, and only super users have it until the
+ * ACLs are loaded.
  */
 export function namedNodes(values: BrokerConfigValues): ReadonlySet<string> | undefined {
   const users = superUsersOf(values['super.users'])

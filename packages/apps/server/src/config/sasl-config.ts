@@ -33,7 +33,7 @@ export function readSaslConfig(options: {
 }
 
 /**
- * Reads the JAAS file that `KAFKA_OPTS` passes to Kafka's JVM, which is where older setups define their login modules.
+ * Reads the JAAS file that `KAFKA_OPTS` passes to Kafka's JVM. Older setups define their login modules in that file.
  */
 function readJaasFile(
   { environment, readFile }: VariableSources,

@@ -5,7 +5,7 @@ interface Tolerance {
   readonly effect: string
   /** Selects the values to tolerate. Defaults to all values. */
   readonly applies?: (text: string) => boolean
-  /** Returns the part of the value that is still used. By default, none of it is. */
+  /** Returns the part of the value that is still used. By default, the whole value is ignored. */
   readonly keep?: (text: string) => string
 }
 

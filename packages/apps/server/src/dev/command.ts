@@ -47,7 +47,7 @@ export async function runDevCluster(options: DevOptions, print: (line: string) =
   const cluster = await startLocalCluster({
     layout,
     onLine: (id, line) => void printLog(id, line),
-    // Node 20 spends 0.2 s reading these certificates on every start, and the brokers do not use TLS.
+    // Node 20 spends 0.2 s reading the extra CA certificates on every start, and these brokers do not use TLS.
     environment: { GREGOR_LOG_FORMAT: 'json', NODE_EXTRA_CA_CERTS: undefined }
   }).catch((error: unknown) => print(`The cluster did not start: ${asError(error).message}.`))
   if (cluster === undefined) return 1
@@ -144,7 +144,7 @@ function stopSignal(): AbortSignal {
 const RESTART_DELAY_MS = 3000
 const RESTARTS_MAX = 20
 
-/** Restarts a broker after a delay if it exits unexpectedly, up to a limited number of times. */
+/** Restarts a broker after a delay if it exits unexpectedly. The number of restarts is limited. */
 async function keepRunning(options: {
   readonly cluster: LocalCluster
   readonly id: number

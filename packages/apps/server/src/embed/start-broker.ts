@@ -30,11 +30,11 @@ export interface Broker {
 }
 
 /**
- * Starts a broker in this process, and resolves when it is serving clients. The only required setting is `log.dirs`,
- * which gives a single-broker cluster on 127.0.0.1:9092. To join a larger cluster, pass the same settings as in a
- * `server.properties` file.
+ * Starts a broker in this process, and resolves when the broker is serving clients. The only required setting is
+ * `log.dirs`. With no other settings, you get a single-broker cluster on 127.0.0.1:9092. To join a larger cluster, pass
+ * the same settings as in a `server.properties` file.
  *
- * The broker does not handle signals, write to standard output or exit the process, and has no admin port unless
+ * The broker does not handle signals, write to standard output or exit the process. It has no admin port unless
  * `admin.port` is set.
  */
 export async function startBroker(settings: BrokerSettings, options: StartBrokerOptions = {}): Promise<Broker> {

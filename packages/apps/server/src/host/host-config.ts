@@ -12,7 +12,7 @@ export interface ProcessConfig {
   readonly properties: readonly Property[]
 }
 
-/** The processes that a config file defines: one, or the number in `gregor.processes`. */
+/** The processes that a config file defines. There is one, unless `gregor.processes` specifies more. */
 export interface HostConfig {
   /** The config exactly as the file defines it. */
   readonly file: NodeConfig
@@ -46,7 +46,9 @@ export function readHostConfig(
   return { file: first, processes, warnings: [...warnings] }
 }
 
-/** This is only a warning, because a host that has lost cores must still start every broker to serve its data. */
+/**
+ * This is only a warning. Even if a host now has fewer cores, it must start every broker so that all data is served.
+ */
 export function warnOfCores({ processes: { length } }: Pick<HostConfig, 'processes'>, cores: number): string[] {
   if (length <= cores) return []
   return [
@@ -125,8 +127,8 @@ function conflicts(first: NodeConfig): [key: string, message: string][] {
 }
 
 /**
- * Returns why a rolling restart cannot switch to another config, or undefined if it can. Data is tied to a node id, and
- * no process may need a port that another process still uses.
+ * Returns the reason why a rolling restart cannot apply the new config, or undefined if it can. Node ids must not
+ * change, because data is tied to them. A process also cannot take a port that another process is still using.
  */
 export function changeProblem(now: Omit<HostConfig, 'warnings'>, next: HostConfig): string | undefined {
   const adminOf = ({ file: { admin } }: Omit<HostConfig, 'warnings'>): string => (admin ? addressText(admin) : 'none')

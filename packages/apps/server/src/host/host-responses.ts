@@ -5,8 +5,8 @@ import { mergeMetrics } from './merge-metrics.ts'
 type BrokerResponse = Pick<HostedBroker, 'id' | 'ask'>
 
 /**
- * Computes the response of a host's admin server, which serves the same paths as a broker but aggregates all brokers.
- * With `?node=ID`, only that broker responds, as it would on its own port.
+ * Computes the response of a host's admin server. That server has the same paths as a broker's, but aggregates all
+ * brokers on the host. With `?node=ID`, only the given broker responds, as it would on its own port.
  */
 export async function hostResponse(brokers: readonly BrokerResponse[], url: string): Promise<AdminResponse> {
   const { pathname, searchParams } = new URL(url, 'http://localhost')
@@ -39,7 +39,7 @@ export async function hostResponse(brokers: readonly BrokerResponse[], url: stri
 
 type BrokerResponses = readonly (AdminResponse & { readonly id: number })[]
 
-/** A broker that does not respond contributes no series, as if its own port had been scraped. */
+/** A broker that does not respond contributes no series, just as if a scrape of its own port had failed. */
 function metricsOf(responses: BrokerResponses): AdminResponse {
   const served = responses.filter(({ status }) => status === 200)
   const contentType = served[0]?.contentType
@@ -64,7 +64,10 @@ function readinessOf(responses: BrokerResponses): AdminResponse {
   return { status: 503, text: lines.join('') }
 }
 
-/** Picks the most informative response: only one broker has the data, and "no such group" beats "wrong broker". */
+/**
+ * Picks the most informative response. Only one broker has the data, and "no such group" is preferred to "wrong
+ * broker".
+ */
 function bestOf(responses: BrokerResponses): AdminResponse {
   return responses.toSorted((a, b) => a.status - b.status)[0]!
 }

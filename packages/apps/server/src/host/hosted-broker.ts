@@ -12,12 +12,12 @@ export interface HostedBrokerPorts {
   readonly logger: Logger
 }
 
-/** Prometheus times out after 10 s, so a frozen process must not delay the other metrics for that long. */
+/** Prometheus times out after 10 s, so stop waiting for a frozen process before the whole scrape fails. */
 const RESPONSE_TIMEOUT_MS = 8_000
 /** A balance plan takes longer, because the controller first queries all brokers. */
 const PLAN_MS = 60_000
 
-/** One broker on this host, whose process is restarted when it exits. */
+/** One broker on this host. Its process is restarted whenever it exits. */
 export class HostedBroker {
   readonly id: number
   readonly #onGiveUp: (broker: HostedBroker) => void

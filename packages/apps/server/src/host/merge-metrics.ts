@@ -3,7 +3,7 @@ export interface ProcessMetrics {
   readonly text: string
 }
 
-/** Matches a metric name at the start of a line and the opening brace of its labels, but no HELP or TYPE line. */
+/** Matches the metric name at the start of a line, plus the opening brace of its labels. Skips HELP and TYPE lines. */
 const seriesHead = /^([a-zA-Z_:][\w:]*)(\{?)/gm
 const familyHead = /^# HELP (\S+) .*\n# TYPE .*\n/gm
 

@@ -44,7 +44,7 @@ export async function runHost(file: string, host: HostConfig): Promise<number> {
       stop.abort()
     }
   )
-  /** Describes the operation in progress that a restart would interfere with, if any. */
+  /** The operation in progress, if any. A restart would interfere with it. */
   let busy: string | undefined = 'are starting'
   onHangup({
     closed: () => stop.abort(),
@@ -101,7 +101,7 @@ function adminServerOf({ processes }: HostConfig, supervisor: Supervisor, log: L
   })
 }
 
-/** Rereads the file and restarts the brokers with it, unless the change cannot be applied. */
+/** Rereads the config file and restarts the brokers with the new config, unless the change cannot be applied. */
 async function change(options: {
   readonly file: string
   /** The config at startup. */

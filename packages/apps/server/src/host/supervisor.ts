@@ -31,8 +31,9 @@ export class Supervisor {
   }
 
   /**
-   * Stops all brokers. The first broker stops last, because it may be the controller that moves leadership away from
-   * the others. The others stop together, so that partitions do not move from one to the next.
+   * Stops all brokers. The first broker stops last, because it may be the controller, which has to move leadership away
+   * from the other brokers. The other brokers stop together, so that partitions do not hop from one stopping broker to
+   * the next.
    */
   async stop(): Promise<void> {
     this.#stopping = true
@@ -42,9 +43,9 @@ export class Supervisor {
   }
 
   /**
-   * Performs a rolling restart with a new config, waiting for each broker's replicas to be in sync before the next. If
-   * a broker fails to start, it and the remaining brokers keep their old config. Resolves with whether all brokers have
-   * the new config.
+   * Performs a rolling restart with a new config. Each broker's replicas must be in sync before the next broker
+   * restarts. If a broker fails to start, that broker and the remaining ones keep their old config. Resolves with true
+   * if all brokers have the new config.
    */
   async change({ processes }: HostConfig): Promise<boolean> {
     const stay = new Set<number>(processes.map(({ config }) => config.nodeId))

@@ -35,16 +35,16 @@ interface Gathered<Reply> {
   readonly missing: readonly string[]
 }
 
-/** A report on state that only the leaders of partitions have. */
+/** A report on state that only partition leaders have. */
 interface Report<Question, Part> extends Pick<Route, 'path' | 'doc' | 'permission'> {
-  /** Parses the query, and throws if the caller lacks the permission for it. */
+  /** Parses the query, and throws if the caller is not authorized to run it. */
   readonly parseQuery: (request: HttpRequest) => Question
   readonly brokersFor: (node: HttpRequest['node'], question: Question) => readonly number[]
   readonly here: (request: HttpRequest, question: Question) => Part
   readonly join: (parts: readonly Part[]) => object
 }
 
-/** Returns a public route that gathers the report, and an internal one that returns one leader's part. */
+/** Returns two routes: a public one that gathers the report, and an internal one that returns one leader's part. */
 export function reportRoutes<Question, Part>({
   parseQuery,
   brokersFor,

@@ -62,7 +62,7 @@ function entryOf(operation: Operation): object {
         description,
         schema
       })),
-    // A POST always has a body, because its content type proves that it is not a cross-site form submission.
+    // A POST always needs a body, because the content type proves that the request is not a cross-site form submission.
     ...((inBody.length > 0 || method === 'POST') && {
       requestBody: { required: true, content: jsonOf({ ...objectOf(inBody), additionalProperties: false }) }
     }),

@@ -42,7 +42,7 @@ async function file(name: string, request: HttpRequest): Promise<HttpResponse> {
   const type = types[extname(name)]
   const packed = await readConsoleFile(name)
   if (type === undefined || packed === undefined) throw unknownPath(`/console/${name}`)
-  // Files other than the index can be cached forever, because their names change with their content.
+  // Files other than the index can be cached forever, because a file's name changes whenever its content does.
   const headers = {
     vary: 'accept-encoding',
     'cache-control': name === index ? 'no-cache' : 'max-age=31536000, immutable'

@@ -4,8 +4,8 @@ import type { AdminSources } from '../node/admin-responses.ts'
 import type { RunningNode } from '../node/node.ts'
 
 /**
- * The parts of a node that routes can use. Call these functions only while handling a request, because the reference
- * page lists the routes without a node.
+ * The parts of a node that routes can use. Call these functions only while handling a request, because there is no node
+ * when the routes are listed for the reference page.
  */
 export interface Wiring {
   readonly http: () => HttpNode

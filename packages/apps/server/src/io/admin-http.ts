@@ -12,7 +12,10 @@ export interface AdminHttpOptions {
   readonly answer: (url: string) => Promise<AdminResponse>
   /** Handles all other paths, or resolves with an error response if it cannot. */
   readonly serve: (exchange: NodeExchange) => Promise<AdminResponse | void>
-  /** Hands a connection for those paths to another process, with the bytes read so far. False if none is available. */
+  /**
+   * Hands a connection for one of the other paths to another process, along with the bytes read so far. Returns false
+   * if no process is available.
+   */
   readonly handOver?: (socket: Socket, first: Buffer) => boolean
   /** Ports that are intended for clients rather than only for metrics. */
   readonly clientPorts: readonly number[]
@@ -30,7 +33,7 @@ interface Connection {
 
 /** Timeout for the first byte of a connection, and for the headers of a request. */
 const ARRIVAL_MS = 10_000
-/** Longer than load balancers' idle timeout, so that they never send a request on a closing connection. */
+/** Longer than the idle timeout of load balancers, so that they never send a request on a closing connection. */
 const KEEP_ALIVE_MS = 65_000
 /** Number of connections reserved for metrics and health checks. */
 const KEPT_FOR_METRICS = 10
@@ -48,22 +51,23 @@ export class AdminHttp {
 
   constructor(options: AdminHttpOptions) {
     this.#options = options
-    // Request bodies have a separate time limit, because some may stream for hours.
+    // Request bodies have a separate time limit, because some bodies are streamed for hours.
     const limits = { headersTimeout: ARRIVAL_MS, requestTimeout: 0, connectionsCheckingInterval: ARRIVAL_MS / 2 }
     this.#http = createServer({ ...limits, keepAliveTimeout: KEEP_ALIVE_MS }, (request, response) =>
       this.#take(request, response)
     )
-    // The server gets its connections from `accept`, but only starts enforcing timeouts after this event.
+    // Connections come from `accept`, not from a listener, but the server enforces timeouts only after a 'listening'
+    // event.
     this.#http.emit('listening')
   }
 
   async listen(address: HostPort): Promise<number> {
-    // With a minimal buffer, the socket stops reading after its first bytes. Further bytes would be lost in the
+    // With a minimal buffer, the socket stops reading after the first bytes. Anything read later would be lost in the
     // handover.
     const buffer = this.#options.handOver === undefined ? {} : { highWaterMark: 1 }
     const listener = createTcpServer({ ...buffer, noDelay: true, keepAlive: true }, (socket) => this.accept(socket))
     await new Promise<void>((resolve, reject) => {
-      // Later errors are failures to accept individual connections, which need no handling.
+      // Any later error only means that one connection could not be accepted, and can be ignored.
       listener.on('error', reject)
       listener.listen(whereToListen(address), resolve)
     })
@@ -121,7 +125,7 @@ export class AdminHttp {
     socket.pause().unshift(first)
     const protocol = recogniseProtocol(first)
     if (protocol === 'kafka') {
-      // A Kafka client would read an HTTP response as a frame size: "HTTP" is 1213486160 bytes.
+      // A Kafka client would misread the start of an HTTP response as a frame size ("HTTP" is 1213486160).
       const where = kafkaAddresses.length === 0 ? 'a broker' : kafkaAddresses.join(', ')
       this.#reject(
         socket,

@@ -7,8 +7,9 @@ import { endpointText } from '../node/listen-problem.ts'
 const CONNECT_MS = 5_000
 
 /**
- * Connects to the advertised listeners and warns about unreachable ones. This is not an error, because the address may
- * be reachable only from outside, for example behind a load balancer that does not route back to the same host.
+ * Connects to the advertised listeners and warns about unreachable ones. This is only a warning, because an address may
+ * be reachable only from outside. For example, a load balancer may not route traffic back to the host that it came
+ * from.
  */
 export async function warnOfUnreachable(endpoints: readonly Endpoint[], logger: Logger): Promise<void> {
   await Promise.all(

@@ -7,11 +7,10 @@ let isSet = false
 
 /**
  * Node 26.15.1 aborts with "Lazy deopt after a fast API call with return value is unsupported" if a garbage collection
- * inside `Buffer.copy` discards the optimized code that called it. This function stops V8 from compiling such calls, in
+ * inside `Buffer.copy` discards the optimized code of the caller. This function stops V8 from compiling such calls, in
  * all threads of the process.
  *
- * Call it after the code is loaded, because V8 rejects cached code once a flag has changed, but before the code becomes
- * hot.
+ * Call this after the code is loaded but before it becomes hot. V8 rejects cached code once a flag has changed.
  */
 export function avoidNodeAbort(): void {
   if (isSet || Number.parseInt(process.versions.node, 10) < FIRST_AFFECTED_MAJOR) return

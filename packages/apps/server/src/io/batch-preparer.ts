@@ -18,14 +18,18 @@ interface Job {
   readonly reject: (error: Error) => void
 }
 
-/** Maximum bytes copied to the worker at a time, enough to keep it busy. At least one batch is always sent. */
+/**
+ * Maximum bytes copied to the worker at a time, which is enough to keep the worker busy. At least one batch is always
+ * sent.
+ */
 const WINDOW_BYTES = 4 * 1024 * 1024
 /** An idle worker exits after this time to free its memory. Starting a new one takes about 100 ms. */
 const IDLE_MS = 300_000
 
 /**
  * Runs the protocol package's `prepareBatch` in a worker thread. If the worker dies, its current batch is rejected and
- * the next batch gets a new worker. If no worker can start for lack of file descriptors or memory, the batches wait.
+ * the next batch gets a new worker. If a worker cannot start because file descriptors or memory have run out, the
+ * batches wait.
  */
 export class BatchPreparer {
   readonly #thread: WorkerThread<PreparationTask, PreparedBatch>

@@ -4,8 +4,8 @@ import type { NodeConfig } from '../config/node-config.ts'
 import { clientListenFailure, peerListenFailure } from '../node/listen-problem.ts'
 
 /**
- * Rejects if this node cannot listen on its ports. The node opens them only after opening its directories and joining
- * the cluster, so checking first makes a doomed start fail early.
+ * Rejects if this node cannot listen on its ports. The node binds the ports only after it has opened its directories
+ * and joined the cluster, so this check makes startup fail early.
  */
 export async function checkPorts({ rpc, clientListeners }: Pick<NodeConfig, 'rpc' | 'clientListeners'>): Promise<void> {
   const probes: Server[] = []

@@ -9,7 +9,7 @@ import { nodeClock } from './node-ports.ts'
 const POLL_INTERVAL_MS = 100
 const IDLE_POLL_INTERVAL_MS = 400
 
-/** Triggers garbage collection whenever buffers approach `bytesMax`, for the lifetime of the process. */
+/** For the lifetime of the process, triggers garbage collection whenever buffer memory approaches `bytesMax`. */
 export function limitBuffers(bytesMax: number): void {
   const collect = garbageCollector()
   const pacer = new CollectionPacer(bytesMax)

@@ -26,7 +26,7 @@ export class CompactionThread {
   readonly open: OpenCompactionPass = (options) => {
     const thread = this.#thread
     const pass = ++this.#passes
-    // A failure here also fails the following call.
+    // A failure here can be ignored, because the next call fails too.
     thread.ask({ pass, begin: options }, [options.aborted.buffer, options.producers.buffer]).catch(() => {})
     return {
       async noteKeys(batches) {

@@ -4,7 +4,7 @@ import { isatty } from 'node:tty'
 
 /** Maximum bytes to buffer for a slow log reader. Further lines are dropped. */
 const WAITING_BYTES_MAX = 1 << 20
-/** How long an output that is not being read may delay process exit. */
+/** How long the process delays its exit if the output is not being read. */
 const CLOSE_MS = 1_000
 
 /** Never throws or blocks: a log line may be lost, but the broker keeps running. */

@@ -7,7 +7,10 @@ export function openFilesLimit(): number {
   return limit > 0 ? limit : Infinity
 }
 
-/** Parses "Max open files  1024  4096  files" on Linux, which is 100 times faster than Node's diagnostic report. */
+/**
+ * Parses "Max open files  1024  4096  files" from /proc on Linux. This is 100 times faster than Node's diagnostic
+ * report.
+ */
 function fromProc(): string | undefined {
   try {
     return /^Max open files\s+(\S+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1]

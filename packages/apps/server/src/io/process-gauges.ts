@@ -88,7 +88,7 @@ function trackMemory(metrics: Metrics): void {
   })
 }
 
-/** Without a container limit, Node reports 0 or more memory than the host has. */
+/** Without a container limit, Node reports either 0 or a value larger than the host's memory. */
 function memoryLimit(): number {
   const constrained = process.constrainedMemory?.() ?? 0
   return constrained > 0 ? Math.min(constrained, totalmem()) : totalmem()

@@ -17,21 +17,21 @@ const SERIES_PER_YIELD = 500
 
 /**
  * The sampling interval for `nodejs_eventloop_lag_*`, in ms. The default of 10 would constantly wake an idle broker.
- * The broker's own delay histogram samples more often, at times when the process is awake anyway.
+ * The broker's own delay histogram samples more often, but only when the process is awake anyway.
  */
 const LOOP_SAMPLE_MS = 1_000
 
 export interface PrometheusMetricsOptions {
   readonly tables: readonly Readonly<Record<string, MetricDefinition>>[]
   readonly clock: Clock
-  /** Whether to include the Node process metrics, whose collection continues until the process exits. */
+  /** Whether to include the Node process metrics. Once started, they are collected until the process exits. */
   readonly ofProcess: boolean
 }
 
 /**
  * All metrics in `tables` exist from the start, so that dashboards find every series. prom-client provides the Node
- * process metrics. The broker's own series use `MetricFamily`, because prom-client looks up a series' labels on every
- * increment and formats them again on every scrape.
+ * process metrics. The broker's own series use `MetricFamily` instead, because prom-client looks up the labels on every
+ * increment and reformats them on every scrape.
  */
 export function createPrometheusMetrics({ tables, clock, ofProcess }: PrometheusMetricsOptions): PrometheusMetrics {
   const registry = new prometheus.Registry()

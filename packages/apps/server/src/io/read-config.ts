@@ -14,9 +14,9 @@ const readFile = (path: string): string => decodeConfigFile(readFileSync(path))
 export const configSources: VariableSources = { environment: process.env, readFile }
 
 /**
- * Reads a `server.properties` file. If it is invalid, prints the problems to standard error and returns undefined.
- * Reading is synchronous, because the file determines the size of the thread pool, which an asynchronous read would
- * start too early.
+ * Reads a `server.properties` file. If the file is invalid, prints the problems to standard error and returns
+ * undefined. The read is synchronous because the file determines the thread pool size, and an asynchronous read would
+ * start the pool too early.
  */
 export function readConfigOrExplain(file: string): HostConfig | undefined {
   return readConfigOr(file, (problem) => console.error(problem))

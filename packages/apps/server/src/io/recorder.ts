@@ -21,7 +21,8 @@ const GAUGES_LAST_MS = 90_000
 
 /**
  * Records what the console cannot reconstruct later: the last hour of metrics, and when each problem started. This is
- * the only part of the console that runs in the background, so it reads only metrics that are collected anyway.
+ * the only part of the console that runs in the background. To stay cheap, it reads only metrics that are collected
+ * anyway.
  */
 export class Recorder {
   readonly lastHour = new LastHour()
@@ -33,7 +34,9 @@ export class Recorder {
   #timer: Timer
   #before: { readonly atMs: number; readonly totals: Record<RateName, number> }
   #watchedUntilMs = 0
-  /** Undefined while the disks are being queried. A hung disk must neither block sampling nor be queried again. */
+  /**
+   * Undefined while the disks are being queried, so that a hung disk does not block sampling and is not queried again.
+   */
   #freeBytes: Record<string, number> | undefined = {}
 
   constructor(node: RunningNode, metrics: PrometheusMetrics) {
@@ -91,8 +94,8 @@ export class Recorder {
     try {
       this.metrics.collect(freshMs)
     } catch {
-      // Some gauges read files, which fails without a free descriptor. They keep their old values, and the console
-      // reports the shortage.
+      // Some gauges read files, which fails if no file descriptor is free. Those gauges keep their old values, and the
+      // console reports the shortage.
     }
   }
 

@@ -6,8 +6,8 @@ const POLL_INTERVAL_SECONDS = 0.2
 
 /**
  * Uses only bash builtins, so the watchdog never forks and needs about 3 MB. Its input closes when the broker exits.
- * `read` waits, and returns a code above 128 on timeout. A stopped process has state T, a traced process t, and a
- * process waiting for its disk D.
+ * `read` blocks, and returns a code above 128 on timeout. The process state is T if stopped, t if traced, and D if
+ * waiting for disk I/O.
  */
 const script = `
 broker=$1 looks=$2 node=$3 message=$4 stopped=0
@@ -33,10 +33,10 @@ export interface StopWatchdogOptions {
 }
 
 /**
- * Kills this process once it has been stopped (SIGSTOP) for `stoppedMs`. By then other brokers lead its partitions, but
- * its connections stay open, so its clients would otherwise wait for their own timeouts. The watchdog ignores mere
- * slowness, such as a busy machine or a slow disk. It also ignores Ctrl-Z in a terminal, which stops the watchdog too.
- * It requires Linux and bash, and logs a message if it cannot run.
+ * Kills this process once it has been stopped (SIGSTOP) for `stoppedMs`. By then, other brokers lead its partitions.
+ * Its connections stay open, though, so its clients would keep waiting until they timed out. The watchdog does not
+ * react to slowness, such as a busy machine or a slow disk. It does not react to Ctrl-Z in a terminal either, because
+ * Ctrl-Z stops the watchdog too. The watchdog requires Linux and bash, and logs a message if it cannot run.
  */
 export function startStopWatchdog(options: StopWatchdogOptions): void {
   const { stoppedMs, nodeId, logger } = options

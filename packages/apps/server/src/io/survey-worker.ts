@@ -3,12 +3,14 @@ import { join } from 'node:path'
 import { parentPort } from 'node:worker_threads'
 import type { SurveyReply, SurveyedNames } from './survey-threads.ts'
 
-/** Startup needs small files in full, and the beginning of large files. */
+/** At startup, small files are needed in full, but only the beginning of a large file is needed. */
 const HEAD_BYTES_MAX = 4096
 /** In a directory with thousands of files, only the newest files are read. Their names sort last. */
 const HEADS_PER_DIRECTORY = 16
 
-/** The worker of `SurveyThreads`. Synchronous I/O blocks nothing here, and costs a tenth of a thread pool call. */
+/**
+ * The worker of `SurveyThreads`. Synchronous I/O blocks nothing here, and costs a tenth as much as a thread pool call.
+ */
 const port = parentPort!
 const buffer = Buffer.alloc(HEAD_BYTES_MAX)
 

@@ -5,8 +5,8 @@ const THREADS_BESIDE = 8
 const THREADS_BY_DEFAULT = 4
 
 /**
- * All file operations share one thread pool, with four threads by default. A hung disk would soon occupy them all and
- * block the other disks and the metadata log. libuv reads the size when the pool is first used, so later changes have
+ * All file operations share one thread pool, which has four threads by default. A hung disk would soon occupy every
+ * thread, blocking the other disks and the metadata log. libuv reads the pool size on first use, so later changes have
  * no effect.
  */
 export function sizeThreadPool(logDirs: number): void {

@@ -28,7 +28,7 @@ export class WorkerThread<Task, Reply> {
     return new Promise((resolve, reject) => {
       clearTimeout(this.#idle)
       this.#worker ??= this.#open()
-      // Keep the process alive, because at startup this response may be the only thing that it is waiting for.
+      // Keep the process alive. At startup, this response may be the only thing that the process is waiting for.
       this.#worker.ref()
       this.#calls.push({ resolve, reject })
       this.#worker.postMessage(task, transfer)

@@ -11,8 +11,8 @@ interface Series {
 }
 
 /**
- * Returns the HELP and TYPE headers of a metric. A summary is exported as a gauge with a quantile label plus two
- * counters, as Kafka's JMX exporter rules do. For a real summary, Prometheus would normalize the quantile labels
+ * Returns the HELP and TYPE headers of a metric. As with Kafka's JMX exporter rules, a summary is exported as two
+ * counters and a gauge with a quantile label. For a real summary, Prometheus would normalize the quantile labels
  * ("0.50" to "0.5"), and Kafka dashboards would not find them.
  */
 function headsOf({ name, type, help }: MetricDefinition): readonly string[] {
@@ -71,12 +71,12 @@ export class MetricFamily {
     return Array.from(this.#series, ([label, { value }]) => [label, value])
   }
 
-  /** Returns all series with their label values, in the order of the metric definition. */
+  /** Returns all series. Their label values are in the order given by the metric definition. */
   series(): [labels: string[], value: number][] {
     return Array.from(this.#series, ([key, { value }]) => [key.split('\u0000'), value])
   }
 
-  /** Counts the observations above `bound`, which must be a bucket boundary, in a histogram without labels. */
+  /** Counts the observations above `bound` in a histogram without labels. `bound` must be a bucket boundary. */
   countAbove(bound: number): number {
     return (this.#of({}) as HistogramSeries).countAbove(bound)
   }
@@ -102,7 +102,7 @@ export class MetricFamily {
     return series
   }
 
-  /** Missing labels are omitted, as in Kafka's totals alongside its per-topic metrics. */
+  /** Missing labels are omitted. This allows a total alongside the per-topic series, as in Kafka. */
   #keyOf(labels: Labels): string {
     return (this.definition.labels ?? []).map((name) => labels[name] ?? '').join('\u0000')
   }

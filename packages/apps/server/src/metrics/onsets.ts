@@ -3,7 +3,10 @@ import type { MetadataDelta, MetadataImage, PartitionImage } from '@gregor/metad
 
 const isIntact = ({ leader, isr, replicas }: PartitionImage): boolean => leader >= 0 && isr.length >= replicas.length
 
-/** When partitions lost replicas and brokers were fenced, which the metadata omits. Empty in a healthy cluster. */
+/**
+ * Tracks when partitions lost replicas and when brokers were fenced, because the metadata does not record these times.
+ * Empty in a healthy cluster.
+ */
 export class Onsets {
   /** Each change replaces the partition object in the image, so entries for deleted topics are garbage collected. */
   readonly partitions = new WeakMap<PartitionImage, PartitionOnset>()

@@ -10,7 +10,7 @@ const BUCKETS = 1 + Math.ceil((Math.log(1e10) - LOG_LEAST) / LOG_GROWTH)
 const MIDDLES = Array.from({ length: BUCKETS }, (_, index) =>
   index === 0 ? 0 : Number((LEAST * GROWTH ** (index - 0.5)).toPrecision(4))
 )
-/** Values lose half their weight in this time, so the window is about five minutes, as in Kafka's histograms. */
+/** The half-life of a value's weight. This gives a window of about five minutes, as in Kafka's histograms. */
 const HALF_LIFE_MS = 60_000
 /** A bucket with less weight than this is treated as empty. */
 const NEGLIGIBLE = 0.001

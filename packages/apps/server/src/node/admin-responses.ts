@@ -11,7 +11,7 @@ export interface AdminSources {
   readonly scrape: () => Promise<{ readonly text: string; readonly contentType: string }>
   readonly readiness: () => Readiness
   readonly inSync: () => Readiness
-  /** Whether this node has caught up since it started or was fenced. */
+  /** Whether this node has caught up since it last started or was last fenced. */
   readonly caughtUp: () => Readiness
   /** Returns the history of a consumer group, or undefined while there is no coordinator. */
   readonly groupHistory: (group: string) => Promise<HistoryResponse> | undefined

@@ -55,7 +55,7 @@ export class BrokerRequests {
     }
   }
 
-  /** Fetches state that belongs to another partition from a coordinator. Rejects in the same cases as `ask`. */
+  /** Asks a coordinator for state that is stored in the wrong partition. Rejects in the same cases as `ask`. */
   async askMisplacedState(
     broker: BrokerId,
     request: MisplacedStateRequest,

@@ -8,15 +8,18 @@ type Controller = Pick<ControllerNode, 'image' | 'onDelta' | 'quorumStatus'>
 const keyOf = ({ topicId, partition }: PartitionImage): string => `${topicId}-${partition}`
 
 /**
- * Tracks whether a node has caught up since it started or was fenced, so that the next node may be stopped. This is
- * meant for readiness probes, which also determine where clients bootstrap. It therefore ignores conditions that could
- * make all nodes unready at once: replicas that fall behind later or are being added, and leaderless partitions, which
- * may be waiting for a node that has not started yet.
+ * Tracks whether a node has caught up since it started or was fenced, which tells when it is safe to stop the next
+ * node. Readiness probes use the result, and they also determine where clients bootstrap. The check therefore ignores
+ * conditions that could make all nodes unready at once: replicas that fall behind later, replicas that are being added,
+ * and leaderless partitions. A leaderless partition may be waiting for a node that has not started yet.
  */
 export class CaughtUp {
   readonly #controller: Controller
   readonly #nodeId: BrokerId
-  /** Replicas not yet seen in sync since this broker's registration last changed. Undefined means all replicas. */
+  /**
+   * The replicas that have not been in sync since this broker's registration last changed. Undefined means all
+   * replicas.
+   */
   #pending: ReadonlySet<string> | undefined
 
   constructor(controller: Controller, nodeId: BrokerId) {
@@ -27,7 +30,7 @@ export class CaughtUp {
     })
   }
 
-  /** Call this only while the node is ready, because its metadata may otherwise be stale. */
+  /** Call this only while the node is ready. At other times, its metadata may be stale. */
   check(): Readiness {
     const { image, quorumStatus } = this.#controller
     const shouldVote = image.quorumMembers.get(this.#nodeId)?.voter === true

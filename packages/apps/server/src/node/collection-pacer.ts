@@ -1,12 +1,15 @@
 /** Garbage is collected only when buffers use this fraction of their memory limit. */
 const FULL = 3 / 4
 
-/** The fraction of the limit that must be allocated between collections, in case all buffers are live. */
+/**
+ * The fraction of the limit that must be allocated between collections. This prevents constant collections if all
+ * buffers are live.
+ */
 const GROWTH = 1 / 8
 
 /**
- * Decides when buffer usage should trigger a garbage collection. V8 looks only at the object heap and its size after
- * the last collection, so it would keep the buffers of completed requests until they used several times the limit.
+ * Decides when buffer usage should trigger a garbage collection. V8 considers only the object heap and its size after
+ * the last collection. On its own, V8 would let the buffers of completed requests grow to several times the limit.
  */
 export class CollectionPacer {
   readonly #bytesMax: number

@@ -39,7 +39,7 @@ export interface NodeResources {
 interface NodeCallbacks {
   /** Returns undefined while the client listeners are open. */
   readonly whyNotServing: () => string | undefined
-  /** The metadata index up to which the broker serves the partitions that it leads. */
+  /** The last metadata index that the broker has applied to the partitions that it leads and serves. */
   readonly servedIndex: () => number
   readonly onMetadata: (delta: MetadataDelta) => void
 }
@@ -63,7 +63,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
   const { nodeId, roles, values } = config
   const incarnationId = randomUuid(platform.random)
   const { clusterId } = identities
-  // The controller may request the cluster id while it is still being created.
+  // The controller may ask for the cluster id before the controller itself is fully constructed.
   let liveClusterId = (): string | undefined => undefined
   const identity = {
     nodeId,
@@ -75,7 +75,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
   const peers = platform.createPeers(identity)
   const server = platform.createPeerServer({ ...config.rpc, identity })
   const detector = new FailureDetector()
-  // Clients are not directed to the peer while the controller checks whether it is alive.
+  // Clients are not directed to the peer while the controller is checking whether the peer is alive.
   const onPeerLost = (peer: BrokerId): void => broker.peerLost(peer, client.reportPeerDown(peer))
   const controller: ControllerNode = createControllerNode({
     ...platformFor(platform, 'controller'),
@@ -116,7 +116,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
   })
   const { image, client } = controller
   liveClusterId = () => image.clusterId
-  // These connections carry Follow streams and requests between brokers. The controller has its own.
+  // These connections carry Follow streams and inter-broker requests. The controller has separate connections.
   const brokerPeers = new PeerPool(peers)
   const memoryPlan = planMemory(values['gregor.memory.max.bytes'])
   const memory = createBrokerMemory(memoryPlan)
@@ -189,7 +189,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
   }
   const http = new LazyHttp(() => platform.openHttp?.(httpParts()), platform.logger)
   server.register({ follow: (stream, peer) => replicas.acceptFollower(stream, peer), relay: http.acceptRelay })
-  // Subscribe before creating the Kafka API, so that the replicas have applied a change when the API's listeners run.
+  // Subscribe before creating the Kafka API, so that the replicas apply each change before the API's listeners see it.
   controller.onDelta(node.onMetadata)
   const { groups, transactions, shareStates, shareCoordinator } = coordinators
   const broker: KafkaBroker = createBroker({

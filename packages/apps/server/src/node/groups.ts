@@ -2,7 +2,7 @@ import type { GroupCoordinator, GroupSettings } from '@gregor/coordinator'
 import type { BrokerConfigValues } from '@gregor/config'
 import type { MetadataDelta } from '@gregor/metadata'
 
-/** Matches the class names of Kafka's assignors, which the config may use instead of their short names. */
+/** Matches the class names of Kafka's assignors. The config may use a class name instead of a short name. */
 const ASSIGNOR_CLASS = /^org\.apache\.kafka\.coordinator\.group\.assignor\.(\w+)Assignor$/
 
 /** Returns the broker's group settings, with assignors converted to unique short names. */

@@ -13,12 +13,15 @@ export interface DirectoryIdentity {
   /** `gregor.quorum.member`: this node has a metadata log, so a missing log must be treated as data loss. */
   readonly quorumMember: boolean
   /**
-   * `gregor.storage.id`, stored in the metadata directory: the storage id that this node registers with. It is set only
-   * if it differs from the `directory.id` of the first log directory, because that directory is offline or got a new id
-   * when the metadata log was recreated.
+   * `gregor.storage.id`: the storage id that this node registers with. It is stored in the metadata directory, and only
+   * if it differs from the `directory.id` of the first log directory. The ids differ if that directory is offline, or
+   * got a new id when the metadata log was recreated.
    */
   readonly storageId?: string | undefined
-  /** `gregor.metadata.sealed`: since this was set, only versions that seal the metadata log have written to it. */
+  /**
+   * `gregor.metadata.sealed`: true if the metadata log has been written only by versions that seal it since this key
+   * was set.
+   */
   readonly sealed: boolean
 }
 
@@ -80,9 +83,9 @@ export async function readDirectoryIdentities(options: {
 }
 
 /**
- * Returns the id by which the controller identifies this node's storage: the id stored with the metadata log, or else
- * the first log directory's id. The controller would treat a broker with a different storage id as having lost all its
- * data.
+ * Returns the id by which the controller identifies this node's storage. This is the id stored with the metadata log,
+ * if there is one, and otherwise the first log directory's id. If the storage id changed, the controller would assume
+ * that the broker had lost all its data.
  */
 export function storageIdOf(
   identities: readonly DirectoryIdentity[],
@@ -120,7 +123,7 @@ function sealed(text: string): string {
   return `${checksumKey}=${crc32(text).toString(16)}\n${text}`
 }
 
-/** A file without a checksum is accepted, because it comes from Kafka or an earlier version, or was edited by hand. */
+/** A file without a checksum is accepted. It comes from Kafka or an earlier version, or it was edited by hand. */
 function isIntact(text: string): boolean {
   if (!text.includes(`${checksumKey}=`)) return text.includes('directory.id=')
   return text === sealed(text.slice(text.indexOf('\n') + 1))

@@ -8,8 +8,9 @@ import type { Platform } from './platform.ts'
 export interface MetadataLog {
   readonly storage: RaftStorage
   /**
-   * This node's directory id in the quorum. It is the directory's own id, or a new id if the log was lost, because the
-   * other voters rely on the old log's promises. A new id is stored only after the other voters have admitted it.
+   * This node's directory id in the quorum. Normally this is the directory's own id. If the log was lost, the node
+   * needs a new id, because the other voters rely on the promises recorded in the old log. The new id is stored only
+   * after the other voters have admitted the node with it.
    */
   readonly directoryId: string
   readonly isLost: boolean
@@ -17,7 +18,7 @@ export interface MetadataLog {
 
 /**
  * Opens the metadata log before anything in the directories is changed. If the log was lost, the other voters restore
- * it. A sole voter refuses to start instead, because it would create an empty cluster.
+ * it. A sole voter that has lost its log refuses to start, because starting would create an empty cluster.
  */
 export async function openMetadataLog(
   { nodeId, metadataDir, voters, bootstrapServers }: NodeConfig,
@@ -46,7 +47,7 @@ export async function openMetadataLog(
   }
 }
 
-/** Passes the loaded log to the first caller and then drops it, because it may use many megabytes. */
+/** Passes the loaded log to the first caller and then releases it, because the log may use many megabytes. */
 function alreadyLoaded(storage: RaftStorage, stored: StoredRaft): RaftStorage {
   let waiting: StoredRaft | undefined = stored
   return {

@@ -13,13 +13,15 @@ interface MigrationCheck {
   readonly start: (node: RunningNode) => { stop(): Promise<void> } | undefined
 }
 
-/** On a node migrated from Apache Kafka, sets up the check that the cluster serves the contents of Kafka's files. */
+/**
+ * On a node migrated from Apache Kafka, sets up a check that the cluster serves the same data as Kafka's files contain.
+ */
 export async function openMigrationCheck(
   { run, metadata }: MigratedNode,
   { config, logger }: { readonly config: NodeConfig; readonly logger: Logger }
 ): Promise<MigrationCheck> {
   const startCheck = await openCheck({ metadataDir: config.metadataDir, logger })
-  // The voters read only the copy of Kafka's metadata that the cluster starts from.
+  // The voters read only one copy of Kafka's metadata: the one that the cluster is initialized from.
   let wasRead = false
   const read = (): Promise<Buffer> => {
     wasRead = true

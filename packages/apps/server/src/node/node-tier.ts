@@ -60,7 +60,7 @@ export class NodeTier {
   readonly #whole: WholeBucket
   /** Undefined on a controller-only node. */
   readonly #manager: RemoteLogManager | undefined
-  /** The logs that this node leads. The log manager may already have dropped a log when its leadership ends. */
+  /** The logs that this node leads. By the time leadership ends, the log manager may already have dropped the log. */
   readonly #led = new Map<string, PartitionLog>()
   #claimProblem: string | undefined
   #claimTimer: Timer | undefined

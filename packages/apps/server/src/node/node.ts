@@ -157,7 +157,7 @@ class Node {
   #opening = false
   #serving = false
   #settledIndex = 0
-  /** Outlives the session with the controller, because the clean-shutdown marker contains it (KIP-966). */
+  /** Kept after the controller session ends, because the clean-shutdown marker must contain this epoch (KIP-966). */
   lastBrokerEpoch = -1
 
   constructor(resources: NodeResources) {
@@ -260,7 +260,10 @@ class Node {
     this.#serveOnceCaughtUp()
   }
 
-  /** Opens the listeners once the metadata contains this broker's registration, and therefore all earlier changes. */
+  /**
+   * Opens the listeners once the metadata contains this broker's registration, which implies that it contains all
+   * earlier changes.
+   */
   #serveOnceCaughtUp(): void {
     const { config, onFailure } = this.#resources
     const { controller, broker } = this.parts

@@ -33,7 +33,7 @@ export function httpConnectionsMax(limit: number): number {
 
 /**
  * Partitions get up to half of the unreserved descriptors, and clients get the rest. The logs, the quorum and the admin
- * port therefore keep working however many clients connect.
+ * port therefore keep working no matter how many clients connect.
  */
 export function planDescriptors(limit: number, uses: DescriptorUses): DescriptorPlan {
   // With very few descriptors, even the reserve has to be reduced.

@@ -8,7 +8,7 @@ import type { LocalIdentity, Peers, PeerServer } from '@gregor/rpc'
 import type { HttpParts, OpenHttp } from './lazy-http.ts'
 import type { NodeTier, TierParts } from './node-tier.ts'
 
-/** A node's interface to the outside world. The daemon provides real adapters, and the simulator simulated ones. */
+/** A node's interface to the outside world. The daemon provides real adapters, and the simulator provides fakes. */
 export interface Platform {
   readonly clock: Clock
   readonly scheduler: Scheduler

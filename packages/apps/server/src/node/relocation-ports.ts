@@ -5,7 +5,7 @@ import { coordinatorVersion, levelsOf, type MetadataImage } from '@gregor/metada
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { BrokerRequests } from './broker-requests.ts'
 
-/** Longer than a coordinator waits for the appends that a request triggers. */
+/** Longer than the time that a coordinator waits for the appends triggered by a request. */
 const DEADLINE_MS = 35_000
 
 /** Lets the coordinators of an internal topic move state that a migration left in the wrong partition. */

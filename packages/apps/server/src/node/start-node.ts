@@ -60,8 +60,8 @@ export interface GregorNodeOptions {
 }
 
 /**
- * The composition root. Starts a node with the host's clock, disks and network, and its admin server. It runs all
- * startup checks first, so a failed start changes nothing.
+ * The composition root. Starts a node and its admin server, using the host's clock, disks and network. All startup
+ * checks run first, so a failed start changes nothing.
  */
 export async function startNode(options: GregorNodeOptions): Promise<GregorNode> {
   const { config, loggers } = options

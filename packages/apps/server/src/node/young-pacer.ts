@@ -5,10 +5,10 @@ const CHECK_INTERVAL_BYTES = 4 * 1024 * 1024
 const GROWTH_BYTES = 8 * 1024 * 1024
 
 /**
- * Decides when file reads should trigger a young-generation collection. Read buffers die with their fetches, but few
- * other objects are allocated. Since Node 24, V8 then lets 64 MB accumulate and marks the whole heap, which takes a
- * third of the time spent on reads. Writes are excluded, because their batches stay in the cache and would only be
- * promoted sooner.
+ * Decides when file reads should trigger a young-generation collection. A read buffer becomes garbage when its fetch
+ * completes, but reads allocate few other objects. Since Node 24, V8 therefore lets 64 MB accumulate and then marks the
+ * whole heap, which takes a third of the time spent on reads. Writes do not trigger a collection: written batches stay
+ * in the cache, so collecting would only promote them sooner.
  */
 export class YoungPacer {
   readonly #bufferBytes: () => number

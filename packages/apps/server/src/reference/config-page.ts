@@ -2,7 +2,7 @@ import { groupBy } from '@gregor/base'
 import { type ConfigKey, defaultConfigText, describeAllowed } from '@gregor/config'
 import { table } from './table.ts'
 
-/** Renders config keys as a Markdown table. Keys without effect are grouped by reason. */
+/** Renders config keys as a Markdown table. Keys that have no effect are grouped by the reason. */
 export function configReference(keys: ReadonlyMap<string, ConfigKey>): string {
   const sorted = [...keys.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1))
   const ignored = sorted.filter((key) => key.ignored === true)

@@ -16,7 +16,7 @@ export interface Service<State = unknown> {
   readonly introduction: string
   /** First called when an HTTP request arrives, so it should import its code dynamically. */
   operations(wiring: Wiring): Promise<readonly Route[]>
-  /** Starts background work. It runs at every node start, so it should load as little code as possible. */
+  /** Starts background work. This runs whenever a node starts, so it should load as little code as possible. */
   start?(context: ServiceContext): State
   /** Called while the node still serves requests. */
   stop?(state: State): void | Promise<void>

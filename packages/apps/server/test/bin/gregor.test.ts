@@ -103,14 +103,14 @@ describe('lazy loading in the gregor command', () => {
     expect(run.own.toSorted()).toEqual(published(...files))
   })
 
-  test('no loaded file contains non-ASCII characters, which would double its memory use', () => {
+  test('loaded files contain only ASCII, because any other character doubles the memory used by a file', () => {
     const merged = join(repository, 'dist')
     const files = readdirSync(merged).filter((name) => name.endsWith('.cjs'))
     expect(files.filter((name) => !isAscii(readFileSync(join(merged, name))))).toEqual([])
     expect(files).toContain('broker.cjs')
   })
 
-  test('a server loads few files, no commands, and only native third-party code', () => {
+  test('a server loads only a few files, no commands, and no third-party code except native modules', () => {
     const run = gregor(['server', unusable])
     expect(run.code).toBe(1)
     expect(run.output).toContain('cannot start')
@@ -130,7 +130,7 @@ describe('lazy loading in the gregor command', () => {
     expect([...loaded].filter((name) => ['core', 'broker', 'host', 'operator'].includes(name))).toEqual(['core'])
   })
 
-  test('a server without the bundle loads only the protobufjs reader, and no log colors', () => {
+  test('a server without the bundle loads only the protobufjs reader, and no code for colored logs', () => {
     const run = gregor(['server', unusable], { GREGOR_BUNDLE: 'off' })
     expect(run.output).toContain('cannot start')
     expect(packagesOf(run)).toEqual(expect.arrayContaining(['@grpc/grpc-js', 'level', 'pino', 'protobufjs']))
@@ -140,7 +140,7 @@ describe('lazy loading in the gregor command', () => {
   })
 })
 
-// The bundle includes only part of the key store library, so verify that it is enough.
+// The bundle includes only part of the key store library, so verify that nothing required is missing.
 test.each([
   ['rsa.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, { store: 'changeit' })"],
   ['ec.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, { store: 'changeit' })"],

@@ -23,7 +23,7 @@ function problemsOf(text: string): string[] {
 }
 
 describe('node config', () => {
-  test("a combined KRaft node's file yields its addresses and directories", () => {
+  test("addresses and directories are read from a combined KRaft node's config file", () => {
     const config = readNodeConfig('server.properties', combined)
     expect(config).toMatchObject({
       nodeId: 2,
@@ -47,16 +47,13 @@ describe('node config', () => {
     ['127.0.0.1', '10.0.0.7', true],
     ['broker-two', '10.0.0.7', false],
     ['localhost', '127.0.0.1', false]
-  ])(
-    'a broker that advertises %s with a peer at %s is checked for a loopback address (warning: %s)',
-    (advertised, other, warns) => {
-      const text = combined.replace('broker-two.example', advertised).replace('1@127.0.0.1', `1@${other}`)
-      const found = readNodeConfig('server.properties', text).warnings.filter((line) =>
-        line.includes('advertised.listeners')
-      )
-      expect(found).toHaveLength(warns ? 1 : 0)
-    }
-  )
+  ])('a broker advertises %s and has a peer at %s (loopback warning: %s)', (advertised, other, warns) => {
+    const text = combined.replace('broker-two.example', advertised).replace('1@127.0.0.1', `1@${other}`)
+    const found = readNodeConfig('server.properties', text).warnings.filter((line) =>
+      line.includes('advertised.listeners')
+    )
+    expect(found).toHaveLength(warns ? 1 : 0)
+  })
 
   test('node.id, broker.id: either key sets the node id', () => {
     const older = combined.replace('node.id=2', 'broker.id=3')
@@ -85,7 +82,7 @@ describe('node config', () => {
     expect(problemsOf(combined.replace('/data/a,/data/b', value))).toEqual([expect.stringContaining(message)])
   })
 
-  test("cordoned.log.dirs: must list the node's log directories, or only *", () => {
+  test('cordoned.log.dirs: must list log directories of this node, or be just *', () => {
     const problems = (dirs: string): string[] => problemsOf(`${combined}cordoned.log.dirs=${dirs}\n`)
     expect(['', '/data/b', '/data/a,/data/b', '*'].flatMap(problems)).toEqual([])
     expect(problems('/data/c').join()).toContain("contains /data/c, but the broker's log dirs are /data/a, /data/b")
@@ -160,7 +157,7 @@ describe('node config', () => {
     ])
   })
 
-  test("Kafka 4's sample file, with itself as the only bootstrap server, forms a single-node quorum", () => {
+  test("Kafka 4's sample file, which lists the node as its only bootstrap server, results in a single-node quorum", () => {
     const sample = `process.roles=broker,controller
 node.id=1
 controller.quorum.bootstrap.servers=localhost:9093
@@ -196,7 +193,7 @@ log.retention.check.interval.ms=300000
     expect(config.warnings[0]).not.toContain('num.io.threads')
   })
 
-  test('a node that is not a listed voter joins the quorum, with a warning unless it is only a broker', () => {
+  test('a node that is not a listed voter joins the quorum, and gets a warning unless it is a broker-only node', () => {
     const outsider = combined.replace('node.id=2', 'node.id=7')
     expect(readNodeConfig('f', outsider)).toMatchObject({
       nodeId: 7,
@@ -256,7 +253,7 @@ controller.listener.names=CONTROLLER
       })
     })
 
-    test('causes one warning that explains how to choose the port', () => {
+    test('gets one warning that explains how to choose the port', () => {
       expect(readNodeConfig('f', broker).warnings).toEqual([
         expect.stringMatching(
           /this broker uses 19094\. To choose another port, add CONTROLLER:\/\/HOST:PORT to listeners$/

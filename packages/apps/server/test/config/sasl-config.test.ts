@@ -25,7 +25,7 @@ function problemOf(...lines: readonly string[]): string {
 }
 
 describe('client authentication', () => {
-  test('sasl.enabled.mechanisms, sasl.jaas.config: set the mechanisms of each listener and the users for PLAIN', () => {
+  test('sasl.enabled.mechanisms, sasl.jaas.config: define the mechanisms of each listener and the PLAIN users', () => {
     const { sasl } = read(
       'sasl.enabled.mechanisms=SCRAM-SHA-512',
       'listener.name.external.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256',
@@ -82,7 +82,7 @@ describe('client authentication', () => {
       ['sasl.enabled.mechanisms=SCRAM-SHA-512', 'gregor.bootstrap.scram=admin:secret'],
       'must have the form SCRAM-SHA-512=[name=admin'
     ]
-  ])('%j prevents startup without revealing a password', (lines, says) => {
+  ])('%j prevents startup, and the error reveals no password', (lines, says) => {
     const problem = problemOf(...lines)
     expect(problem).toContain(says)
     expect(problem).not.toContain('secret')

@@ -50,7 +50,7 @@ const summary = ({ processes }: HostConfig) =>
     folders: [...config.logDirs, config.metadataDir]
   }))
 
-test("gregor.processes: the first process is the file's node, and the others are additional brokers", () => {
+test('gregor.processes: the first process runs the node defined in the file, and each other process runs an additional broker', () => {
   expect(summary(read({ 'gregor.processes': '3' }))).toEqual([
     {
       id: 1,
@@ -185,7 +185,7 @@ test.each([
     'a controller-only node runs as one process'
   ],
   [{ 'gregor.processes': '101' }, 'gregor.processes=101: expected a whole number from 1 to 100']
-])('%j is rejected with several processes, and a fix is suggested', (settings, message) => {
+])('%j is rejected with a suggested fix if there are several processes', (settings, message) => {
   expect(refusal({ 'gregor.processes': '2', ...settings })).toContain(message)
 })
 
@@ -209,7 +209,7 @@ test.each([
   [{ 'gregor.processes.id.step': '100' }, 'the process ids change'],
   [{ 'admin.port': '9000' }, 'the admin port changes'],
   [{ listeners: 'PLAINTEXT://:9093,CONTROLLER://:19092' }, "broker 1 would get another broker's port"]
-])('a rolling restart to %j is checked, and the problem found is: %s', (settings, problem) => {
+])('checking a rolling restart to %j returns: %s', (settings, problem) => {
   const now = { 'gregor.processes': '2' }
   expect(changeProblem(read(now), read({ ...now, ...settings }))).toBe(problem)
 })

@@ -33,7 +33,7 @@ pushed{node="102"} 1.5e-7
 `)
 })
 
-test('merging keeps every broker series, and no series already has a node label', async () => {
+test('merging keeps every broker series, and no metric defines its own node label', async () => {
   const { text } = await createPrometheusMetrics({ tables: metricTables, clock: nodeClock, ofProcess: true }).scrape()
   const seriesOf = (metrics: string): string[] => metrics.split('\n').filter((line) => /^[^#]/.test(line))
   const merged = seriesOf(mergeMetrics([{ node: 7, text }]))

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { RestartBackoff } from '../../src/host/restart-backoff.ts'
 
-test('the delay grows during a crash loop until restarts stop, and a long run resets it', () => {
+test('the restart delay grows during a crash loop until the host gives up, and resets after a long run', () => {
   const backoff = new RestartBackoff()
   expect([10, 10, 10].map((ranMs) => backoff.next(ranMs))).toEqual([1000, 2000, 4000])
   expect(backoff.next(3_600_000)).toBe(1000)

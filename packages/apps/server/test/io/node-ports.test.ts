@@ -4,7 +4,7 @@ import { nodeScheduler } from '../../src/io/node-ports.ts'
 
 const dayMs = 86_400_000
 
-/** The maximum values of the duration config keys, each with one key that allows it. */
+/** Maps each distinct maximum of the duration configs to one config key with that maximum. */
 const largestTimes = new Map(
   [...allBrokerKeys.values(), ...Object.values<ConfigKey>(topicKeys)]
     .filter(({ name, type }) => name.endsWith('.ms') && type !== 'string')

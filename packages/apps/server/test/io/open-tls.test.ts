@@ -36,7 +36,7 @@ test("nodes use their listener's certificates, falling back to the broker's", as
   expect((await open(ownKey(own), trust)).peers!.nodes).toBeUndefined()
 })
 
-test('ssl.endpoint.identification.algorithm: a certificate for another host causes a warning unless the setting is empty', async () => {
+test('ssl.endpoint.identification.algorithm: a certificate for the wrong host causes a warning unless the setting is empty', async () => {
   const elsewhere = authority.issue('/CN=node', { hosts: 'DNS:elsewhere' }).file
   const lines = [`ssl.keystore.location=${elsewhere}`, trust]
   expect((await open(...lines)).told).toEqual([

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { silentLogger } from '@gregor/base'
 import { warnOfRefusedClients } from '../../src/io/unexpected-clients.ts'
 
-test('a repeatedly rejected node is logged once a minute, and a different node immediately', () => {
+test('repeated rejections of one node are logged once a minute, but a rejection of another node is logged immediately', () => {
   const lines: unknown[] = []
   let nowMs = 0
   const warn = warnOfRefusedClients({

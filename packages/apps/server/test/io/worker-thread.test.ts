@@ -3,7 +3,7 @@ import { buildRecordBatch } from '@gregor/protocol'
 import type { PreparationTask, PreparedBatch } from '../../src/io/batch-preparer.ts'
 import { WorkerThread } from '../../src/io/worker-thread.ts'
 
-test('a worker thread handles a message that arrives just as it exits for being idle', async () => {
+test('a worker thread handles a message that arrives just as its idle timeout expires', async () => {
   const entry = new URL('../../dist/io/batch-worker.js', import.meta.url)
   const thread = new WorkerThread<PreparationTask, PreparedBatch>(entry, 1)
   const rules = { needsKeys: false, timestamps: undefined, compression: undefined }

@@ -44,7 +44,7 @@ describe('a metric', () => {
     expect(lines(family)).toEqual(['a{dir="C:\\\\\\"x\\"\\n"} NaN'])
   })
 
-  test('has cumulative buckets if it is a histogram', () => {
+  test('exports a histogram with cumulative buckets', () => {
     const family = new MetricFamily({ name: 'h', type: 'histogram', help: '', buckets: [1, 10] })
     for (const value of [0.5, 1, 2, 100]) family.histogram().observe(value)
     expect(lines(family)).toEqual([
@@ -56,7 +56,7 @@ describe('a metric', () => {
     ])
   })
 
-  test("has Kafka's quantiles, a sum and a count if it is a summary", () => {
+  test("exports a summary with Kafka's quantiles, a sum and a count", () => {
     const family = new MetricFamily({ name: 's', type: 'summary', help: '', labels: ['request'] })
     family.summary({ request: 'Fetch' }).observe(8)
     const reported = lines(family)
@@ -71,7 +71,7 @@ describe('a metric', () => {
     expect(reported.slice(6)).toEqual(['s_sum{request="Fetch"} 8', 's_count{request="Fetch"} 1'])
   })
 
-  test('is exported as a gauge if it is a summary, because Prometheus normalizes summary quantiles', () => {
+  test('exports a summary as a gauge, because Prometheus normalizes summary quantiles', () => {
     const family = new MetricFamily({ name: 's', type: 'summary', help: 'Time', labels: ['request'] })
     for (const request of ['Fetch', 'Produce']) family.summary({ request }).observe(8)
     const [gauge = '', sum, count] = family.text(0).split(/(?=# HELP)/)

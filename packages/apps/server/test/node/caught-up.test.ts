@@ -29,7 +29,7 @@ function start(...records: MetadataRecord[]) {
   return { apply, voters, detail: () => caughtUp.check().detail }
 }
 
-test('readiness waits for each replica to catch up once, and again after the broker has been fenced', () => {
+test('readiness waits for each replica to catch up after startup, and again after the broker has been fenced', () => {
   const { apply, detail } = start(partition(0, 2, [2]), partition(1, 2, [2]))
   expect(detail()).toBe('catching up: orders-0 and 1 more')
   apply(partition(0, 2, [2, 1]), partition(1, 2, [2, 1]))

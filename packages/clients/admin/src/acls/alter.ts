@@ -21,7 +21,8 @@ export const addAcls = operation({
   result: s.object({ acls: s.array(aclEntry, 'The ACLs that did not exist before. Removing them undoes the change.') }),
   async run(session, given) {
     const acls = given.acls.map(aclOf)
-    // CreateAcls is not atomic, and an Allow without the Deny next to it would grant too much.
+    // Validate first, because CreateAcls is not atomic. Creating an Allow without its accompanying Deny would grant too
+    // much.
     const problem = acls.map(({ host }) => hostProblem(host)).find((each) => each !== undefined)
     if (problem !== undefined) checked(ErrorCode.INVALID_REQUEST, 'the ACLs were not added', problem)
     const before = new Set((await ifAllowed(readAcls(session, anyAcl)))?.map(aclText))

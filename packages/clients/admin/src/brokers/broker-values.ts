@@ -1,7 +1,7 @@
 import { type Cluster, unlessFailed } from '@gregor/client'
 import { configsOfOne } from '../configs/resources.ts'
 
-/** Omits keys without a value. Returns an empty map if the configs cannot be read. */
+/** Omits keys that have no value. Returns an empty map if the configs cannot be read. */
 export async function brokerValues<Key extends string>(
   cluster: Cluster,
   id: number,

@@ -64,7 +64,10 @@ export function lossText(lost: LostRecords): string {
   return `${partitionText(lost)}: ${what}${advice}`
 }
 
-/** Elects leaders that lack the lost records: a running replica if there is one, otherwise a new empty replica. */
+/**
+ * Elects new leaders, accepting the data loss. Uses a running replica if there is one, and otherwise a new, empty
+ * replica.
+ */
 export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly LostRecords[]): Promise<void> {
   const connection = await cluster.any()
   const { brokers } = await knownBrokers(cluster)

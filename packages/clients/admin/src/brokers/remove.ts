@@ -34,7 +34,7 @@ export const removeBroker = operation({
     audit?.({ operation: 'UnregisterBroker', resource: `broker ${id}` })
     const member = members.find((candidate) => candidate.id === id)
     if (member === undefined) return { removed: id, wasVoter: false }
-    // An observer may be recorded as a voter that has not caught up, for example after `gregor recover-quorum`.
+    // The quorum may list an observer as a voter that has not caught up yet, for example after `gregor recover-quorum`.
     const response = await requestVoterRemoval(cluster, member)
     if (member.role === 'observer' && response.errorCode === ErrorCode.VOTER_NOT_FOUND)
       return { removed: id, wasVoter: false }
@@ -78,7 +78,8 @@ export const acceptLoss = operation({
         `broker ${id} is running, so no records need to be lost: \`gregor brokers drain ${id}\` moves all its replicas`
       )
     const lost = await lostRecords(cluster, id)
-    // The drain comes first. It fails if other replicas fit nowhere, and no records should be discarded in that case.
+    // Start the drain first. It fails if the broker's other replicas cannot be placed, and then no records should be
+    // discarded.
     if (!(await isDraining(cluster, broker))) await setDraining(cluster, id, { draining: true })
     if (lost.length > 0) await giveUpRecords(cluster, id, lost)
     return { lost }
@@ -94,10 +95,12 @@ function lossMessage(id: number, lost: readonly LostRecords[]): string {
   return `without broker ${id}, ${count(lost.length, 'partition')} would lose records: ${examples}${more}. ${advice}`
 }
 
-/** How long to wait for an observer to replace the removed voter. Only observers with the controller role can. */
+/**
+ * How long to wait for an observer to replace the removed voter. Only observers with the controller role are eligible.
+ */
 const REPLACEMENT_MS = 5_000
 
-/** Waits briefly for a replacement voter. `remaining` is the number of voters without a replacement. */
+/** Waits briefly for a replacement voter. `remaining` is the number of voters left if no replacement joins. */
 async function votersAfterReplacement(
   { cluster, clock, pause, stopping }: Session,
   removed: number,

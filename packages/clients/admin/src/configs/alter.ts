@@ -39,7 +39,7 @@ export const alterConfigs = operation({
   }
 })
 
-/** Changes all configs or none. Resolves with the broker's message, for example that a key has no effect. */
+/** Applies the changes atomically. Resolves with the broker's message, such as a warning that a key has no effect. */
 export async function applyConfigs(
   session: Session,
   resource: Resource,

@@ -13,7 +13,7 @@ export type ResourceKind = Resource['kind']
 /** Kafka's codes for resource types in config requests. */
 const resourceTypes = { topic: 2, broker: 4, group: 32 } as const
 
-/** Kafka's codes for the source of a value (KIP-226), in words. */
+/** Readable names for Kafka's config source codes (KIP-226). */
 const sources = {
   1: 'topic',
   2: 'broker',
@@ -46,7 +46,9 @@ export function requestName({ kind, name }: Resource): {
 
 export const resourceText = ({ kind, name }: Resource): string => `${kind} ${name}`
 
-/** Connects to the broker itself for its configs, and otherwise to any broker. Throws for an invalid broker id. */
+/**
+ * For a broker resource, connects to that broker. Otherwise connects to any broker. Throws for an invalid broker id.
+ */
 export async function connectionFor(cluster: Cluster, { kind, name }: Resource): Promise<Connection> {
   if (kind !== 'broker' || name === 'default') return cluster.any()
   if (!/^\d{1,10}$/.test(name)) throw new InvalidInputError(`broker ${name}: expected the id of a broker, or "default"`)
@@ -101,6 +103,6 @@ function entryOf(config: DescribeConfigsResourceResult): ConfigEntry {
   }
 }
 
-/** Recognizes a config without effect by the wording of its documentation. */
+/** Detects from a config's documentation string whether the config has no effect. */
 const hasNoEffect = ({ configSource, documentation }: DescribeConfigsResourceResult): boolean =>
   sourceText(configSource) !== 'default' && /\bwithout effect\b|^Takes only its default\b/.test(documentation ?? '')

@@ -4,7 +4,10 @@ import { distinct, isBehind, type PartitionLag } from './lag.ts'
 import { mapInSlices } from './map-in-slices.ts'
 import { firstTimestamp, recordsAt } from './records-at.ts'
 
-/** Caches the oldest unread timestamp at each position. Infinity means that only transaction markers are unread. */
+/**
+ * Caches the timestamp of the oldest unread record at each position. Infinity means that only transaction markers are
+ * unread.
+ */
 export interface UnreadTimes {
   get(lag: PartitionLag): number | undefined
   set(lag: PartitionLag, timeMs: number): void
@@ -12,7 +15,7 @@ export interface UnreadTimes {
 
 export interface LagSecondsOptions {
   readonly cache?: UnreadTimes
-  /** Returns the time from which the first of the records counts as waiting. The default is its timestamp. */
+  /** Returns the time at which the first record started waiting. Defaults to the record's timestamp. */
   readonly timeOf?: (records: FetchedRecords) => number
   readonly mayRead?: (topic: string) => boolean
   /** Each position costs a read of one batch. Positions beyond these limits keep a `lagSeconds` of null. */

@@ -39,11 +39,11 @@ export type LogEnds = ReadonlyMap<
   Pick<PartitionLag, 'endOffset' | 'stableOffset'> & { readonly errorCode: number }
 >
 
-/** Sends two requests to each leader, even if partitions are repeated. Skips leaders that do not respond. */
+/** Sends two requests to each leader, even if `partitions` contains duplicates. Skips leaders that do not respond. */
 export async function logEnds(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<LogEnds> {
   const ends = new Map<string, NonNullable<ReturnType<LogEnds['get']>>>()
   await atLeaders(cluster, distinct(partitions), async (_, led) => {
-    // In this order, a record that arrives between the two requests does not look like an open transaction.
+    // The order matters: a record that arrives between the two requests must not look like an open transaction.
     const latest = await listOffsets(cluster, led, logPlace.latest)
     const stable = await listOffsets(cluster, led, logPlace.latest, { readCommitted: true })
     for (const [name, response] of latest) {
@@ -62,7 +62,7 @@ export const distinct = (partitions: readonly TopicPartition[]): TopicPartition[
 const offsetIn = (response: OffsetResponse | undefined): number | null =>
   response?.errorCode === ErrorCode.NONE ? response.offset : null
 
-/** If a leader does not report its end offset, the lag is null, or the call fails if `requireAll` is set. */
+/** If a leader does not report its end offset, the lag is null. With `requireAll`, the call fails instead. */
 export async function partitionLags(
   cluster: Cluster,
   committed: readonly CommittedOffset[],
@@ -132,8 +132,9 @@ export interface GroupOffsetsLag extends ListedGroup {
 const GROUPS_PER_REQUEST = 50
 
 /**
- * All groups with their lag in records. `unlisted` explains why groups may be absent, and `missing` also explains why offsets may
- * be absent. The offsets of groups for which `mayDescribe` returns false are not requested.
+ * Returns all groups with their lag in records. `unlisted` explains why groups may be absent. `missing` has the same
+ * reasons, plus the reasons why offsets may be absent. Offsets are not requested for a group if `mayDescribe` returns
+ * false for it.
  */
 export async function groupLags(
   session: Session,

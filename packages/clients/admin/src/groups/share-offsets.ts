@@ -59,7 +59,7 @@ export async function offsetsOfShareGroups(coordinator: Connection, ids: readonl
   })
 }
 
-/** Throws if a start offset could not be read, so that callers do not mistake its partition for a new one. */
+/** Throws if a start offset could not be read, so that callers do not mistake that partition for a new one. */
 export function startsIn(offsets: readonly ShareOffset[]): CommittedOffset[] {
   return offsets.flatMap(({ topic, partition, startOffset, errorCode }) => {
     // The start offset is valid even if the leader could not be reached to compute the lag.

@@ -11,7 +11,10 @@ export const vitalsOf = ({ vitals }: Facts, broker: number) => vitals.value?.fin
 
 export const running = ({ brokers }: Facts) => brokers.filter(({ probe, fenced }) => probe.value && !fenced)
 
-/** Why a check of all brokers is incomplete. Brokers that are down are ignored, as they have their own finding. */
+/**
+ * Returns why a check across all brokers is incomplete. Ignores brokers that are down, because they get their own
+ * finding.
+ */
 export const unprobed = ({ brokers }: Facts): string | undefined =>
   brokers.find(({ probe }) => probe.isUnknown)?.probe.failure ??
   (brokers.some(({ probe }) => probe.value) ? undefined : 'no broker responded')
@@ -31,7 +34,7 @@ function idsBy(brokers: readonly BrokerFacts[], valueOf: (broker: BrokerFacts) =
 }
 
 export function checkReach(facts: Facts): CheckResult {
-  // The quorum's finding explains why these brokers do not respond.
+  // Skip the lost voters, because the quorum finding already explains why they do not respond.
   const brokers = facts.brokers.filter(({ id }) => lostVoters(facts)?.ids.includes(id) !== true)
   const todo = 'give each broker its own advertised.listeners'
   const shared = idsBy(brokers, addressText).map(({ value, ids }): Observation | false => {
@@ -88,7 +91,7 @@ export function checkAgreement(facts: Facts): CheckResult {
 }
 
 export function checkClocks(facts: Facts): CheckResult {
-  // The two sources measure against different clocks, so they cannot be mixed. Use the one that covers more brokers.
+  // The two sources use different reference clocks, so they cannot be mixed. Use the source that covers more brokers.
   const direct = statuses({ ...facts, vitals: { value: [] } }, 'clock')
   const relayed = statuses({ ...facts, brokers: facts.brokers.map((broker) => ({ ...broker, status: {} })) }, 'clock')
   const { known, unknown } = direct.known.length > relayed.known.length ? direct : relayed

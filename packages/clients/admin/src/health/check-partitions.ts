@@ -20,7 +20,7 @@ export function checkPartitions(facts: Facts): CheckResult {
   if (partitions.value === undefined) return notChecked(partitions.failure)
   // Without a controller, the metadata still lists failed brokers as leaders and as in sync.
   if (isLeaderless(facts)) return notChecked('the metadata may be stale while the quorum has no leader')
-  // Users know their own topics, so those are listed before the internal ones.
+  // List user topics before internal topics, because users recognize their own topics.
   const all = partitions.value.toSorted((a, b) => Number(a.topic[0] === '_') - Number(b.topic[0] === '_'))
   const byHealth = groupBy(all, (one) => (failedLogs.value?.has(partitionText(one)) ? 'failed' : partitionHealth(one)))
   const {

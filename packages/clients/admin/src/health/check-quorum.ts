@@ -12,7 +12,7 @@ export const recoveryHint = 'If most voters have lost their disks, see `gregor r
 
 export const isLeaderless = ({ quorum }: Facts): boolean => !quorum.isUnknown && (quorum.value?.leader ?? -1) < 0
 
-/** Finds the voters that are running but have lost their metadata. The error message of DescribeQuorum names them. */
+/** Finds the voters that are running but have lost their metadata. The DescribeQuorum error message lists them. */
 export function lostVoters({ quorum }: Facts): { ids: number[]; detail: string; todo: string } | undefined {
   const [, detail, todo] =
     /(voters? [\d, ]+ ha(?:s|ve) lost .*?)\. (.*?)(?: \([A-Z_]+\))?$/.exec(quorum.failure ?? '') ?? []

@@ -2,14 +2,14 @@ export interface Condition {
   readonly severity: 'critical' | 'warning' | 'info'
   /** A problem makes `gregor doctor` exit with 1. Conditions based on load or on past events are remarks. */
   readonly level: 'problem' | 'remark'
-  /** When the condition is true. `{}` stands for the threshold. */
+  /** Describes when the condition holds. `{}` is a placeholder for the threshold. */
   readonly when: string
-  /** The threshold, in the unit that `when` names. Zero if every occurrence is reported. */
+  /** The threshold, in the unit used in `when`. Zero if every occurrence is reported. */
   readonly threshold: number
   /** A finding is pending until it has lasted this long. */
   readonly forMinutes: number
   readonly hasAlert: boolean
-  /** A page in docs/runbooks. The runbook of a condition with an alert has the condition's id. */
+  /** A page in docs/runbooks. If the condition has an alert, the page is named after the condition's id. */
   readonly runbook?: string
 }
 

@@ -39,7 +39,10 @@ const checks: Readonly<Record<string, (facts: Facts) => CheckResult | undefined>
   transactions: checkTransactions
 }
 
-/** Scripts wait for exit code 0 before they stop the next broker, so these checks fail if they are incomplete. */
+/**
+ * These checks fail if they cannot be completed, because scripts take exit code 0 to mean that it is safe to stop the
+ * next broker.
+ */
 const requiredChecks = new Set(['brokers', 'quorum', 'partitions'])
 
 const todo = 'check again with the Describe permission on the cluster, from a host that can reach an admin port'

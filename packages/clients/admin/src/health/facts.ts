@@ -27,7 +27,7 @@ export interface Facts extends InternalFacts {
   readonly tier: TierFacts | undefined
 }
 
-/** Facts that no Kafka request returns. Other versions read them over HTTP, so fields may only be added. */
+/** Facts that no Kafka request returns. Other Gregor versions read them over HTTP, so only add fields. */
 export interface InternalFacts {
   readonly vitals: Fact<readonly BrokerVitals[]>
   readonly groups: Fact<Listing<GroupFacts>>
@@ -35,7 +35,7 @@ export interface InternalFacts {
   readonly transactions: Fact<Listing<TransactionFacts>>
 }
 
-/** `missing` has the reasons why the list may be incomplete. */
+/** `missing` explains why the list may be incomplete. */
 export interface Listing<Item> {
   readonly items: readonly Item[]
   readonly missing: readonly string[]
@@ -51,7 +51,7 @@ export interface BrokerFacts extends KnownBroker {
 export interface BrokerProbe {
   readonly clusterId: string
   readonly liveBrokers: readonly number[]
-  /** The supported API versions, as text to compare. */
+  /** The supported API versions, as a string that can be compared across brokers. */
   readonly apis: string
   readonly dirs: readonly Pick<LogDir, 'path' | 'offline' | 'usableBytes' | 'totalBytes'>[]
   readonly hasOpenNodePort: boolean
@@ -59,7 +59,7 @@ export interface BrokerProbe {
 }
 
 export interface BrokerStatus {
-  /** The broker's clock offset from the requesting process, and the measurement error. */
+  /** The offset of the broker's clock from the requesting process's clock, and the measurement error. */
   readonly clock: { readonly aheadMs: number; readonly uncertainMs: number }
   /** Why clients are delayed or rejected, each as `cause: advice`. */
   readonly shortages: readonly string[]
@@ -89,7 +89,7 @@ export interface PartitionFacts extends TopicPartition {
 }
 
 export interface TierFacts extends Pick<TierReports, 'withoutBucket' | 'missing'> {
-  /** `places` may list only the first of the affected `partitions`. */
+  /** `partitions` counts all affected partitions, while `places` may list only the first few. */
   readonly troubles: readonly (TierTrouble & { readonly partitions: number })[]
   readonly size?: { readonly bytes: number; readonly partitions: number }
 }
@@ -109,6 +109,6 @@ export interface GroupFacts {
 export interface TransactionFacts {
   readonly startMs: number
   readonly hanging: boolean
-  /** The partitions whose last stable offset the transaction holds back. */
+  /** The partitions in which the transaction is holding back the last stable offset. */
   readonly holds: readonly TopicPartition[]
 }

@@ -1,4 +1,4 @@
-/** Series that hold a rate per second. Brokers of different versions exchange these names. */
+/** Series that hold a rate per second. These names are exchanged between brokers of different versions. */
 export type RateName =
   | 'bytesIn'
   | 'bytesOut'
@@ -47,7 +47,7 @@ function samplesOf({ history, clockMs }: RecentHistory, name: SeriesName, minute
   })
 }
 
-/** Counts the events of the last `minutes`, and returns the time of the first. */
+/** Counts the events in the last `minutes` minutes, and returns the time of the first one. */
 export function eventsOf(
   past: RecentHistory,
   name: RateName,

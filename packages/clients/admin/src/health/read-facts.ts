@@ -18,7 +18,7 @@ import { queueFacts } from '../why/queue-facts.ts'
 import type { BrokerProbe, Fact, PartitionFacts } from './facts.ts'
 import { hasOpenNodePort, securityKeys } from './node-security.ts'
 
-/** How long to watch whether reassignments copy anything. */
+/** How long to observe reassignments to see whether they are making progress. */
 const WATCH_MS = 2000
 const CONCURRENT_QUEUES_MAX = 8
 const tieredKey = 'remote.log.storage.system.enable'

@@ -14,7 +14,7 @@ export const moveFields = {
 /** A partition reassignment in progress (KIP-455). */
 export type Move = s.ObjectOf<typeof moveFields>
 
-/** Keyed by `partitionText`. Empty if the user may not list reassignments, or the broker does not support that. */
+/** Keyed by `partitionText`. Empty if the user may not list reassignments or the broker cannot list them. */
 export async function movesOf(cluster: Cluster): Promise<ReadonlyMap<string, Move>> {
   const connection = await cluster.any()
   if (!connection.served.has(ApiKey.ListPartitionReassignments)) return new Map()
@@ -32,7 +32,10 @@ export async function movesOf(cluster: Cluster): Promise<ReadonlyMap<string, Mov
   return new Map(moves.map((move) => [partitionText(move), move]))
 }
 
-/** How many replicas should be in sync. During a reassignment, the smaller of the old and new replica counts. */
+/**
+ * How many replicas should be in sync. During a reassignment, this is the old or new replica count, whichever is
+ * smaller.
+ */
 export function requiredReplicas(replicas: readonly number[], move: Move | undefined): number {
   const present = (brokers: readonly number[] = []): number => brokers.filter((id) => replicas.includes(id)).length
   return replicas.length - Math.max(present(move?.adding), present(move?.removing))
@@ -42,8 +45,8 @@ export async function metadataWithMoves(cluster: Cluster): Promise<{
   readonly topics: MetadataResponse['topics']
   readonly moves: ReadonlyMap<string, Move>
 }> {
-  // Reassignments are read before and after the metadata. If one that starts or ends in between were missed, its
-  // partition would look under-replicated.
+  // Read the reassignments both before and after the metadata. Otherwise a reassignment that starts or ends in between
+  // could be missed, and its partition would look under-replicated.
   const before = await movesOf(cluster)
   const { topics } = await cluster.metadata(null)
   return { topics, moves: new Map([...before, ...(await movesOf(cluster))]) }

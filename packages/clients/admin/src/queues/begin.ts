@@ -16,9 +16,9 @@ import { offsetResetKey, partitionsOfQueue, type Queue, settingsOf } from './que
 import { requireShareGroups } from './share-level.ts'
 
 /**
- * Call this before a worker joins. By default a share group starts at the end of a partition, and would skip the jobs
- * that are already waiting. This makes it start at the oldest record, unless share.auto.offset.reset is set for the
- * group.
+ * Call this before a worker joins. By default, a share group starts at the end of a partition and would skip the jobs
+ * that are already waiting. This function makes the group start at the oldest record, unless the group sets
+ * share.auto.offset.reset.
  */
 export async function beginAtEarliest(session: Session, queue: Queue): Promise<void> {
   const { cluster, pause, remark } = session
@@ -31,8 +31,7 @@ export async function beginAtEarliest(session: Session, queue: Queue): Promise<v
   const resource = { kind: 'group', name: group } as const
   const setting = (await ifAllowed(settingsOf(cluster, resource)))?.get(offsetResetKey)
   if (setting?.source === 'group') return
-  // The config also covers partitions that are added later, but setting it needs a permission that a worker may not
-  // have.
+  // The config also applies to partitions that are added later, but a worker may not have permission to set it.
   const change = { set: { [offsetResetKey]: 'earliest' }, unset: [] }
   const isSet = isNew && (await ifAllowed(applyConfigs(session, resource, change).then(() => true))) === true
   if ((await startAtOldest(session, group, fresh)) || isSet) return

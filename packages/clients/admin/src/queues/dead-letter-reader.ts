@@ -17,13 +17,14 @@ import { type DeadLetter, letterOf } from './letters.ts'
 import { deadLetterTopicIn, findPartitions, settingsOf } from './queue.ts'
 
 /**
- * The start offsets of this share group record which dead letters of a queue were resent. It never has members. A
- * consumer group would not work, because its offsets expire and the dead letters would then be resent a second time.
+ * Returns the share group whose start offsets record which of a queue's dead letters were resent. This group never has
+ * members. A consumer group would not work, because its offsets expire and the dead letters would then be resent a
+ * second time.
  */
 const redriveGroupOf = (group: string): string => `${group}.redrive`
 export const isRedriveGroup = (group: string): boolean => group.endsWith(redriveGroupOf(''))
 
-/** Reads the dead letters that one group had when the reader was opened. Other groups may share the same topic. */
+/** Reads a group's dead letters as of the time the reader was opened. Other groups may share the dead-letter topic. */
 export class DeadLetterReader {
   readonly group: string
   readonly topic: string
@@ -80,7 +81,7 @@ export class DeadLetterReader {
     await this.save([...next.values()])
   }
 
-  /** Throws if dead letters cannot be marked as resent. Without this check, they would be resent by every run. */
+  /** Throws if dead letters cannot be marked as resent. Without this check, every run would resend them. */
   async checkMarking(): Promise<void> {
     await this.save(this.#starts.map((at) => ({ ...at, offset: this.#marks.get(partitionText(at)) ?? at.offset })))
   }

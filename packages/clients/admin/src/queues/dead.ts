@@ -32,7 +32,9 @@ const letterFields = {
 
 export type LetterJson = s.ObjectOf<typeof letterFields>
 
-/** Inside a broker, the list is truncated at this many bytes of jobs, because the response is built in memory. */
+/**
+ * Inside a broker, the list is truncated once its jobs total this many bytes, because the response is built in memory.
+ */
 const RESPONSE_BYTES_MAX = 8 << 20
 
 export const listDeadLetters = operation({

@@ -2,7 +2,10 @@ import { duration } from '@gregor/base/format'
 import type { Session } from '../session.ts'
 import { retentionMsOf } from './queue.ts'
 
-/** Skipped if the sender may not read the topic's configs. The leader then turns the job into a dead letter. */
+/**
+ * The check is skipped if the sender may not read the topic's configs. The leader then dead-letters a job whose delay
+ * is too long.
+ */
 export async function whyDelayIsTooLong(
   { cluster }: Session,
   topic: string,

@@ -58,7 +58,10 @@ export interface FoundJob extends Job {
   readonly from: 'source' | 'copy'
 }
 
-/** Prefers the original record, which is complete, unless it differs from the copy (the topic was recreated). */
+/**
+ * Prefers the original record, which is complete. Uses the copy if the two differ, which means that the topic was
+ * recreated.
+ */
 export function jobOf({ copy }: DeadLetter, source: Job | undefined): FoundJob | undefined {
   const isSame = (a: Buffer | null, b: Buffer | null): boolean => a === null || (b !== null && a.equals(b))
   if (
@@ -69,14 +72,14 @@ export function jobOf({ copy }: DeadLetter, source: Job | undefined): FoundJob |
   return copy && { ...copy, from: 'copy' }
 }
 
-/** The header of a resent job that holds the position of the original record. */
+/** In a resent job, this header holds the position of the original record. */
 export const originHeader = 'redriven-from'
 
 /** Includes checksums, because two jobs can have the same offset if their topic was deleted and recreated. */
 export const jobName = (origin: string, job: Job | undefined): string =>
   [origin, ...[job?.key, job?.value].map((bytes) => bytes && crc32c(bytes))].join()
 
-/** Increments the redrive count, and removes time headers that have passed or would dead-letter the job again. */
+/** Increments the redrive count, and removes time headers that are in the past or would dead-letter the job again. */
 export function redriven(job: Job, source: FetchPosition, nowMs: number, retentionMs: number): Job {
   const before = Number(/^\d{1,9}$/.exec(headerText(job, 'redriven') ?? '')?.[0] ?? 0)
   const dropped = ['redriven', originHeader, ...(hasExpired(job, nowMs) ? ['expires-at'] : [])]
@@ -94,7 +97,7 @@ export function redriven(job: Job, source: FetchPosition, nowMs: number, retenti
   }
 }
 
-/** An unparsable time counts as expired, because it would make the job a dead letter again. */
+/** An unparsable time counts as expired, because it would cause the job to be dead-lettered again. */
 function hasExpired({ headers }: Job, nowMs: number): boolean {
   const value = headers.findLast(({ key }) => key === 'expires-at')?.value
   return value !== undefined && !(readTimeHeader(value) > nowMs)

@@ -49,7 +49,7 @@ export const deadLetterTopicKey = 'errors.deadletterqueue.topic.name'
 /** The topic config that allows dead letters to be written to the topic. */
 export const takesDeadLettersKey = 'errors.deadletterqueue.group.enable'
 
-/** Returns undefined if the group has no dead-letter topic, and therefore drops failed jobs. */
+/** Returns undefined if the group has no dead-letter topic. Such a group drops failed jobs. */
 export const deadLetterTopicIn = (settings: Settings): string | undefined =>
   settings.get(deadLetterTopicKey)?.value || undefined
 

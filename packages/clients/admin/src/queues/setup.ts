@@ -97,7 +97,7 @@ async function checkNames({ cluster, pause }: Session, { group, topics }: Queue,
     throw new InvalidInputError(`--priority contains ${unknown}, which is not among the topics ${topics.join()}`)
   const coordinator = await cluster.coordinator(group, pause)
   if (!(await isShareGroup(coordinator, group)) || options.group !== undefined) return
-  // A user who passes only the name of an existing group does not want a new topic with that name.
+  // If the user passes only the name of an existing group, do not create a topic with that name.
   const read = [...new Set((await shareOffsets(coordinator, group)).map(({ topic }) => topic))]
   if (read.length > 0 && !read.includes(group))
     throw new InvalidInputError(
@@ -175,7 +175,8 @@ function configStep(session: Session, group: string, changed: Readonly<Record<st
   const keys = Object.keys(changed)
   if (keys.length === 0) return undefined
   return async (dryRun) => {
-    // A broker may reject the name of a topic that an earlier step has not created yet.
+    // Omit the dead-letter topic from validation. An earlier step may still have to create it, so a broker could reject
+    // its name.
     const { [deadLetterTopicKey]: _, ...checkable } = changed
     await applyConfigs(
       session,

@@ -104,7 +104,7 @@ export const describeTier = operation({
 export const isTieredBy = (configs: readonly ConfigEntry[]): boolean =>
   configs.some(({ name, value }) => name === 'remote.storage.enable' && value === 'true')
 
-/** Sizes that count one replica of each partition. */
+/** These sizes count only one replica of each partition. */
 export interface TierSizes {
   readonly localBytes: number
   /** Null until all leaders have listed the bucket. */

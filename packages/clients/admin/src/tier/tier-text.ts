@@ -35,6 +35,6 @@ function backlogSentence({ toUpload: { segments, bytes, hold, sinceMs }, atMs }:
   return `${count(segments, 'closed segment')} (${sizeText(bytes)}) ${segments === 1 ? 'is' : 'are'} waiting for upload${since}${holds[hold]}.`
 }
 
-/** `where` is empty or like ` for orders-0`. */
+/** `where` is either empty or a suffix such as ` for orders-0`. */
 export const troubleText = ({ what, forMs, cause }: TierTrouble, where = ''): string =>
   `${what}${where} (for ${duration(Math.max(0, forMs))}): ${cause}`

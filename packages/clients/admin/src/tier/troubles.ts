@@ -12,7 +12,7 @@ export interface TierTrouble {
   readonly what: string
   readonly cause: string
   readonly todo: string
-  /** The duration of the problem in the partition that has had it longest. */
+  /** How long the problem has lasted in the partition that has been affected the longest. */
   readonly forMs: number
   readonly places: readonly TopicPartition[]
 }
@@ -46,7 +46,7 @@ type OfPartition = Omit<TierTrouble, 'places'> & { readonly key: string; readonl
 
 function failureOf({ topic, partition, atMs }: LeaderTier, problem: TierProblem): OfPartition {
   const { activity, cause, message, sinceMs } = problem
-  // These messages are about one object or one range of offsets.
+  // These messages refer to a specific object or offset range, so group them by message rather than by cause.
   const key = cause === 'missing' || cause === 'other' ? `${activity} ${message}` : `${activity} ${cause}`
   const place = { topic, partition }
   return { key, place, kind: 'fails', what: failures[activity], forMs: atMs - sinceMs, ...causeAndTodo(message) }

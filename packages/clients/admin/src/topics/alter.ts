@@ -34,7 +34,7 @@ export const alterTopic = operation({
       throw new InvalidInputError('nothing to change: specify partitions, config or deleteConfig')
     const before = (await session.cluster.topic(name)).partitions.length
     const grows = partitions !== undefined && partitions !== before
-    // The two changes are separate requests, so the second is validated before the first is applied.
+    // The two changes are separate requests, so validate the second change before applying the first.
     if (changesConfigs && grows) await addPartitions(session, { name, count: partitions, validateOnly: true })
     if (changesConfigs) await applyConfigs(session, { kind: 'topic', name }, { set, unset })
     if (grows) {

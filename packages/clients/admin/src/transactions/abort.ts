@@ -9,8 +9,8 @@ import * as s from '../schema.ts'
 const ended = (): ConflictError => new ConflictError('Nothing was aborted: this transaction has already ended.')
 
 /**
- * Acts like a new instance of the producer, so that the coordinator ends the transaction in all partitions. A marker in a single
- * partition would leave the producer free to commit the rest.
+ * Acts like a new instance of the producer, so that the coordinator ends the transaction in all partitions. If a marker
+ * were written to just one partition, the producer could still commit in the other partitions.
  */
 export const abortTransaction = operation({
   name: 'transactions abort',
@@ -38,7 +38,7 @@ export const abortTransaction = operation({
       producerEpoch
     })
     if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.PRODUCER_FENCED) throw ended()
-    // CONCURRENT_TRANSACTIONS means that the transaction is ending, but not whether it commits or aborts.
+    // CONCURRENT_TRANSACTIONS means that the transaction is ending. It does not say whether it will commit or abort.
     if (errorCode !== ErrorCode.CONCURRENT_TRANSACTIONS) checked(errorCode, `transaction ${id} was not aborted`)
     if ((await stateOf(coordinator, id)).transactionState.endsWith('Commit')) throw ended()
     const details = `producer ${producerId}, open since ${new Date(startMs).toISOString()}`

@@ -28,8 +28,8 @@ const openStates = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
 const PARTITIONS_PER_STEP = 500
 
 /**
- * Compares the open writes in partitions with the transactions of the coordinators. `orphans` is reliable only if the session may
- * describe every transactional id, because a hidden transaction looks like one without a coordinator.
+ * Compares the open writes in partitions with the coordinators' transactions. `orphans` is reliable only if the session
+ * may describe every transactional id. Otherwise a transaction that the session cannot see would look like an orphan.
  */
 export async function surveyTransactions(
   { cluster, clock }: Session,
@@ -74,7 +74,7 @@ async function openWrites(cluster: Cluster, partitions: readonly TopicPartition[
   return steps.flat().sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
 }
 
-/** A partition can have many producers, so they are requested only if its last stable offset is before its end. */
+/** A partition can have many producers, so request them only if the last stable offset is below the end offset. */
 async function openWritesOfStep(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<OpenWrite[]> {
   const ends = await logEnds(cluster, partitions)
   const endOf = (partition: TopicPartition) => ends.get(partitionText(partition))

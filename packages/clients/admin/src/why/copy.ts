@@ -1,6 +1,6 @@
 import { duration, sizeText } from '@gregor/base/format'
 
-/** The growth of a lagging replica's log and of its leader's log, in bytes per second. */
+/** The growth rates of a lagging replica's log and the leader's log, in bytes per second. */
 export interface Growth {
   readonly copied: number
   readonly written: number

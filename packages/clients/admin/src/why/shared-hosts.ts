@@ -1,7 +1,7 @@
 import { groupBy } from '@gregor/base'
 import type { KnownBroker } from '../brokers/known.ts'
 
-/** Warns about replicas that share a host, if a broker in the same rack runs on a host that has no replica. */
+/** Warns if replicas share a host even though a broker in the same rack runs on a host without a replica. */
 export function sharedHosts(replicas: readonly number[], brokers: readonly KnownBroker[]): string[] {
   const members = brokers.filter(({ id }) => replicas.includes(id))
   const used = new Set(members.map(({ host }) => host))

@@ -126,7 +126,7 @@ function deadLetterSentences({ letter, wasRedriven }: NonNullable<RecordFacts['d
   }
 }
 
-/** Brokers store that a record is done, but not why. */
+/** Brokers record that a record is finished, but not why. */
 function doneSentences({ question, queue }: RecordFacts, startOffset: number): RecordSentences {
   const { group, topic, partition, offset } = question
   const details = ['A worker accepted it, or the group dropped it. It will not be delivered again.']

@@ -17,7 +17,7 @@ test('sums the lag, and picks the partition with the oldest unread record as the
   })
 })
 
-test('reads one position of every group before a second one of any, and reads a shared position once', () => {
+test('reads positions round-robin across groups, and reads a shared position only once', () => {
   const wide = [behind('b', 90), behind('c', 80), behind('a', 70)]
   expect(positionsToRead([wide, [behind('d', 1)], [behind('b', 90)]], 3).map(positionText)).toEqual([
     'b-0@10',
@@ -75,7 +75,7 @@ describe('partitionLags', () => {
     ])
   })
 
-  test('returns null for a partition without a leader, or fails with a retriable error if all are required', async () => {
+  test('returns null for a partition without a leader, or fails with a retriable error if all partitions are required', async () => {
     expect(await partitionLags(cluster, [at(1, 5)])).toMatchObject([{ lag: null }])
     await expect(partitionLags(cluster, [at(0, 5), at(1, 5)], { requireAll: true })).rejects.toMatchObject({
       code: ErrorCode.LEADER_NOT_AVAILABLE,

@@ -41,14 +41,14 @@ test('a healthy cluster has no findings, and skips the checks for features that 
 describe('missing facts', () => {
   const failed = { failure: 'timed out' }
 
-  test('are reported as not checked if only the Kafka port is reachable, without failing the cluster', () => {
+  test('are reported as not checked if only the Kafka port is reachable, and do not mark the cluster unhealthy', () => {
     const change = { vitals: failed, groups: failed, transactions: failed }
     const names = ['clocks', 'readiness', 'certificates', 'metrics', 'groups', 'transactions']
     expect(incomplete(change)).toEqual(names.map((name) => `remark: not-checked ${name}`))
     expect(check('clocks', change)?.summary).toBeNull()
   })
 
-  test('are a problem if they hide the state of the partitions', () => {
+  test('count as a problem if the partition state cannot be determined', () => {
     expect(incomplete({ partitions: failed })).toEqual(['problem: not-checked partitions'])
   })
 
@@ -89,7 +89,7 @@ describe('brokers', () => {
     ])
   })
 
-  test('does not blame advertised.listeners while no controller can fence a dead broker', () => {
+  test('does not blame advertised.listeners if there is no controller to fence a dead broker', () => {
     expect(check('brokers', { ...withBroker(closed), quorum: { failure: 'timed out' } })?.findings).toMatchObject([
       { condition: 'broker-down', todo: 'start broker 1' }
     ])
@@ -99,7 +99,7 @@ describe('brokers', () => {
     expect(reported(withBroker({ port: 9002 }))).toEqual(['problem: brokers 1, 2 all advertise h:9002'])
   })
 
-  test('reports different cluster ids, live brokers and API versions', () => {
+  test('reports brokers that disagree on the cluster id, the live brokers or the API versions', () => {
     expect(reported(withBroker(probe({ clusterId: 'd', liveBrokers: [1], apis: 'v2' })))).toEqual([
       'problem: brokers report different cluster ids: d (broker 1) versus c (brokers 2, 3)',
       'problem: brokers report different sets of live brokers: 1 (broker 1) versus 1,2,3 (brokers 2, 3)',
@@ -115,7 +115,7 @@ describe('brokers', () => {
     ])
   })
 
-  test('compares the Date headers if there are no vitals, and names a broker without one', () => {
+  test('compares Date headers if there are no vitals, and names any broker that sent no Date header', () => {
     const dated = (id: number, aheadMs: number) => broker(id, { status: { clock: { aheadMs, uncertainMs: 500 } } })
     const change = { brokers: [dated(1, 0), dated(2, 4000), broker(3)], vitals: { failure: 'old version' } }
     expect(check('clocks', change)?.findings).toMatchObject([
@@ -124,7 +124,7 @@ describe('brokers', () => {
     ])
   })
 
-  test('passes on the cause and advice of each shortage, unless the broker is fenced', () => {
+  test('reports the cause and advice for each resource shortage, unless the broker is fenced', () => {
     const shortages = ['records wait for /data: free some space', 'new connections are rejected: raise the limit']
     const brokers = [
       broker(1),
@@ -197,7 +197,7 @@ describe('disks', () => {
     ])
   })
 
-  test('reports a directory that rejects records once, and still reports other shortages', () => {
+  test('reports a directory that rejects records only once, and still reports other shortages', () => {
     const shortages = ['records wait for /data: free some space', 'too many open files']
     expect(titles(withVitals({ dirs: [{ path: '/data', failure: null, isShort: true }], shortages }))).toEqual([
       'a log directory of broker 1 rejects records',
@@ -305,7 +305,7 @@ describe('quorum', () => {
     ])
   })
 
-  test('treats a silent voter as critical if no other voter may fail', () => {
+  test('treats a silent voter as critical if the quorum cannot tolerate another failure', () => {
     expect(findings(withQuorum(member(1), member(2), member(3, silent)))).toMatchObject([
       {
         severity: 'critical',
@@ -321,7 +321,7 @@ describe('quorum', () => {
     ])
   })
 
-  test('reports a missing leader, and then does not trust the state of the partitions', () => {
+  test('reports a missing quorum leader, and then treats the partition state as unreliable', () => {
     expect(reported({ quorum: { failure: 'timed out' } })).toEqual([
       expect.stringMatching(/^problem: the metadata quorum has no reachable leader: .*timed out/),
       expect.stringMatching(/^problem: not checked: .* may be stale/)
@@ -344,7 +344,7 @@ describe('broker metrics', () => {
     ['an out-of-sync replica became the leader of a partition', past({ uncleanElections: burst(1, 14) })],
     ['the controller changed 6 times in 15 minutes', past({ elections: burst(6, 3) })],
     ['broker 1 has dropped 3 dead letters', past({ droppedLetters: burst(3, 2) })]
-  ])('reports "%s" without failing the cluster', (title, change) => {
+  ])('reports "%s" without marking the cluster unhealthy', (title, change) => {
     expect(findings(withVitals(change))).toMatchObject([{ title, level: 'remark', isPending: false }])
   })
 
@@ -383,7 +383,7 @@ describe('groups', () => {
   })
 })
 
-test('an open transaction is reported only if it hangs', () => {
+test('an open transaction is reported only if it is hanging', () => {
   const holds = [{ topic: 'orders', partition: 1 }]
   const of = (hanging: boolean) => ({
     transactions: { value: { items: [{ startMs: nowMs - 4000, hanging, holds }], missing: [] } }

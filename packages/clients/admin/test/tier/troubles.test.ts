@@ -65,7 +65,7 @@ test.each([
   [waiting(29), []],
   [waiting(31), [/^uploads are behind in 1 tiered partition \(orders-0\): .*too slow/]],
   [waiting(31, 'uncommitted'), [/a transaction is still open/]]
-])('a backlog is a problem after half an hour (%#)', (report, expected) => {
+])('an upload backlog is reported after half an hour (%#)', (report, expected) => {
   expect(findingsOf(told(report)).map(({ what }) => what)).toEqual(expected.map((text) => expect.stringMatching(text)))
 })
 

@@ -46,7 +46,7 @@ describe('the explanation of a queue record', () => {
   const holder = { memberId: 'm1', clientId: 'mailer', host: '/10.0.0.7' }
   const acquired = { state: 'acquired', holder, sinceMs: 48_000, untilMs: 78_000 } as const
 
-  test('names the worker that holds the record, the time, the attempt and the next step', () => {
+  test('says which worker holds the record, since when, on which attempt, and what happens next', () => {
     expect(explanation(from(report(acquired)))).toBe(`a worker has it
 Member m1 (mailer at 10.0.0.7) has held it for 12.0 s, since 1970-01-01T00:00:48.000Z.
 This is attempt 2 of 3. The lock expires in 18.0 s, at 1970-01-01T00:01:18.000Z, unless the worker renews it.
@@ -80,13 +80,13 @@ If this attempt fails, the record is delivered again.`)
     expect(explanation({ partitions: [], offsetReset: 'latest' })).toContain('first worker will skip this record')
   })
 
-  test('says that no worker holds the record only if the leader responded', () => {
+  test('does not claim that no worker holds the record unless the leader responded', () => {
     expect(explanation({})).toContain('No worker holds it')
     expect(explanation({ reports: { partitions: [], missing: ['no response'] } })).not.toContain('No worker holds it')
   })
 })
 
-describe('a queue', () => {
+describe('the diagnosis of a queue', () => {
   const member = {
     id: 'm1',
     clientId: '',
@@ -107,23 +107,23 @@ describe('a queue', () => {
       ...facts
     }).map(({ level, what }) => `${level}: ${what}`)
 
-  test('with workers and a lag has no findings', () => {
+  test('has no findings if the queue has a lag but also has workers', () => {
     expect(findings(from(report({ state: 'unread' })))).toEqual([])
   })
 
-  test('without workers gets a remark only while records are waiting', () => {
+  test('remarks on missing workers only while records are waiting', () => {
     const empty = { ...state, members: [] }
     expect(findings({ state: empty })).toEqual(['remark: group mail has no worker for 20 records'])
     expect(findings({ state: empty, partitions: [{ ...lag, lag: 0 }] })).toEqual([])
   })
 
-  test('counts a member that fetches without an assignment as a worker, as HTTP workers do', () => {
+  test('counts a member as a worker if it fetches without an assignment, as HTTP workers do', () => {
     const unassigned = { ...state, members: [{ ...member, assignment: [] }] }
     expect(findings({ state: unassigned, ...from(report({ state: 'unread' })) })).toEqual([])
     expect(findings({ state: unassigned })).toEqual(['remark: group mail has no worker for 20 records in jobs-0'])
   })
 
-  test('has a problem if its oldest record is close to the retention limit', () => {
+  test('reports a problem if the oldest record is close to the retention limit', () => {
     expect(findings({ partitions: [{ ...lag, lagSeconds: 85 }] })).toEqual([
       expect.stringMatching(/^problem: group mail may lose records of jobs/)
     ])
@@ -135,7 +135,7 @@ describe('a queue', () => {
     [{ stall: 'memory' }, /^problem: .* broker 1 has no memory/],
     [{ stall: 'open-transaction' }, /^remark: .* a transaction is open/],
     [{ problem: 'the state cannot be saved' }, /^problem: group mail in jobs-0: the state cannot be saved/]
-  ])('has a finding if its leader reports %j', (more, finding) => {
+  ])('has a finding if the leader reports %j', (more, finding) => {
     expect(findings(from(report({ state: 'unread' }, more)))).toEqual([expect.stringMatching(finding)])
   })
 })

@@ -48,7 +48,7 @@ describe('the verdict on a partition', () => {
     expect(verdict.todo).toEqual([expect.stringContaining('docs/runbooks/log-failed.md')])
   })
 
-  test('suggests mounting the volume before an unclean election if no replica is complete', () => {
+  test('suggests mounting the volume before trying an unclean election if no replica is complete', () => {
     const { replicas, todo } = judge({ leader: -1, isr: [] })
     expect(replicas.map(({ note }) => note)).toEqual(Array.from({ length: 3 }, () => 'it is waiting for a leader'))
     expect(todo).toEqual([expect.stringContaining('mount the volume'), expect.stringContaining('unclean election')])
@@ -110,7 +110,7 @@ describe('the verdict on a partition', () => {
     )
   })
 
-  test('suggests raising the throttle, if there is one, when a replica copies more slowly than producers write', () => {
+  test('suggests raising an existing throttle if a replica copies more slowly than producers write', () => {
     const growth = { copied: 10, written: 20 }
     const known = facts({ isr: [1, 2], replicas: { 3: { logBytes: 40, offlineDirs: [], growth } } })
     const verdict = judgePartition({ ...known, throttled: true })
@@ -135,7 +135,7 @@ describe('the verdict on a partition', () => {
     expect(verdict.replicas.map(({ role }) => role)).toEqual(['leader', 'eligible leader', 'not in sync'])
   })
 
-  test('names the broker that must come back if there is no leader, and the cost of an unclean election', () => {
+  test('names the broker that a leaderless partition is waiting for, and the cost of an unclean election', () => {
     const verdict = judge({ leader: -1, isr: [], elr: [2], fenced: [1, 2, 3] })
     expect(verdict.status).toBe('offline')
     expect(verdict.todo[0]).toBe(

@@ -16,13 +16,13 @@ import { Subscription, type SubscriptionOptions } from './subscription.ts'
 /** How long a leader may hold a fetch, and the longest wait of one poll. */
 const WAIT_MS_MAX = 1000
 const DEFAULT_FETCH_BYTES_MAX = 4 << 20
-/** Limits the work of one `pollRecords` that only skips records before the position. */
+/** Limits the work of a `pollRecords` call that does nothing but skip records before the position. */
 const STEPS_MAX = 10_000
-/** Counted for each header, because even an empty one takes about this much space as text. */
+/** The minimum size counted for each header. Even an empty header takes about this much space as text. */
 const HEADER_BYTES_MIN = 24
 
 export interface ConsumerOptions extends Isolation {
-  /** The offset before which to stop reading a partition. By default the consumer never stops. */
+  /** Returns the exclusive end offset at which to stop reading a partition. By default, the consumer never stops. */
   readonly endOf?: (place: TopicPartition) => number
   /** Returns the new offset for a position outside the log, or throws. By default, gaps are skipped and reported. */
   readonly outOfRange?: (position: FetchPosition, log: { readonly start: number; readonly end: number }) => number
@@ -30,7 +30,10 @@ export interface ConsumerOptions extends Isolation {
   readonly fetchBytesMax?: number
   /** Makes `poll` start the next fetches before it returns. */
   readonly prefetch?: boolean
-  /** Older buffered records are refetched, because compaction, retention or DeleteRecords may have removed them. */
+  /**
+   * Records buffered for longer than this are refetched, because compaction, retention or DeleteRecords may have
+   * removed them.
+   */
   readonly bufferedMsMax?: number
   /** Refreshes the leaders at this interval, which detects a hung leader before its fetch times out. */
   readonly leadersAgeMsMax?: number
@@ -49,8 +52,9 @@ export interface PollOptions {
 export interface ConsumerRecord extends KafkaRecord, TopicPartition {}
 
 /**
- * Reads partitions as fast as the caller polls. Each leader is fetched from independently, so an idle or dead one does not delay
- * the others. Positions advance only when records are returned, so a failed or abandoned fetch never loses or repeats a record.
+ * Reads partitions as fast as the caller polls. Fetches from different leaders are independent, so an idle or dead
+ * leader does not delay the others. Positions advance only when records are returned, so a failed or abandoned fetch
+ * never loses or repeats a record.
  */
 export class Consumer {
   readonly #context: ClientContext
@@ -63,7 +67,7 @@ export class Consumer {
   #leaders: ReadonlyMap<string, number> = new Map()
   #leadersExpireMs = -Infinity
   #failure: unknown
-  /** True if the last poll only skipped records before a position. Fetching again would restart that work. */
+  /** True if the last poll did nothing but skip records before a position. Refetching would restart that work. */
   #isSkipping = false
 
   constructor(context: ClientContext, options: ConsumerOptions = {}) {
@@ -95,7 +99,7 @@ export class Consumer {
     if (places.length > 0) this.#restartFetches()
   }
 
-  /** The group then decides the assignment. The caller applies changes with `Subscription.sync`. */
+  /** Subscribes, so that the group determines the assignment. The caller applies changes with `Subscription.sync`. */
   async subscribe(options: SubscriptionOptions): Promise<Subscription> {
     const subscription = new Subscription(this.#context, this, options)
     await subscription.join()
@@ -122,7 +126,8 @@ export class Consumer {
   /** Returns the fetched batches without decoding them. The result may be empty, even before the wait is over. */
   async poll(options: PollOptions = {}): Promise<Fetched[]> {
     await this.#awaitRecords(options)
-    // A partition below a known end has records. Waiting briefly for them makes the order of the results reproducible.
+    // A partition whose position is below a known end offset must have records. Wait briefly for them, so that the
+    // order of the results is reproducible.
     const deadlineMs = this.#nowMs() + WAIT_MS_MAX
     while (this.#filled().length > 0 && this.#nowMs() < deadlineMs && this.#isFetchingKnownRecords())
       if (!(await this.#sleep(deadlineMs - this.#nowMs(), options.signal))) break
@@ -143,7 +148,10 @@ export class Consumer {
     }
   }
 
-  /** Like `poll`, but decodes a bounded number of records. The record that reaches `limits.bytes` is the last one. */
+  /**
+   * Like `poll`, but decodes a limited number of records. Stops after the record that brings the total to
+   * `limits.bytes`.
+   */
   async pollRecords(
     options: PollOptions,
     limits: { readonly records: number; readonly bytes: number; readonly unpack: UnpackLimits }
@@ -162,7 +170,7 @@ export class Consumer {
         }
       }
     } catch (error) {
-      // The records before an undecodable batch are returned. The next poll reaches that batch again.
+      // Return the records that precede the undecodable batch. The next poll will hit that batch again.
       if (records.length === 0) throw error
     } finally {
       this.#reportBuffered()
@@ -174,7 +182,8 @@ export class Consumer {
   async #awaitRecords({ waitMs = WAIT_MS_MAX, signal = this.#context.stopping }: PollOptions): Promise<void> {
     await this.#refreshLeaders()
     if (this.#failure === undefined && !signal.aborted) {
-      // Without the full wait after dropping stale records, a caller that polls rarely and briefly might never get any.
+      // After dropping stale records, wait the full time. Otherwise a caller that polls rarely with a short timeout
+      // might never get any records.
       const delayMs = this.#dropStale() ? WAIT_MS_MAX : Math.min(waitMs, WAIT_MS_MAX)
       this.#startFetches()
       if (this.#filled().length === 0) await this.#sleep(Math.max(delayMs, 1), signal)
@@ -206,7 +215,7 @@ export class Consumer {
     const oldestMs = this.#nowMs() - (this.#options.bufferedMsMax ?? Infinity)
     const stale = this.#isSkipping ? [] : this.#filled().filter(({ filledAtMs }) => filledAtMs < oldestMs)
     for (const cursor of stale) cursor.clear()
-    // Otherwise a slow caller would only ever get the first partition.
+    // Rotate the partitions. Otherwise a slow caller would only ever get records from the first partition.
     if (stale.length > 0) this.#moveToEnd(stale[0]!)
     return stale.length > 0
   }
@@ -226,7 +235,9 @@ export class Consumer {
     }
   }
 
-  /** A fetch in progress could delay the new assignment by its whole wait, so its connection is closed. */
+  /**
+   * Closes the connections of in-flight fetches, which could otherwise delay the new assignment until their wait ends.
+   */
   #restartFetches(): void {
     for (const [leader, slot] of this.#slots) {
       if (slot.cursors.length === 0 && this.#cursors.size > 0) continue
@@ -279,7 +290,8 @@ export class Consumer {
     if (code === ErrorCode.NONE) {
       cursor.fill(result, this.#nowMs())
       if (cursor.isFilled) this.#moveToEnd(cursor)
-      // An empty result below the high watermark is not a success: the fetch may have timed out before a bucket read failed.
+      // An empty result below the high watermark does not count as a success. The fetch may have timed out while
+      // waiting for a bucket read that later failed.
       if (cursor.isFilled || cursor.offset >= result.highWatermark) cursor.failingSinceMs = undefined
       return undefined
     }
@@ -340,7 +352,10 @@ export class Consumer {
   }
 }
 
-/** A storage error that has outlasted a leader election. Fetch responses have no message that names the cause. */
+/**
+ * A storage error that has lasted longer than a leader election. The cause is unknown, because Fetch responses carry no
+ * error message.
+ */
 export class StorageError extends KafkaError {
   constructor(position: FetchPosition) {
     const name = partitionText(position)

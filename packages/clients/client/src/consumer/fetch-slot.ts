@@ -3,7 +3,7 @@ import type { Connection } from '../connection.ts'
 import { KafkaError } from '../errors.ts'
 import type { Cursor } from './cursor.ts'
 
-/** A dedicated connection to one leader. On a shared one, heartbeats and commits would queue behind fetches. */
+/** A dedicated connection to one leader. On a shared connection, heartbeats and commits would queue behind fetches. */
 export class FetchSlot {
   /** The partitions of the fetch in progress. Empty if the slot is idle. */
   cursors: readonly Cursor[] = []

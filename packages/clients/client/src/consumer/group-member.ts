@@ -22,7 +22,10 @@ const JOINING = 0
 const LEAVING = -1
 
 export interface Assignment {
-  /** Incremented each time the member is removed from the group, after which others may consume its partitions. */
+  /**
+   * Incremented each time the member is removed from the group. After a removal, other members may consume its
+   * partitions.
+   */
   readonly incarnation: number
   /** Sorted by topic id. Topics without assigned partitions are omitted. */
   readonly topics: readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
@@ -99,7 +102,7 @@ export class GroupMember {
 
   /**
    * Await this before returning records. If the process was suspended (Ctrl-Z, laptop sleep), the group may have
-   * reassigned its partitions, so this waits for the next heartbeat response.
+   * reassigned the member's partitions, so this waits for the next heartbeat response.
    */
   async awake(): Promise<void> {
     await this.#heartbeatAfterSuspension
@@ -150,7 +153,10 @@ export class GroupMember {
     }
   }
 
-  /** Frees the partitions immediately. A failure is only reported, because the session timeout has the same effect. */
+  /**
+   * Leaves the group, freeing the partitions immediately. A failure is reported but not thrown, because the session
+   * timeout frees them anyway.
+   */
   async leave(): Promise<void> {
     this.#ended = true
     this.#session.stopping.removeEventListener('abort', this.#wake)
@@ -203,7 +209,7 @@ export class GroupMember {
   async #heartbeat(): Promise<number> {
     const owned = this.#owned
     const joins = this.#epoch === JOINING
-    // Send all fields after a failure, because the coordinator may have changed or missed a request.
+    // Send all fields after a failure, because the coordinator may have moved or may have missed a request.
     const all = joins || this.#reportedOwned === undefined
     const message = {
       groupId: this.#group,
@@ -251,7 +257,9 @@ export class GroupMember {
     throw new KafkaError(`cannot join group ${this.#group}: ${why}`, { code: errorCode })
   }
 
-  /** The coordinator removed the member, because it missed its heartbeats or did not release partitions in time. */
+  /**
+   * Handles removal from the group, which happens if the member misses heartbeats or is too slow to release partitions.
+   */
   #onRemoved(why: string): number {
     this.#session.remark(
       `this member was removed from group ${this.#group}: ${why}; rejoining, so records since its last commit may be delivered again`

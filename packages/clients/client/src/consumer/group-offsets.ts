@@ -21,7 +21,7 @@ export interface GroupIdentity {
 /** The identity for a commit from outside the group. */
 export const noMember: GroupIdentity = { memberId: '', generationIdOrMemberEpoch: -1 }
 
-/** Returns the offsets and the first error. An offset in an open transaction is a retriable error (KIP-447). */
+/** Returns the offsets and the first error. A pending transactional offset causes a retriable error (KIP-447). */
 export async function fetchCommitted(
   coordinator: Connection,
   group: string,

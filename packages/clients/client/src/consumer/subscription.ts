@@ -19,7 +19,7 @@ interface Assignable {
 export interface SubscriptionOptions extends MemberOptions {
   /** Returns the start positions for partitions without a committed offset. */
   readonly startOf: (places: readonly TopicPartition[]) => Promise<FetchPosition[]> | FetchPosition[]
-  /** The last chance to commit partitions that move to another member. */
+  /** The last chance to commit offsets for partitions that are moving to another member. */
   readonly onRevoke?: (positions: readonly FetchPosition[]) => Promise<void>
   /** Called after an assignment was applied, with the committed offsets of the added partitions. */
   readonly onAssigned?: (topics: Assignment['topics'], committed: readonly CommittedOffset[]) => void

@@ -22,7 +22,7 @@ export interface DialOptions {
   readonly tls?: ClientTls | undefined
   /** Undefined to skip SASL authentication. */
   readonly sasl?: SaslLogin | undefined
-  /** The front end's advice, appended to the errors for a response timeout and for a listener that may require TLS. */
+  /** The front end's advice. It is appended to the error if a response times out or the listener may require TLS. */
   readonly advice?: { readonly timeout: string; readonly tls: string }
 }
 

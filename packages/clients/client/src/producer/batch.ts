@@ -36,8 +36,9 @@ export function trackedBatch(tracked: readonly TrackedRecord[], codecs: Batch['c
 }
 
 /**
- * Returns the batches to send instead of a rejected one, and stores the error in the tracked records that caused it. A leader
- * rejects whole batches, so the remaining records are resent in two halves. Throws the error if an appended record caused it.
+ * Returns the batches to send in place of a rejected batch. The error is stored in the tracked records that caused the
+ * rejection. A leader rejects a batch as a whole, so the remaining records are resent in two halves. Throws the error
+ * if an appended record caused it.
  */
 export function splitRejected(batch: Batch, error: RecordRejectedError): Batch[] {
   const { builder, tracked, codecs } = batch

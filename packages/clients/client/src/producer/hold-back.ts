@@ -5,8 +5,8 @@ export interface HoldLimits {
 }
 
 /**
- * Buffers the start of a stream until it ends, goes idle or exceeds `bytesMax`, and then passes items through as they
- * arrive. This way, an error anywhere in a typical file is found before any of the file is written.
+ * Buffers a stream until it ends, goes idle or exceeds `bytesMax`, and then passes items through as they arrive. This
+ * way, an error anywhere in a typical file is found before any of the file is written.
  */
 export async function* holdBack<Piece>(
   source: AsyncIterable<Piece>,

@@ -51,7 +51,10 @@ const marks = [
 ] as const
 const MARK_BYTES_MAX = 4
 
-/** Strips the byte-order mark, and converts UTF-16 (as written by PowerShell's `>`) to UTF-8 if the mark says so. */
+/**
+ * Strips the byte-order mark. If the mark indicates UTF-16 (as written by PowerShell's `>`), converts the text to
+ * UTF-8.
+ */
 async function* withoutByteOrderMark(stream: AsyncIterable<Buffer | string>): AsyncGenerator<Buffer> {
   let head: Buffer | undefined = Buffer.alloc(0)
   let decoder: TextDecoder | undefined

@@ -11,7 +11,10 @@ import { advance, type BatchIdentity, type IdentitySource } from './producer-ids
 const IN_FLIGHT_MAX = 5
 /** Approximate encoded size of a record without key, value and headers. */
 const RECORD_OVERHEAD_BYTES = 16
-/** A broker disconnects on a request far above its limit, so larger records go straight to a fallback codec. */
+/**
+ * A broker closes the connection if a request is far above its size limit, so records above this size go straight to a
+ * fallback codec.
+ */
 const UNCOMPRESSED_BYTES_MAX = 8_000_000
 
 /** The log has lost the producer's state, for example after an unclean election. The batch was not written. */
@@ -37,9 +40,9 @@ export interface WriterOwner {
 }
 
 /**
- * Writes the queued batches of one partition in order. The first batch is sent alone, because a log accepts any sequence number
- * from an unknown producer. Later batches are pipelined. If one of them fails, the writer waits for the others, retries that
- * batch alone, and then resumes pipelining.
+ * Writes the queued batches of one partition in order. The first batch is sent alone, because a log accepts any
+ * sequence number from an unknown producer. Later batches are pipelined. If a pipelined batch fails, the writer waits
+ * for the other in-flight batches, retries the failed batch alone, and then resumes pipelining.
  */
 export class PartitionWriter {
   readonly #owner: WriterOwner
@@ -122,7 +125,7 @@ export class PartitionWriter {
     this.#fillPipeline()
   }
 
-  /** Returns undefined if the first batch of the queue has to be sent again in another form. */
+  /** Returns undefined if the first batch in the queue has to be modified and resent. */
   async #sendAlone(batch: Batch): Promise<Acknowledgement | undefined> {
     const { context, signal, ids, transactionalId } = this.#owner
     this.#isPipelining = batch.isOpen = false
@@ -137,7 +140,8 @@ export class PartitionWriter {
     try {
       return await retry(context, attempt, { signal, retryIf })
     } catch (error) {
-      // A stream of appended records or a transaction must fail instead, because its earlier records may be lost.
+      // Appended records and transactions must fail rather than restart the sequence, because their earlier records may
+      // have been lost.
       const mayRestart = batch.tracked !== undefined && transactionalId === null && !!this.#identity?.baseSequence
       if (error instanceof RecordRejectedError) this.#splice(0, 1, splitRejected(batch, error))
       else if (mayRestart && error instanceof KafkaError && lostStateErrors.has(error.code)) {
@@ -152,7 +156,8 @@ export class PartitionWriter {
     let identity = this.#identity
     if (!this.#isPipelining || identity === undefined || this.#owner.failure !== undefined) return
     for (const [index, batch] of this.#queue.slice(0, IN_FLIGHT_MAX).entries()) {
-      // The last batch keeps growing while others are in flight. Tracked batches may lose records, which shifts later sequences.
+      // Do not pipeline the last batch, so that it can grow while others are in flight. Do not pipeline tracked batches
+      // either: removing a rejected record from one would shift the later sequence numbers.
       const isGrowing = batch.isOpen && index > 0 && index === this.#queue.length - 1
       if (isGrowing || batch.tracked !== undefined) return
       batch.isOpen = false
@@ -167,7 +172,7 @@ export class PartitionWriter {
     return produceBatch(this.#owner.context.cluster, { ...this.#place, records }, this.#owner)
   }
 
-  /** The result has no code, because the last attempt's code says nothing about whether earlier attempts were written. */
+  /** The error has no code, because the last attempt's code does not show whether an earlier attempt was written. */
   #timedOut(cause: KafkaError): KafkaError {
     return new KafkaError(`cannot write to ${this.#name}: ${cause.message}`, { cause })
   }

@@ -33,8 +33,9 @@ export const advance = (identity: BatchIdentity, records: number): BatchIdentity
 })
 
 /**
- * Idle producer ids, shared by short-lived producers. A log remembers each id for a day, so a new id for every HTTP request would
- * exhaust its memory. With a pool, a partition sees only as many ids as it had concurrent writers.
+ * Idle producer ids, shared by short-lived producers. A log remembers each id for a day, so a new id for every HTTP
+ * request would exhaust the broker's memory. With a pool, a partition sees only as many ids as it has had concurrent
+ * writers.
  */
 export class ProducerIdPool extends LruMap<BatchIdentity[]> {
   constructor() {
@@ -45,7 +46,7 @@ export class ProducerIdPool extends LruMap<BatchIdentity[]> {
 export class IdempotentIds implements IdentitySource {
   readonly #cluster: Cluster
   readonly #pool: ProducerIdPool
-  /** One new id serves all partitions, but can start at sequence 0 only once in each. */
+  /** One new id can be used for all partitions, but it can start at sequence 0 only once per partition. */
   #fresh: { readonly id: Promise<ProducerId>; readonly usedIn: Set<string> } | undefined
 
   constructor(cluster: Cluster, pool = new ProducerIdPool()) {

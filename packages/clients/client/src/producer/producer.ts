@@ -29,7 +29,7 @@ export interface ProducerOptions {
   readonly signal?: AbortSignal
   readonly idPool?: ProducerIdPool
   readonly transaction?: TransactionOptions
-  /** Called for each acknowledged batch, in the order of its partition. `baseOffset` is -1 with acks=0. */
+  /** Called for each acknowledged batch, in order within each partition. `baseOffset` is -1 with acks=0. */
   readonly onWritten?: WriterOwner['onWritten']
 }
 
@@ -40,7 +40,7 @@ export interface ProducerRecord extends NewRecord, TopicPartition {}
  * not block the others. `append` is for streams: it keeps no state per record, pipelines batches, and stops at the first failure.
  */
 export class Producer {
-  /** Rejects at the first failure of appended records, once no more batches are in flight. */
+  /** Rejects after an appended record first fails, as soon as no batches are in flight. */
   readonly failed: Promise<never>
   readonly #owner: WriterOwner
   readonly #transactions: TransactionManager | undefined
@@ -117,7 +117,10 @@ export class Producer {
     this.#manager.begin()
   }
 
-  /** Commits offsets with the transaction. They are rejected if `member` is given and has been fenced (KIP-447). */
+  /**
+   * Commits offsets as part of the transaction. The offsets are rejected if `member` is given and has been fenced
+   * (KIP-447).
+   */
   sendOffsets(group: string, offsets: readonly CommittedOffset[], member?: GroupIdentity): Promise<void> {
     return this.#track(this.#manager.sendOffsets(group, offsets, member))
   }

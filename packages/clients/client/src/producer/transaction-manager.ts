@@ -17,7 +17,7 @@ const versions = { min: 5, max: 5 }
 
 export interface TransactionOptions {
   readonly transactionalId: string
-  /** The coordinator aborts a transaction that stays open for longer. */
+  /** The coordinator aborts a transaction that stays open longer than this. */
   readonly timeoutMs?: number
 }
 

@@ -22,8 +22,8 @@ export async function logInByScram(
   const { header, bare } = formatClientFirst(user, nonce)
   const response = (await send(Buffer.from(header + bare))).toString()
   const first = parseServerFirst(response)
-  // An attacker impersonating the broker could request few iterations, and then brute-force the password from the
-  // proof.
+  // Otherwise an attacker impersonating the broker could request a low iteration count and brute-force the password
+  // from the proof.
   if (first === undefined || !first.nonce.startsWith(nonce) || first.iterations < scramIterations.min) {
     throw new KafkaError(`the broker sent an invalid ${mechanism} message`)
   }

@@ -41,7 +41,7 @@ const lostCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.INVALID_SHARE_SESSION_EPOCH
 ])
 
-/** After these errors, a new leader may still honor the lock, or this leader may honor it shortly. */
+/** After these errors, the lock may still be valid, either on a new leader or on this leader after a short delay. */
 const movedCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -95,7 +95,7 @@ export class LeaderLink {
     })
   }
 
-  /** Routes future acknowledgements for a previous leader's lock to this leader. */
+  /** Takes over a lock granted by a previous leader, so that its acknowledgements are sent to this leader. */
   adopt(lock: number): Promise<void> {
     return this.#requests.run(async () => {
       const isOpen = this.#openSession() !== undefined
@@ -157,8 +157,8 @@ export class LeaderLink {
           deliveries.push({ ...record, topic, partition, lock, lockMs })
         }
         for (const offset of gaps) skipped.push({ ...at, offset, type: 'gap' })
-        // Release them, because another client may be able to decode them. If not, the delivery limit eventually
-        // archives them.
+        // Release these records, because another client may be able to decode them. If none can, they are archived at
+        // the delivery limit.
         for (const offset of unreadable) skipped.push({ ...at, offset, type: 'release' })
         if (unreadable.length > 0)
           this.#session.remark(`${partitionText(at)}: the batch at offset ${unreadable[0]} cannot be decoded`)
@@ -167,7 +167,10 @@ export class LeaderLink {
     return { deliveries, faults, skipped, hasGaps: skipped.some(({ type }) => type === 'gap') }
   }
 
-  /** Sends at most one acknowledgement per lock. A second one goes in the next request, which is already scheduled. */
+  /**
+   * Sends at most one acknowledgement per lock. Any second acknowledgement goes in the next request, which is already
+   * scheduled.
+   */
   async #sendWaiting(): Promise<void> {
     const ofLocks = [...groupBy(this.#waiting, ({ lock }) => lock).values()]
     this.#waiting = ofLocks.flatMap((all) => all.slice(1))
@@ -187,7 +190,8 @@ export class LeaderLink {
     if (!share.open) for (const { lock } of sent) if (this.#locks.get(lock)?.isKeyed === true) this.#locks.detach(lock)
     for (const own of groupBy(sent, ({ topicId, partition }) => `${topicId}:${partition}`).values()) {
       const outcome = outcomeAt(own[0]!)
-      // One lost lock fails all acknowledgements for its partition, and the response does not identify it, so bisect.
+      // One lost lock fails all acknowledgements for its partition. The response does not say which lock was lost, so
+      // bisect.
       if (outcome.status === 'lost' && own.length > 1) await this.#sendHalves(own)
       else for (const one of own) this.#settle(one, outcome)
     }
@@ -200,7 +204,7 @@ export class LeaderLink {
   }
 
   #settle({ lock, type, resolve }: Waiting, outcome: Outcome): void {
-    // A group with renewals disabled returns the same error as for a lost lock, so a failed renewal does not drop the
+    // Keep the lock after a failed renewal. If the group has renewals disabled, the error is the same as for a lost
     // lock.
     if (type === 'renew' && outcome.status === 'done') this.#locks.renew(lock, outcome.lockMs)
     if (outcome.status !== 'done' && movedCodes.has(outcome.errorCode)) this.#locks.detach(lock)

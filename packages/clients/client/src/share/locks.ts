@@ -12,15 +12,15 @@ interface Lock {
   /** True if the record has a key. In a group with key ordering, the next leader honors such a lock. */
   readonly isKeyed: boolean
   readonly lockMs: number
-  /** Measured from the leader's response, so the lock has certainly expired by this time. */
+  /** The lock's expiry time. It is measured from the leader's response, so the lock has certainly expired by then. */
   endMs: number
 }
 
 const keyOf = ({ topicId, partition, offset }: RecordPlace): string => `${topicId}:${partition}:${offset}`
 
 /**
- * The locks that a member may still hold. Leaders identify a lock only by member and offset. Each delivery therefore
- * gets its own number, or a late acknowledgement for one attempt would apply to the next.
+ * The locks that a member may still hold. Leaders identify a lock only by member and offset, so a late acknowledgement
+ * for one attempt could apply to the next attempt. To prevent that, each delivery gets its own lock number.
  */
 export class Locks {
   readonly #clock: Clock

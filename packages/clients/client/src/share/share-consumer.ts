@@ -31,7 +31,9 @@ const finalCodes: ReadonlySet<number | undefined> = new Set([
 export interface ConsumerOptions extends ShareSubscription {
   /** Fetches from all partitions of the topics, regardless of the subscription and assignment. Leaders allow this. */
   readonly everyPartition?: boolean
-  /** How long the acknowledgement of a keyed record waits for the partition's new leader. 0 disables the wait. */
+  /**
+   * How long the acknowledgement of a keyed record waits for the partition to get a new leader. 0 disables the wait.
+   */
   readonly newLeaderWaitMs?: () => number
   /** Records beyond these limits are released. */
   readonly unpack?: UnpackLimits
@@ -144,7 +146,10 @@ export class ShareConsumer {
     await this.#member.leave()
   }
 
-  /** With key ordering, a new leader keeps a record locked for its worker, so the acknowledgement is resent there. */
+  /**
+   * With key ordering, a new leader keeps the record locked for the same worker, so resend the acknowledgement to that
+   * leader.
+   */
   async #followLeader(lock: number, verdict: Verdict, first: Outcome): Promise<Outcome> {
     const { clock, pause } = this.#session
     const timeoutMs = this.#options.newLeaderWaitMs?.() ?? 0
@@ -210,7 +215,7 @@ export class ShareConsumer {
     return []
   }
 
-  /** The last leader of a round may wait for records until `endMs`. */
+  /** Only the last leader polled in a round may wait for records, at most until `endMs`. */
   async #pollLeaders(options: TakeOptions, endMs: number): Promise<Delivery[]> {
     const { topics, bytesMax = DEFAULT_BYTES_MAX } = options
     const routes = Array.from(await this.#currentRoutes(), ([leader, all]) => ({

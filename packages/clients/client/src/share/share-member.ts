@@ -12,7 +12,10 @@ import type { ConsumerSession } from './deliveries.ts'
 /** Special values of the member epoch. */
 const JOINING = 0
 const LEAVING = -1
-/** A new group's assignment is empty until its state is initialized, so members poll with backoff from this delay. */
+/**
+ * The initial backoff when polling for the first assignment. A new group has no assignment until its state is
+ * initialized.
+ */
 const FIRST_ASSIGNMENT_POLL_MS = 50
 
 export type ShareAssignment = readonly { readonly topicId: string; readonly partitions: readonly number[] }[]

@@ -26,7 +26,7 @@ interface Attempt {
   readonly codec: number
 }
 
-/** An error code rejects the batch. 'lose' writes it, and drops the response. */
+/** An error code rejects the batch. 'lose' writes the batch but drops the response. */
 type Fault = number | 'lose' | undefined
 
 /** A producer for topic `t` with two partitions. The broker checks sequence numbers as Kafka does. */
@@ -149,7 +149,7 @@ describe('Producer.append', () => {
     await Promise.all([respond(1), respond(2), flushed])
   })
 
-  test('pipelines up to five full batches after the first, and holds back the last one', async () => {
+  test('pipelines up to five full batches after the first batch, and holds back the last batch', async () => {
     const { write, sent, respond, logs } = withHeldResponses()
     const flushed = write('ABCDEFGH')
     await nextTick()

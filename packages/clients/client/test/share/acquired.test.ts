@@ -36,7 +36,7 @@ test('reports compacted offsets and transaction markers as gaps', () => {
   expect(read(batches, [[0, 6, 1]])).toEqual({ records: ['0#1', '2#1', '6#1'], gaps: [1, 3, 4, 5], unreadable: [] })
 })
 
-test('does not report the records of a corrupt batch as gaps, which would discard them', () => {
+test('does not report the records of a corrupt batch as gaps, because gaps are discarded', () => {
   const damaged = batch(1, [0, 1, 2], { compression: CompressionCodec.GZIP }).fill(7, BATCH_HEADER_BYTES)
   expect(
     read(

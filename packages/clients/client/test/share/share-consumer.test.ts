@@ -24,7 +24,7 @@ function leaderWith(gaps: number) {
   }
 }
 
-test('polls again without a delay after offsets that were removed by compaction', async () => {
+test('polls again immediately after reaching offsets that compaction has removed', async () => {
   const time = new ManualTime()
   const topics = [{ topicId: 'id', name: 'jobs', partitions: [{ partitionIndex: 0, leaderId: 1, errorCode: 0 }] }]
   const session = {

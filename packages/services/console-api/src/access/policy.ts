@@ -28,7 +28,7 @@ type Question = Omit<Acl, 'patternType' | 'permission'>
 export const permissionLabel = (asked: Omit<Question, 'principal' | 'host'>): string =>
   `${operationText(asked.operation)} on ${resourceText(asked)}`
 
-/** Evaluates the policy as the brokers do. The host `*` means any address that no ACL names. */
+/** Evaluates the policy as the brokers do. The host `*` stands for any address that is not listed in an ACL. */
 export function verdictOf(policy: Policy, asked: Question): AccessVerdict {
   const { principal, resourceName } = asked
   const rules = new AclRules(policy.acls, policy)
@@ -59,8 +59,8 @@ interface Use {
 }
 
 /**
- * Returns a predicate that is true if an access is allowed now and denied after the change. Adding an ACL can also
- * revoke access: a Deny, or the first ACL on a resource that was open to all.
+ * Returns a predicate that is true for an access that is allowed now but would be denied after the change. Adding an
+ * ACL can also revoke access, if the ACL is a Deny or is the first one on a resource that was open to everyone.
  */
 export function lostBy(policy: Policy, { add, remove, removedUser }: PolicyChange): (use: Use) => boolean {
   const removed = new Set(remove.map(aclText))

@@ -22,7 +22,7 @@ export interface AccessVerdict {
   /** As in `User:alice may Write on topic orders.` */
   readonly sentence: string
   readonly reason: string
-  /** The addresses for which the result is the opposite. */
+  /** The client addresses that get the opposite result. */
   readonly exceptFrom: readonly string[]
 }
 
@@ -38,7 +38,7 @@ export interface AccessLossesResponse {
   /** The most recently used permissions that would be lost, newest first. */
   readonly losses: readonly AccessLoss[]
   readonly hasMore: boolean
-  /** The time since which callers have been recorded. Null without an authorizer, which does the recording. */
+  /** When the recording of callers began. The authorizer records them, so this is null if there is no authorizer. */
   readonly sinceMs: number | null
   /** The brokers that did not report their callers. */
   readonly missing: readonly number[]

@@ -29,8 +29,8 @@ export async function givePassword(request: HttpRequest): Promise<PasswordRespon
   // The 22 characters of an id need no quoting in a config file or a shell.
   const password = session.newId()
   const credentials = mechanisms.map(({ name, iterations }) => ({ mechanism: name as ScramMechanism, iterations }))
-  // The request's session closes when the caller's login becomes invalid. Users who replace their own password would
-  // then never receive the new one.
+  // Use a separate session, because the request's session closes when the caller's login becomes invalid. Otherwise
+  // users who replace their own password would never receive the new one.
   const lasting = caller.openSession()
   await setPassword(lasting, { name, password }, credentials).finally(lasting.close)
   return { name, password, mechanisms: credentials.map(({ mechanism }) => mechanism) }

@@ -59,7 +59,7 @@ export function deleteWithUndo(request: HttpRequest, group: string): Promise<Htt
 
 const groupsInChange: Part<Set<string>> = { open: () => new Set() }
 
-/** Changes run one at a time on the coordinator, so that only one of two users with the same preview succeeds. */
+/** Changes run one at a time on the coordinator. If two users apply the same preview, only one of them succeeds. */
 async function changeGroup(
   request: HttpRequest,
   group: string,

@@ -15,7 +15,10 @@ import { type Queue, timedShareLags } from './share-lags.ts'
 
 export interface GroupLag extends ListedGroup, LagSummary<GroupPartitionLag> {}
 
-/** Omits groups that the caller may not see. `missing` explains other gaps. `seconds: false` reads no records. */
+/**
+ * Omits groups that the caller may not see. `missing` explains any other omissions. With `seconds: false`, no records
+ * are read.
+ */
 export async function groupLags(
   request: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
   { seconds = true } = {}

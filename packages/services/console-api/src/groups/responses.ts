@@ -12,7 +12,10 @@ export interface GroupRow {
   readonly lagSeconds: number | null
   /** True if some partitions were not measured, so the lag is a lower bound. */
   readonly isPartial: boolean
-  /** The scheduled records in a share group's lag, as far as the leaders have read. Null for other group types. */
+  /**
+   * How many records in a share group's lag are scheduled, among those that the leaders have read. Null for other group
+   * types.
+   */
   readonly scheduled: number | null
 }
 
@@ -42,7 +45,7 @@ export interface RecordDescription {
   readonly offset: string
   /** For example `a worker has it`. */
   readonly status: string
-  /** Sentences on the worker that holds the record, the delivery attempt and the next step. */
+  /** Sentences that describe which worker holds the record, the delivery attempt, and what happens next. */
   readonly details: readonly string[]
 }
 

@@ -14,7 +14,7 @@ export interface Queue {
 }
 
 interface ShareLag extends GroupPartitionLag {
-  /** The lag from the first record that is waiting only for a worker. */
+  /** The lag measured from the first record that is ready for delivery and only needs a worker. */
   readonly ready: PartitionLag
 }
 
@@ -39,7 +39,10 @@ function dueTime(records: FetchedRecords): number {
 
 const byDueTime = timingBy(dueTime)
 
-/** Counts only the time spent waiting for a worker, not time spent scheduled, blocked by a key or in backoff. */
+/**
+ * Counts only the time spent waiting for a worker. Excludes time when a record is scheduled, blocked by its key, or
+ * backing off.
+ */
 export async function timedShareLags(
   request: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
   queues: readonly Queue[]

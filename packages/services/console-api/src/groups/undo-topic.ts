@@ -6,7 +6,10 @@ import { compressionOf, type KafkaRecord } from '@gregor/protocol'
 import { asBroker } from '../as-broker.ts'
 import { MOVES_BYTES_MAX } from './moves.ts'
 
-/** Offsets are saved in a topic, created on first use, so that any broker can undo a change, even after a restart. */
+/**
+ * Offsets are saved in a topic so that any broker can undo a change, even after a restart. The topic is created on
+ * first use.
+ */
 const place = { topic: '__gregor_undo', partition: 0 }
 const KEPT_MS = 24 * 3_600_000
 const REPLICAS_MAX = 3
@@ -16,7 +19,7 @@ const config = {
   'retention.ms': String(KEPT_MS),
   'retention.bytes': '-1',
   'max.message.bytes': String(2 * MOVES_BYTES_MAX),
-  // Offsets are often reset while brokers are down.
+  // Offsets are often reset while brokers are down, so require only one in-sync replica.
   'min.insync.replicas': '1'
 }
 
@@ -44,7 +47,7 @@ export async function readUndo(node: HttpNode, visit: (record: KafkaRecord) => v
   })
 }
 
-/** Only other clients write compressed batches to this topic, and decompressing them could be slow. */
+/** Drops compressed batches. Only other clients write them to this topic, and decompressing them could be slow. */
 function uncompressed({ bytes, batches, fromOffset }: FetchedRecords): FetchedRecords {
   return new FetchedRecords(
     bytes,

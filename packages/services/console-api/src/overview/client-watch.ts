@@ -11,7 +11,7 @@ import { openTransactions } from '../transactions/open.ts'
 import { CachedValue } from '../vitals/cached-value.ts'
 
 const GROUPS_FRESH_MS = 5000
-/** Reading the transactions queries every partition. */
+/** Results are cached for this long, because reading the transactions queries every partition. */
 const TRANSACTIONS_FRESH_MS = 15_000
 const WATCHES_MAX = 50
 /** Longer than the usual interval between two offset commits. */
@@ -45,7 +45,7 @@ async function readGroups(node: HttpNode, caller: Caller, session: Session, tren
   const items = trend.add(current, nowMs)
   const explain = async (group: (typeof items)[number]): Promise<void> => {
     const loss = (await historyOf(session, group.id))?.events.findLast(({ what }) => what === 'left')
-    // A member that left long before the group fell behind is not the cause.
+    // A member that left long before the group fell behind cannot be the cause of the lag.
     if (loss === undefined || nowMs - loss.atMs > (group.lagSeconds! + 60) * 1000) return
     const cause = loss.detail.startsWith('left') ? '' : ` (${loss.detail})`
     Object.assign(group, { lastLoss: `a member left ${roughly(Math.max(0, nowMs - loss.atMs))} ago${cause}` })
@@ -70,7 +70,9 @@ function watchOf(node: HttpNode, caller: Caller) {
 
 const watches: Part<LruMap<ReturnType<typeof watchOf>>> = { open: () => new LruMap(WATCHES_MAX) }
 
-/** Reading the groups and transactions that a caller may see takes many requests, so they are cached per caller. */
+/**
+ * Reading the groups and transactions that a caller may see takes many requests, so the results are cached per caller.
+ */
 export async function clientFacts(node: HttpNode, caller: Caller): Promise<Omit<InternalFacts, 'vitals'>> {
   const byCaller = node.part(watches)
   const key = `${caller.address} ${caller.principal}`

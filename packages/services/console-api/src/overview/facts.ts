@@ -34,8 +34,9 @@ export async function internalFacts(request: HttpRequest): Promise<InternalFacts
 }
 
 /**
- * Gathers the facts that the caller may see, with the readers of `gregor doctor`. Brokers and partitions come from this broker's
- * metadata, and every other reading has its own timeout, so the overview responds even if the rest of the cluster is down.
+ * Gathers the facts that the caller may see, using the same readers as `gregor doctor`. Brokers and partitions come
+ * from this broker's metadata, and every other read has its own timeout. The overview therefore responds even if the
+ * rest of the cluster is down.
  */
 export async function factsFor(request: HttpRequest, local: LocalNode): Promise<Facts> {
   const { node, caller } = request
@@ -63,7 +64,7 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
   const partitions = allPartitions(node)
     .filter(maySee)
     .map((each) => ({ ...factsOf(each), onset: local.onsetOf(each) }))
-  // Every user needs to know that the page may be stale, so a missing leader is reported without any permission.
+  // Every user needs to know that the page may be stale, so a missing leader is reported regardless of permissions.
   const isLeaderLost = !local.knowsController() && (quorum.failure === undefined || quorum.isUnknown === true)
   return {
     ...internal,

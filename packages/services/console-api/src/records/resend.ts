@@ -15,8 +15,8 @@ const input = s.object({
 })
 
 /**
- * Resends records unchanged, with the current time as their timestamp. They are sent one at a time in offset order, and
- * the first failure stops the request, so records with the same key are never reordered.
+ * Resends records unchanged, except that the timestamp is the current time. Records are sent one at a time in offset
+ * order, and the first failure stops the request. Records with the same key are therefore never reordered.
  */
 export async function resendRecords(request: HttpRequest): Promise<ResentRecords> {
   const source = topicOf(request, permissions.topic.read)

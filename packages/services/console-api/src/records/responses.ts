@@ -42,7 +42,9 @@ export interface DatumDraft {
   readonly schemaId?: number | undefined
   /** The Protobuf message type. Defaults to the first one in the schema. */
   readonly message?: string | undefined
-  /** The base64 payload from which `text` was decoded. It is written unchanged if it still decodes to `text`. */
+  /**
+   * The base64 payload from which `text` was decoded. The payload is written unchanged if it still decodes to `text`.
+   */
   readonly original?: string | undefined
 }
 
@@ -64,7 +66,7 @@ export type ScanOrder = 'newest' | 'oldest'
 export interface RecordRange {
   /** The start offset and exclusive end offset of each partition, as in `0:5-90,1:0-12`. */
   readonly range: string
-  /** Explanations for anything that the range excludes. */
+  /** Notes that explain what the range excludes. */
   readonly notes: readonly string[]
 }
 

@@ -5,7 +5,7 @@ const headers = { 'content-type': 'application/json', 'confluent-accept-unknown-
 
 /** A template tag that escapes names: url`/subjects/${subject}`. */
 export function url(texts: TemplateStringsArray, ...names: readonly (string | number)[]): string {
-  // Converting to bytes and back replaces lone surrogates, which cannot be escaped.
+  // Lone surrogates cannot be escaped, so replace them by converting to bytes and back.
   return String.raw(texts, ...names.map((name) => encodeURIComponent(Buffer.from(String(name)).toString())))
 }
 

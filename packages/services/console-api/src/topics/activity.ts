@@ -2,7 +2,7 @@ export interface Activity {
   readonly end: number
   readonly atMs: number
   readonly recordsPerSecond: number | undefined
-  /** Undefined after the end offset has changed, because determining it requires a read from the log. */
+  /** Reset to undefined when the end offset changes, because finding the last write time requires reading the log. */
   readonly lastWriteMs: number | undefined
 }
 

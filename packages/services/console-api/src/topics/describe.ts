@@ -24,7 +24,7 @@ export function listTopics(request: HttpRequest): TopicList {
   return { topics, isFiltered: request.node.authorizer !== undefined, denied: { create } }
 }
 
-/** The permission to create some topic names is enough to open the form. */
+/** Permission to create at least one topic name is enough to open the form. */
 function mayCreateAny({ node, caller }: HttpRequest): boolean {
   if (caller.may(permissions.cluster.create) || caller.may(permissions.topic.create, '*')) return true
   return [...node.metadata.image.acls.values()].some(

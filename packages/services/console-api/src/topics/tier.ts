@@ -20,7 +20,10 @@ export async function describeTier(request: HttpRequest): Promise<TopicTier> {
   }
 }
 
-/** Estimates what `retention.bytes` limits: the bytes in the bucket plus those to upload. Undefined if unknown. */
+/**
+ * Estimates the size that `retention.bytes` applies to: the bytes in the bucket plus the bytes still to upload.
+ * Undefined if unknown.
+ */
 export async function tieredSizes(
   request: HttpRequest,
   topic: string

@@ -8,8 +8,8 @@ import { asBroker } from '../as-broker.ts'
 import { bodyOf, long } from '../input.ts'
 
 /**
- * Writes an abort marker for the transaction that starts at `offset` of a partition, if no coordinator knows it (KIP-664). This is
- * not an admin operation, because only the broker's own permissions can prove that no coordinator knows it.
+ * Writes an abort marker for an orphaned transaction that starts at `offset` in a partition (KIP-664). This is not an
+ * admin operation, because proving that no coordinator knows the transaction requires the broker's own permissions.
  */
 export async function abortOrphan(request: HttpRequest): Promise<void> {
   const {

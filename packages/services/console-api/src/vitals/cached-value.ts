@@ -4,7 +4,7 @@ import type { HttpNode } from '@gregor/http'
 
 /** How long a page waits for a value before it continues without one. */
 const WAIT_MS = 2500
-/** How long the previous value is still served while a refresh is slow. */
+/** How long the previous value is still served if a refresh is slow. */
 const STALE_MS = 15_000
 
 /** A value cached for all viewers, so extra tabs cost nothing and an unresponsive broker does not block the page. */

@@ -4,7 +4,7 @@ const HOUR_MS = 3_600_000
 
 type Values = (number | null)[]
 
-/** Returns the sample times of the last hour. Omits the newest until all brokers have had time to report it. */
+/** Returns the sample times of the last hour. Omits the newest sample until all brokers have had time to report it. */
 export function timesOf(histories: readonly History[], nowMs: number): number[] {
   const lastMs = Math.floor((nowMs - 3000) / STEP_MS) * STEP_MS
   const firstMs = Math.max(
@@ -20,7 +20,7 @@ export function valuesAt(timesMs: readonly number[], history: History, name: Ser
   return timesMs.map((atMs) => (byTime.get(atMs) === undefined ? null : Number(byTime.get(atMs))))
 }
 
-/** Combines the series of all brokers into one. The result has a gap only where every series has one. */
+/** Combines the series of all brokers. The result has a gap only where all the series have a gap. */
 export function combined(lines: readonly Values[], combine: (values: number[]) => number): Values {
   return (lines[0] ?? []).map((_, index) => {
     const known = lines.flatMap((line) => line[index] ?? [])

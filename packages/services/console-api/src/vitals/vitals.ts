@@ -10,7 +10,7 @@ interface QueueStall {
   readonly partitions: number
 }
 
-/** State that only the broker itself knows. Other versions read it, so fields may be added but never changed. */
+/** State that only the broker itself knows. Other Gregor versions read it, so fields may be added but never changed. */
 export interface Vitals extends Omit<BrokerVitals, 'clock'> {
   readonly version: string
   readonly startedMs: number
@@ -27,7 +27,7 @@ export interface Vitals extends Omit<BrokerVitals, 'clock'> {
   readonly tier?: TierVitals
 }
 
-/** When a partition became unhealthy. A time is absent if it was before this broker started. */
+/** When a partition became unhealthy. Times from before this broker started are absent. */
 export type PartitionOnset = NonNullable<PartitionFacts['onset']>
 
 export interface LocalNode {

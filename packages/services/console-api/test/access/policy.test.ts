@@ -13,13 +13,13 @@ function aliceLoses(before: Policy, change: Partial<PolicyChange>): boolean {
   return lostBy(before, { add: [], remove: [], removedUser: undefined, ...change })(use)
 }
 
-test('an ACL entry round-trips, and cannot be a filter that matches many ACLs', () => {
+test('an ACL entry round-trips, and cannot be used as a filter for several ACLs', () => {
   const denial = acl({ resource: 'transactionalId', prefixed: true, deny: true, host: '10.0.0.1' })
   expect(acl(entryOf(denial))).toEqual(denial)
   expect(() => acl({ operation: 'Any' })).toThrow('operation Any')
 })
 
-test('a verdict names the deciding rule, and the addresses with the opposite result', () => {
+test('a verdict names the deciding rule and the addresses that get the opposite result', () => {
   const rules = policy(acl({ name: 'ord', prefixed: true }), acl({ deny: true, host: '10.0.0.9' }))
   expect(verdictOf(rules, acl())).toEqual({
     allowed: true,
@@ -35,7 +35,7 @@ test('a permission is lost only when its last ACL is removed', () => {
   expect(aliceLoses(policy(acl(), acl({ principal: '*' })), { remove: [acl()] })).toBe(false)
 })
 
-test('a permission is lost through a Deny, the removal of the user, or the first ACL on an open topic', () => {
+test('a permission is lost by adding a Deny, removing the user, or adding the first ACL to an open topic', () => {
   expect(aliceLoses(policy(acl()), { add: [acl({ name: '*', deny: true })] })).toBe(true)
   expect(aliceLoses(policy(acl()), { removedUser: 'User:alice' })).toBe(true)
   expect(aliceLoses({ ...policy(), allowsWithoutAcl: true }, { add: [acl({ principal: 'bob' })] })).toBe(true)

@@ -31,7 +31,7 @@ test('only groups that are at least a minute behind move to the top of the list'
   expect(groups.sort(lateFirst).map(({ topic }) => topic)).toEqual(['d', 'c', 'a', 'b'])
 })
 
-test('a cached timestamp is valid until its topic is recreated, and a cached absence until the log grows', () => {
+test('a cached timestamp is valid until its topic is recreated, and a cached "no record" result is valid until the log grows', () => {
   let topicId = 'first'
   const times = new RecordTimes(() => topicId)
   const [record, marker] = [behind('a', 5), behind('a', 1)]

@@ -25,7 +25,7 @@ test("a share group's lag in seconds starts at its first ready record, or at its
   ])
 })
 
-test("a share group's topic is removed only if no offset remains in it", () => {
+test('a topic is removed from a share group only if the group has no offsets left in it', () => {
   const place = (topic: string, partition: number) => ({ topic, partition, from: 1, offset: 1, to: null })
   const before = [place('all', 0), place('all', 1), place('half', 0), place('half', 1), place('other', 0)]
   const moves = [...before.slice(0, 3), place('new', 0), { ...place('new', 1), to: 5 }]

@@ -8,7 +8,7 @@ interface LoginProps {
   readonly isOptional: boolean
 }
 
-/** Replaces the requested page without changing the URL, so that the page opens after the login. */
+/** Shown in place of the requested page without changing the URL, so that the page opens after the login. */
 export function Login({ onDone, isOptional }: LoginProps) {
   const user = useSignal('')
   const password = useSignal('')

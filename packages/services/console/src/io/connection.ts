@@ -12,10 +12,10 @@ interface Session {
   readonly version: string
 }
 
-/** The interval plus the timeout must stay below 2 s, within which the page must report an unresponsive broker. */
+/** The page must report an unresponsive broker within 2 s, so this interval plus the timeout must stay below that. */
 const PAUSE_MS = 500
 const TIMEOUT_MS = 1200
-/** Longer than the timeout for the notice, so that a slow response still clears the notice. */
+/** Longer than the timeout that triggers the notice, so that a slow response still clears the notice. */
 const GIVE_UP_MS = 5000
 
 /** The logged-in user and the serving broker. Undefined until the first response. */
@@ -26,7 +26,10 @@ export const lostSinceMs = signal<number | undefined>(undefined)
 
 export const isConnected = computed(() => lostSinceMs.value === undefined)
 
-/** Polling also detects an expired login. A stream would occupy one of the six connections that all tabs share. */
+/**
+ * Polling also detects an expired login. A stream is not used because it would occupy one of the six connections that
+ * all tabs share.
+ */
 export function watchConnection(): void {
   effect(() => {
     // Logins and logouts count as changes, so they are shown immediately.

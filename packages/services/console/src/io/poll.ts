@@ -12,9 +12,9 @@ export interface Poll {
 }
 
 /**
- * Runs `read` now and `everyMs` after each run completes, never concurrently. It also runs after a change, and when the
- * tab becomes visible or the broker responds again. If `everyMs` is 0, it runs again only after a change or a failure.
- * `read` returns whether it succeeded.
+ * Runs `read` immediately, and again `everyMs` after each run completes. Runs never overlap. `read` also runs after a
+ * change, when the tab becomes visible, and when the broker starts responding again. If `everyMs` is 0, `read` is
+ * repeated only after a change or a failure. `read` returns whether it succeeded.
  */
 export function poll(read: (abort: AbortSignal) => Promise<boolean>, everyMs: number): Poll {
   const stopped = new AbortController()

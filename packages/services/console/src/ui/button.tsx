@@ -10,14 +10,14 @@ import { Text } from './text.tsx'
 
 export interface ButtonProps {
   readonly kind?: 'plain' | 'primary' | 'danger' | 'quiet'
-  /** For table rows. A small button shows why it is disabled only on hover or when pressed. */
+  /** For use in table rows. A small button shows why it is disabled only when it is hovered over or pressed. */
   readonly small?: boolean
   readonly icon?: IconName
   /** The label for screen readers, if the visible text does not distinguish this button from others. */
   readonly label?: string
   readonly submit?: boolean
   readonly expanded?: boolean
-  /** True if the button changes the cluster, which disables it in a read-only console. */
+  /** True if the button changes the cluster. Such buttons are disabled in a read-only console. */
   readonly changes?: boolean
   /** The missing permission, such as `Delete on topic orders`. */
   readonly denied?: string | undefined
@@ -25,7 +25,7 @@ export interface ButtonProps {
   readonly off?: string | undefined
   /** Disables the button without an explanation, when the reason is obvious. */
   readonly disabled?: boolean
-  /** If this returns a promise, the button waits for it and shows a failure as a notice. */
+  /** If this returns a promise, the button waits for it and shows any rejection as a notice. */
   readonly onClick?: () => unknown
   readonly children?: ComponentChildren
 }

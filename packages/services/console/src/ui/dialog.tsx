@@ -16,7 +16,10 @@ interface DialogProps {
   readonly children?: ComponentChildren
 }
 
-/** A dialog that is open while it is rendered. The focus moves to its first field, and is restored when it closes. */
+/**
+ * A dialog that is open for as long as it is rendered. The focus moves to the first field, and is restored when the
+ * dialog closes.
+ */
 export function Dialog({ title, wide = false, onClose, children }: DialogProps) {
   const element = useRef<HTMLDialogElement>(null)
   const titleId = useId()
@@ -53,7 +56,7 @@ interface ActDialogProps extends DialogProps, Omit<FormProps, 'changes' | 'onCan
 export function ActDialog(props: ActDialogProps) {
   const { title, wide = false, onClose, command, confirmName, onAct, disabled = false, children, ...form } = props
   const typed = useSignal('')
-  // A name with hidden characters can only be copied in its displayed form, so compare the displayed forms.
+  // If a name has hidden characters, users can copy only its displayed form, so compare the displayed forms.
   const isConfirmed = confirmName === undefined || visible(typed.value) === visible(confirmName)
   async function act(): Promise<void> {
     await onAct()

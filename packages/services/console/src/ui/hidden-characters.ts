@@ -1,4 +1,6 @@
-/** Invisible characters and those that affect adjacent text, except the joiners that emoji and Persian need. */
+/**
+ * Matches invisible characters and characters that affect adjacent text, except the joiners used in emoji and Persian.
+ */
 const hidden = /((?![\u200C\u200D])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}])/gu
 
 /** Returns a symbol such as `␀` for an ASCII control character, and otherwise a code such as `⟨U+202E⟩`. */

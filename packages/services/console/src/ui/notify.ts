@@ -17,7 +17,7 @@ const UNDO_MS = 600_000
 
 export const notices = signal<readonly Notice[]>([])
 
-/** A notice with `undo`, or about a failure, stays for ten minutes, even across pages. */
+/** Failure notices and notices with `undo` stay visible for ten minutes, even after navigating to another page. */
 export function notify(text: string, options: NoticeOptions = {}): void {
   const notice = { text, ...options }
   notices.value = [...notices.value.filter((earlier) => earlier.undo !== undefined), notice]

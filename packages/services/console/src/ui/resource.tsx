@@ -32,7 +32,10 @@ interface ResourceOptions {
 /** How late a response may be before the displayed data is marked as stale. */
 const GRACE_MS = 7000
 
-/** Data of components that were just unmounted. The next tab reuses it, so the shared heading does not flicker. */
+/**
+ * Data from components that were just unmounted. The next tab reuses this data, so that the shared heading does not
+ * flicker.
+ */
 const handedOver = new Map<string | undefined, Reading<unknown>>()
 
 function handOver(path: string, reading: Reading<unknown>): void {
@@ -59,7 +62,7 @@ export function useResource<Body>(path: string | undefined, options: ResourceOpt
       } catch (thrown) {
         if ((abort.reason as Error | undefined)?.name === 'AbortError') return false
         const error = asApiError(thrown)
-        // Data that has since been deleted or forbidden must not stay on the page.
+        // Remove the data from the page if it has been deleted or the user may no longer see it.
         reading.value = isFinal(error) ? { error } : { ...reading.peek(), error }
         return false
       }

@@ -41,7 +41,7 @@ export function Message({ tone, value }: { readonly tone: Tone; readonly value: 
   )
 }
 
-/** A bar for a fraction from 0 to 1, below text that states the same value. */
+/** A bar that shows a fraction from 0 to 1. The text above the bar states the same value. */
 export function Meter({ share, tone = 'info', children }: Props & { readonly share: number }) {
   return (
     <span class={`meter ${tone}`}>

@@ -19,7 +19,7 @@ export interface Visit {
   readonly canLogIn: boolean
   /** Resolves with a Set-Cookie header, or fails with 401. */
   readonly logIn: (user: string, password: string) => Promise<string>
-  /** Returns a Set-Cookie header, and the principal that the client has without its login. */
+  /** Returns a Set-Cookie header, and the principal that the client has once it is logged out. */
   readonly logOut: () => { readonly cookie: string; readonly principal: string | undefined }
 }
 
@@ -144,7 +144,7 @@ const takesPasswords = ({ listeners }: Peer): boolean =>
 const takesTokens = ({ listeners }: Peer): boolean =>
   listeners.some(({ sasl }) => sasl?.mechanisms.some(({ name }) => name === 'OAUTHBEARER'))
 
-/** If a listener requires no login, returns the user in the client certificate or the anonymous principal. */
+/** If any listener requires no login, returns the user from the client certificate, or else the anonymous principal. */
 function withoutLogin({ listeners, arrival }: Peer): Identity | undefined {
   const open = listeners.filter(({ sasl }) => sasl === undefined)
   const listener = open.find(({ name }) => name === arrival.tls?.listener) ?? open[0]
@@ -172,7 +172,10 @@ function howToLogIn(peer: Peer): string {
     : 'Log in with a token: send the header Authorization: Bearer TOKEN.'
 }
 
-/** The console gets no challenge, because the browser would show its own login dialog instead of the form. */
+/**
+ * Console requests get no authentication challenge, because the browser would show its own login dialog instead of the
+ * form.
+ */
 function unauthorized(peer: Peer, message: string): HttpError {
   const challenge = takesPasswords(peer) ? 'Basic realm="Gregor", charset="UTF-8"' : 'Bearer realm="Gregor"'
   return new HttpError(401, message, {

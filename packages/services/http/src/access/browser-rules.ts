@@ -19,7 +19,9 @@ export const safetyHeaders: Headers = {
 
 export const isAdminApi = ({ path }: Route): boolean => path.startsWith(`${ADMIN_API}/`)
 
-/** The console calls its own routes and the admin API. Only its requests may log in with the session cookie. */
+/**
+ * The console calls its own routes and the admin API. Only console requests may authenticate with the session cookie.
+ */
 export const isFromConsole = (route: Route, headers: Headers): boolean =>
   route.path.startsWith('/console/') || (isAdminApi(route) && headers['x-gregor-console'] !== undefined)
 
@@ -43,7 +45,7 @@ export function checkBrowserRules(
   if (!isReading && (isAdminApi(route) || isFromConsole(route, headers))) checkChange(route, headers, node)
 }
 
-/** Prevents DNS rebinding, in which an attacker points a host name at this broker so that it counts as same-site. */
+/** Prevents DNS rebinding, in which an attacker points a host name at this broker to make requests look same-site. */
 function checkHost(host: string, node: Settings): void {
   const name = withoutPort(host)
   if (name === 'localhost' || /^(?:\d+\.\d+\.\d+\.\d+|\[[\da-f:.]+\])$/.test(name)) return
@@ -68,7 +70,10 @@ function hasEffect({ consumes, joinsBy }: Route, url: string): boolean {
   return consumes === true || (joinsBy !== undefined && queryOf(url).has(joinsBy))
 }
 
-/** Without TLS, browsers send no origin for a GET, such as for an image, so only the Referer can prove same-site. */
+/**
+ * Without TLS, browsers send no Origin header with a GET, such as an image request. Only the Referer can then prove
+ * that the request is same-site.
+ */
 function mayBeForeign(headers: Headers, node: Settings): boolean {
   const isBrowser = headers['user-agent']?.startsWith('Mozilla/') === true && headers['accept-language'] !== undefined
   if (!isBrowser || headers['origin'] !== undefined || headers['sec-fetch-site'] !== undefined) return false

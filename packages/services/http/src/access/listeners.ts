@@ -2,7 +2,7 @@ import { isAnyHost } from '@gregor/base'
 import type { SaslSettings } from '@gregor/config'
 import { HttpError } from '../http-error.ts'
 
-/** A Kafka client listener. HTTP has no access rules of its own, and admits a client if one of these would. */
+/** A Kafka client listener. HTTP has no access rules of its own: it admits a client if one of these listeners would. */
 export interface KafkaListener {
   readonly name: string
   /** The IP address that the listener binds to. It may be a wildcard address. */
@@ -16,7 +16,9 @@ export interface Arrival {
   readonly remoteAddress: string
   readonly remotePort: number
   readonly localAddress: string
-  /** True for `schema.registry.port` and `rest.port`, which are never opened just for metrics. */
+  /**
+   * True for `schema.registry.port` and `rest.port`. Unlike the admin port, these are never opened just for metrics.
+   */
   readonly isAtClientPort: boolean
   /** The listener whose certificates were used, and the user in the client certificate. Undefined for plaintext. */
   readonly tls?: { readonly listener: string; readonly user: string | undefined } | undefined
@@ -39,7 +41,7 @@ export function listenersFor(
   return open
 }
 
-/** Returns the user in the client's certificate, if the trust store of this listener verified it. */
+/** Returns the user in the client's certificate, if this listener's trust store verified the certificate. */
 export function certifiedUser({ name }: KafkaListener, { tls }: Arrival): string | undefined {
   return tls?.listener === name ? tls.user : undefined
 }
@@ -53,7 +55,10 @@ function tlsObstacle(listener: KafkaListener, arrival: Arrival): string | undefi
   return `Clients of the listener ${name} use TLS. Use https:// on this port.`
 }
 
-/** A listener may be protected only by its address or a firewall, while the admin port is open for Prometheus. */
+/**
+ * A listener may rely only on its bind address or a firewall. The admin port is often open for Prometheus, and must not
+ * bypass that protection.
+ */
 function networkObstacle(listener: KafkaListener, arrival: Arrival): string | undefined {
   if (isFromThisHost(arrival)) return undefined
   const { name, address, sasl } = listener

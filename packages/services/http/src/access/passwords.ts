@@ -29,7 +29,10 @@ export class Passwords {
   readonly #thread = new Semaphore(1)
   /** The client addresses of the attempts that are waiting for the thread. */
   readonly #waiting: string[] = []
-  /** Keyed by a digest of user, password and credential. Cached because every basic-auth request has the password. */
+  /**
+   * Caches password checks, because every basic-auth request needs one. Keyed by a digest of user, password and
+   * credential.
+   */
   readonly #checks = new Map<string, Promise<boolean>>()
 
   constructor(users: Users | undefined, random: Random) {
@@ -93,7 +96,7 @@ export class Passwords {
     return false
   }
 
-  /** An unknown user takes as long to check as a wrong password. */
+  /** Checking an unknown user takes as long as checking a wrong password. */
   async #matchesScramCredential(mechanism: ScramMechanism, { user, password }: Attempt): Promise<boolean> {
     const credential = this.#users!.credential(user, mechanism) ?? this.#users!.decoy(user, mechanism)
     const { storedKey } = scramKeys(mechanism, await saltPassword(mechanism, password, credential))

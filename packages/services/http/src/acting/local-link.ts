@@ -8,13 +8,16 @@ export interface LocalLinkPorts {
   readonly node: Pick<HttpNode, 'clock' | 'scheduler' | 'config'>
   readonly broker: Pick<BrokerInside, 'dispatcher' | 'ownDispatcher' | 'memory'>
   /**
-   * The time until which each client is throttled by a quota. A Kafka client is throttled on its connection, but an
-   * HTTP client gets a new link for each request, so the state has to be shared.
+   * The time until which each client is throttled by a quota. A Kafka client is throttled per connection. An HTTP
+   * client gets a new link for each request, so the links have to share this state.
    */
   readonly pauses: Map<string, number>
 }
 
-/** Smaller requests do not wait for memory, so that the console stays responsive when producers use all of it. */
+/**
+ * Smaller requests do not wait for memory, so that the console stays responsive when producers have used up the request
+ * memory.
+ */
 const SMALL_BYTES_MAX = 16 * 1024
 
 /** Passes a client's requests to this broker's dispatcher, like a connection to the Kafka port. */

@@ -29,13 +29,13 @@ const TIMEOUT_MS_BY_DEFAULT = 30_000
 const privateHeaders = new Set(['authorization', 'cookie', 'connection'])
 
 /**
- * Connects to any broker on behalf of a client: directly to this broker, and over gRPC to the others. It also serves
- * the streams relayed by other brokers.
+ * Connects to any broker on behalf of a client. The local broker is called directly, and other brokers over gRPC. Also
+ * serves the streams that other brokers relay to this one.
  */
 export class Relay {
   readonly #options: RelayOptions
   readonly #pauses = new Map<string, number>()
-  /** One callback for each open link to this broker, which closes that link. */
+  /** One callback per open link to this broker. Each callback closes its link. */
   readonly #enders = new Set<() => void>()
   #isClosed = false
 

@@ -70,7 +70,7 @@ async function send({ status, headers, body }: HttpResponse, target: Target): Pr
   response.end()
 }
 
-/** Resolves when the connection can take more data or the request ends. The bytes count as memory until then. */
+/** Resolves when the connection can take more data or the request ends. Until then, the bytes count as used memory. */
 async function write(bytes: Buffer, { response, node, signal }: Target): Promise<void> {
   if (response.writableEnded || response.destroyed) return
   let resume!: () => void

@@ -7,7 +7,10 @@ import { onAbort } from '../waiting.ts'
 export const BODY_BYTES_BY_DEFAULT = 1024 * 1024
 const ARRIVAL_MS = 10_000
 const JSON_LEVELS_MAX = 100
-/** The fraction of request memory for HTTP bodies. The rest is for Kafka requests, including those they produce. */
+/**
+ * The fraction of request memory for HTTP bodies. The rest is for Kafka requests, including those made by HTTP
+ * handlers.
+ */
 const SHARE_OF_MEMORY = 1 / 4
 
 export class Bodies {
@@ -56,8 +59,8 @@ export class Bodies {
 }
 
 /**
- * A compressed body would be stored as the record itself. Other encodings are allowed, because some clients put their
- * charset in this header.
+ * Rejects a compressed body, which would otherwise be stored in the record as is. Other encodings are allowed, because
+ * some clients put their charset in this header.
  */
 export function requirePlainBody({ 'content-encoding': encoding = '' }: Headers): void {
   if (!/^(?:gzip|x-gzip|deflate|br|zstd|snappy|compress)\b/i.test(encoding)) return

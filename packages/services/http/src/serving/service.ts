@@ -178,8 +178,8 @@ export class HttpService {
   }
 
   /**
-   * Until a broker is serving, its users and ACLs may be stale. If the cluster has neither, the console is allowed, so
-   * that it can show the problem.
+   * Until a broker is serving, its users and ACLs may be stale. If the cluster has no users or ACLs, console requests
+   * are still allowed, so that the console can show the problem.
    */
   #checkServing(route: Route, { headers }: Incoming): void {
     const { whyNotServing, broker } = this.#options
@@ -197,7 +197,7 @@ export class HttpService {
       else end.abort()
     }
     let timer = scheduler.after(LOGIN_CHECK_MS, check)
-    // An administrative change may invalidate the caller's own login, and its response should still arrive.
+    // An administrative change may invalidate the caller's own login, but the caller should still get the response.
     if (route.method === 'GET' || !(isAdminApi(route) || isFromConsole(route, headers))) this.#loginChecks.add(check)
     onAbort(end.signal, () => {
       timer.cancel()

@@ -71,7 +71,7 @@ test.each(['alice:b', 'bob:', 'carol:a', ':'])(
   }
 )
 
-test('the cookie is valid only for the console, only if unmodified, and for eight hours', async () => {
+test('the cookie is valid for eight hours, only for the console, and only if it is unmodified', async () => {
   const { status, statusWith, cookie, setCookie, harness } = await start()
   expect(setCookie).toMatch(/; HttpOnly; SameSite=Strict; Path=\/$/)
   expect(await status('/who', { headers: { cookie } })).toBe(401)
@@ -91,7 +91,7 @@ test('logging out removes the cookie', async () => {
   })
 })
 
-test('a password change invalidates the old password, its cookies and its streams', async () => {
+test('a password change invalidates the old password, and the cookies and streams that were based on it', async () => {
   const { url, status, statusWith, cookie, setPassword, harness } = await start()
   const stream = await openHttp(`${url}/tail`, { user: 'alice:a' })
   await setPassword('new')

@@ -21,7 +21,7 @@ test.each<[string, KafkaListener, Arrival]>([
 
 test.each<[string, KafkaListener, Arrival]>([
   ['any client on a port that was opened for metrics', plain, far],
-  ['another host if Kafka listens on loopback', { ...withLogin, address: '127.0.0.1' }, far],
+  ['a client on another host, when Kafka listens on loopback,', { ...withLogin, address: '127.0.0.1' }, far],
   ["a client on a different network than Kafka's", { ...plain, address: '10.1.0.1' }, { ...far, isAtClientPort: true }]
 ])('http.listener.names: %s is admitted only when the listener is named', (_, listener, arrival) => {
   expect(() => listenersFor(arrival, [listener], false)).toThrow('http.listener.names=A')
@@ -29,9 +29,9 @@ test.each<[string, KafkaListener, Arrival]>([
 })
 
 test.each<[string, KafkaListener, Arrival]>([
-  ['a plaintext password if Kafka uses TLS', encrypted, far],
+  ['a plaintext password, when Kafka uses TLS,', encrypted, far],
   ['a client without a certificate, even on the same host,', certified, near],
-  ['a certificate that another listener trusts', certified, { ...far, tls: { listener: 'B', user: 'alice' } }]
+  ['a certificate that only another listener trusts', certified, { ...far, tls: { listener: 'B', user: 'alice' } }]
 ])('%s is never admitted', (_, listener, arrival) => {
   expect(() => listenersFor(arrival, [listener], true)).toThrow('https://')
 })

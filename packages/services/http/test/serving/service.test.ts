@@ -45,7 +45,7 @@ test('a broker that is not ready serves only the console, and only if the cluste
 describe('a request body', () => {
   const nested = (levels: number): string => '['.repeat(levels) + ']'.repeat(levels)
 
-  test('that is compressed is rejected instead of being treated as data', async () => {
+  test('is rejected if it is compressed, instead of being treated as data', async () => {
     const { status } = await serve([echo])
     const sent = (encoding: string) => status('/echo', { body: '1', headers: { 'content-encoding': encoding } })
     expect([await sent('gzip'), await sent('Identity')]).toEqual([415, 200])
@@ -58,7 +58,7 @@ describe('a request body', () => {
     ['invalid JSON', 400, '{'],
     ['a mebibyte', 200, '1'.padEnd(2 ** 20)],
     ['one byte over the limit', 413, '1'.padEnd(2 ** 20 + 1)]
-  ])('of %s gets %d, and its memory is released', async (_, expected, body) => {
+  ])('with %s gets status %d, and its memory is released', async (_, expected, body) => {
     const { status, service } = await serve([echo])
     expect(await status('/echo', { body })).toBe(expected)
     expect(service.node.memory.requests.usedBytes).toBe(0)
@@ -76,7 +76,7 @@ describe('a request body', () => {
 })
 
 describe('a stream', () => {
-  test('sends comments while idle, and a bye event before the parts of the node are closed', async () => {
+  test("sends comments while idle, and sends a bye event before the node's parts are closed", async () => {
     const { url, service, harness, status } = await serve([tail])
     const part: Part<string[]> = { open: () => [], close: (state) => void state.push('closed') }
     const state = service.node.part(part)
@@ -93,7 +93,7 @@ describe('a stream', () => {
     expect((await ask('/tail')).text).toBe('event: error\ndata: {"error_code":404,"message":"Gone."}\n\n')
   })
 
-  test('beyond the limit is rejected until another stream ends', async () => {
+  test('is rejected at the stream limit until another stream ends', async () => {
     const { url, ask, status } = await serve([tail])
     const [first] = await Promise.all([openHttp(`${url}/tail`), openHttp(`${url}/tail`)])
     expect(await ask('/tail')).toMatchObject({ status: 503, headers: { 'retry-after': '1' } })

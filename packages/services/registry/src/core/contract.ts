@@ -29,7 +29,10 @@ export function ruleSetIn(fields: Fields, name: string): Fields | undefined {
   return ruleSet
 }
 
-/** Clients would never execute a misspelled rule list. Only requests are checked, so that stored rules still load. */
+/**
+ * Rejects a misspelled rule list name, because clients would never run those rules. Only requests are checked, so that
+ * stored rules still load.
+ */
 export function requireKnownRuleKeys(ruleSet: Fields | undefined): void {
   const known = [...ruleLists, 'enableAt']
   const unknown = Object.entries(ruleSet ?? {}).find(([key, value]) => value !== null && !known.includes(key))
@@ -50,7 +53,7 @@ export function withVersion(contract: Contract, version: number | undefined): Co
 
 const digests = new WeakMap<Contract, string>()
 
-/** The digest ignores `confluent:version`. Each lookup needs the digests of a whole subject. */
+/** The digest ignores `confluent:version`. It is cached, because each lookup needs it for every version of a subject. */
 export function contractDigest(contract: Contract): string {
   if (!digests.has(contract)) digests.set(contract, hash('sha256', canonicalText(withVersion(contract, undefined))))
   return digests.get(contract)!

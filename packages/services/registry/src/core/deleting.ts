@@ -21,7 +21,8 @@ export function deleteSubject(state: RegistryState, { scope: subject, permanent 
   }
   if (live.length === 0) throw errors.subjectDeleted(subject)
   requireUnreferenced(state, live, isLive)
-  // Compaction keeps only the last DELETE_SUBJECT record, so it must also cover the versions of earlier ones.
+  // Compaction keeps only the last DELETE_SUBJECT record, so this record must also cover the versions that earlier
+  // records deleted.
   return { entries: [{ type: 'DELETE_SUBJECT', subject, value: all.at(-1)!.version }], result: numbersOf(live) }
 }
 
@@ -43,7 +44,10 @@ export function deleteVersion(
   return { entries: [{ ...found, deleted: true }, ...versionsSharingId(state, found)].map(versionEntry), result }
 }
 
-/** Other schemas with the same id. They must stay after this one in the topic, or one would win after compaction. */
+/**
+ * Returns the other schemas with the same id. They must stay after this version in the topic. Otherwise one of them
+ * would own the id after compaction.
+ */
 function versionsSharingId(state: RegistryState, version: Version): Version[] {
   if (state.ownerOfId(version) !== version) return []
   return state.withId(contextOf(version.subject), version.id).filter(({ guid }) => guid !== version.guid)
@@ -64,7 +68,10 @@ export function purge(state: RegistryState, versions: readonly Version[]): Entry
   return [...highestIdEntries(state, contexts), ...removals]
 }
 
-/** Records the highest ids that another registry has deleted, before compaction removes all trace of them. */
+/**
+ * Preserves the highest ids if another registry has deleted them. Otherwise compaction would remove all trace of those
+ * ids.
+ */
 export function idsToKeep(state: RegistryState): Entry[] {
   const atRisk = [...state.highestIds].filter(
     ([context, id]) => state.notedIds.get(context) !== id && state.withId(context, id).length === 0

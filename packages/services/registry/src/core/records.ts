@@ -29,8 +29,8 @@ export type Entry =
   /** Permanently removes the soft-deleted versions of a scope. */
   | { readonly type: 'CLEAR_SUBJECT'; readonly subject: string; readonly value?: true | undefined }
   /**
-   * Stores the highest id ever assigned in a context. Other registries skip a NOOP without reading its value. Their own
-   * NOOPs have no subject, so compaction never replaces this record with one of theirs.
+   * Stores the highest id ever assigned in a context. Other registries skip a NOOP without reading its value. The NOOPs
+   * that they write have no subject, so compaction never replaces this record with one of them.
    */
   | { readonly type: 'NOOP'; readonly context: string; readonly value?: number | undefined }
 
@@ -91,7 +91,7 @@ export const versionEntry = (value: Version): Entry => ({
 export interface ParsedRecord {
   /** Undefined for record types that only other registries use. */
   readonly entry: Entry | undefined
-  /** Redpanda adds the offset that the writer expected to get. */
+  /** The offset that the writer expected the record to get. Only Redpanda adds this. */
   readonly sequence: number | undefined
 }
 
@@ -143,7 +143,10 @@ function readVersion(value: Fields): Omit<Version, 'subject' | 'version'> {
   return { ...content, id: required(integerIn, value, 'id'), guid, deleted: flagIn(value, 'deleted') ?? false }
 }
 
-/** Extracts the id from an unreadable record, such as a schema of unknown type, because data may still use it. */
+/**
+ * Extracts the id from an unreadable record, such as a schema of unknown type, because existing data may still use the
+ * id.
+ */
 export function salvageId({ value }: StoreRecord): Entry | undefined {
   try {
     const fields = parseFields(value ?? '')

@@ -49,7 +49,7 @@ export function sourceOf(state: RegistryState, schema: Placed): SchemaSource {
   return { type: schema.schemaType, text: schema.schema, references }
 }
 
-/** Returns a string that is equal for schemas that reference the same versions under the same names. */
+/** Returns a comparison key. Two schemas have the same key if they reference the same versions under the same names. */
 export function referencesText({ subject: from, references }: Placed): string {
   const texts = references.map(({ name, subject, version }) =>
     JSON.stringify([name, qualified(subject, contextOf(from)), version])

@@ -18,7 +18,9 @@ import { type Draft, guidOf, isLive, type Version } from './schema.ts'
 import type { RegistryState } from './state.ts'
 import { contextOf } from './subject.ts'
 
-/** The registration rules. They never parse a schema: the caller determines which texts are equivalent. */
+/**
+ * The registration rules. This module never parses a schema: the caller determines which schema texts are equivalent.
+ */
 
 export type Proposal = Draft & Placed
 
@@ -42,8 +44,8 @@ export function withSchema(state: RegistryState, proposal: Proposal): Proposal {
 }
 
 /**
- * Computes a new version's metadata and rules: its own, or else the latest version's, merged over the config's defaults
- * and under its overrides.
+ * Computes the metadata and rules of a new version. Starts with the proposal's own, falling back to those of the latest
+ * version. These take precedence over the config's defaults, and the config's overrides take precedence over both.
  */
 export function contractFor(state: RegistryState, proposal: Proposal): Contract {
   const { subject, metadata, ruleSet } = proposal
@@ -64,7 +66,10 @@ export function configured(state: RegistryState, subject: string, own: Contract)
   return mergeContracts(mergeContracts(defaults, own), overrides)
 }
 
-/** Returns the subject's versions that match a proposal if their texts are equivalent, best match first. */
+/**
+ * Returns the subject's versions that could match a proposal, best match first. The caller must still compare the
+ * schema texts.
+ */
 export function possibleMatches(
   state: RegistryState,
   proposal: Proposal,
@@ -85,7 +90,10 @@ export function possibleMatches(
   return [...digests].flatMap((digest) => numbered.filter((version) => contractDigest(version) === digest))
 }
 
-/** Returns one version per id in `ids` that the new version could reuse. The caller must still compare the texts. */
+/**
+ * For each id in `ids` that the new version could reuse, returns one version. The caller must still compare the schema
+ * texts.
+ */
 export function possibleEquivalents(state: RegistryState, proposal: Proposal, ids: readonly number[]): Version[] {
   const versions = ids.flatMap((id) => state.withId(contextOf(proposal.subject), id).slice(0, 1))
   const references = referencesText(proposal)

@@ -6,7 +6,7 @@ import { configured } from './registering.ts'
 import type { RegistryState } from './state.ts'
 import { qualified } from './subject.ts'
 
-/** Serializers execute a schema's rules. Gregor does not, so it must know which rules it would skip. */
+/** Serializers execute a schema's rules, but Gregor does not. This module determines which rules Gregor would skip. */
 
 /** The rules that a deserializer would apply to a record before returning it. */
 export interface ReadRules {
@@ -34,8 +34,9 @@ function activeRules({ ruleSet }: Contract, list: string, direction: 'READ' | 'W
 const nameOf = (rule: Fields): string => `"${String(rule['name'])}" (${wordIn(rule, 'type') || 'no type'})`
 
 /**
- * Returns the rules that apply when writing with a schema: its own, those of its references, and those that the config
- * adds to its subject or to any of `subjects`. A config also applies to schemas that predate it.
+ * Returns the rules that apply when writing with a schema. These are the schema's own rules, the rules of its
+ * references, and the rules configured for its subject or for any of `subjects`. A config also applies to schemas that
+ * were registered before the config was set.
  */
 export function writeRulesOf(state: RegistryState, schema: Placed, subjects: readonly string[]): string[] {
   const contracts = subjects.map((subject) => configured(state, unaliased(state, qualified(subject)), schema))

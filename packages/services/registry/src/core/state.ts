@@ -32,7 +32,7 @@ export class RegistryState {
   readonly #highestIds = new Map<string, number>()
   readonly #notedIds = new Map<string, number>()
   readonly #arrivals: ContextId[] = []
-  /** Maps our encoding of a key to the other encodings of that key in the topic. */
+  /** Maps Gregor's encoding of a key to the other encodings of that key in the topic. */
   readonly #foreignKeys = new Map<string, Set<string>>()
   readonly #sizes = new Map<string, number>()
   #bytes = 0
@@ -107,7 +107,7 @@ export class RegistryState {
     return this.#byReference.all(versionKeyText(place))
   }
 
-  /** A deletion needs a tombstone for each encoding of its key, or compaction would undo it. */
+  /** A deletion needs a tombstone for each encoding of its key. Otherwise compaction would undo the deletion. */
   recordsOf(entry: Entry): StoreRecord[] {
     const record = recordOf(entry)
     const foreign = record.value === null ? (this.#foreignKeys.get(record.key) ?? []) : []
@@ -133,8 +133,8 @@ export class RegistryState {
   }
 
   /**
-   * If two Redpanda nodes write the same sequence number, the second write is ignored. Offsets cannot detect this,
-   * because a copied topic has different offsets.
+   * If two Redpanda nodes write the same sequence number, the second write is ignored. Comparing with the offset is not
+   * enough, because a copied topic has different offsets.
    */
   #lostRace(sequence: number | undefined, offset: number): boolean {
     if (sequence === undefined) return false

@@ -36,7 +36,7 @@ export class Call {
     return Number(text)
   }
 
-  /** Old Java clients fail on unknown fields, so newer clients declare that they accept them. */
+  /** Old Java clients fail on unknown fields. Newer clients declare that they accept such fields. */
   get takesAllFields(): boolean {
     return this.request.headers['confluent-accept-unknown-properties']?.toLowerCase() === 'true'
   }

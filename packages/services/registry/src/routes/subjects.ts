@@ -116,7 +116,7 @@ async function register(call: Call): Promise<Fields> {
   const found = await call.registry.register(call.caller, call.subject, await call.body(), {
     normalize: call.flag('normalize')
   })
-  // A serializer must be given the rules that the schema has inherited, because it has to execute them.
+  // A serializer has to execute the schema's inherited rules, so the response must include them.
   const isWhole = call.takesAllFields || (found.metadata ?? found.ruleSet) !== undefined
   return isWhole ? { ...(await versionResponse(call, found)), subject: undefined } : { id: found.id }
 }

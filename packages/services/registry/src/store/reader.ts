@@ -21,7 +21,10 @@ const emptyCopy = (topicId?: string): Copy => ({ topicId, state: new RegistrySta
 
 const TAIL_WAIT_MS = 2000
 const TAIL_BACKOFF_MS = 250
-/** A copy that is stale for longer is reloaded, because compaction may have removed tombstones it has not seen. */
+/**
+ * A copy that has been stale for longer than this is reloaded, because compaction may have removed tombstones that it
+ * never read.
+ */
 const STALE_AFTER_MS = 600_000
 const RECORDS_PER_YIELD = 100
 const WARNINGS_MAX = 20
@@ -48,7 +51,10 @@ export class StoreReader {
     return this.#copy.next
   }
 
-  /** Reads everything acknowledged before this call. Concurrent callers share a read that has not started yet. */
+  /**
+   * Reads everything that was acknowledged before this call. Concurrent callers share a read, but only if it has not
+   * started yet.
+   */
   catchUp(): Promise<Term | undefined> {
     this.#waiting ??= this.#oneAtATime.run(() => {
       this.#waiting = undefined
@@ -108,7 +114,8 @@ export class StoreReader {
           `the schema registry is skipping a record of ${schemasTopic}. ${problem}`
         )
       }
-      // Yield only while rebuilding: requests read the current copy in the meantime, and must not see a partial change.
+      // Yield only while building a new copy. Requests can read the current copy during a yield, and must not see a
+      // partial change.
       if (copy !== this.#copy && count++ % RECORDS_PER_YIELD === 0) await yieldToEventLoop(this.#ports)
     }
     copy.next = next

@@ -3,7 +3,7 @@ import type { LoggedRecord } from '../core/state.ts'
 
 export const schemasTopic = '_schemas'
 
-/** One leader's tenure of the `_schemas` partition. */
+/** One leadership term of the `_schemas` partition. */
 export interface Term {
   readonly topicId: string
   /** The leader's broker id, or -1 if there is none. */

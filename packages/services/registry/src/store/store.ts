@@ -84,7 +84,7 @@ export class Store {
     const term = await this.reader.catchUp()
     if (term?.leader === this.#ports.nodeId) return this.lead(caller, change)
     if (term !== undefined) return forward(caller, term.leader, change)
-    // Only a change that has an effect creates the topic.
+    // Create the topic only if the change has something to write.
     const { entries, result } = await this.#decide(this.reader.state, caller, change)
     if (entries.length === 0) return result
     await this.#ports.log.create()
@@ -97,7 +97,7 @@ export class Store {
     { name, input }: Change<Name>
   ): Promise<Decision<ResultOf<Name>>> {
     const { decide, sets, action } = changes[name]
-    // Mode changes are still allowed, because a full, read-only registry could otherwise never be emptied.
+    // Mode changes are still allowed. Otherwise a registry that is both full and read-only could never be emptied.
     if (sets && action !== 'administer' && state.bytes > this.#ports.bytesMax) {
       throw errors.tooLarge(
         'The schema registry is full. Delete schemas permanently, or raise gregor.memory.max.bytes.'

@@ -56,8 +56,8 @@ function requestCreation(
 }
 
 /**
- * Until this registry first writes to it, `_schemas` is an ordinary topic that another registry may use or that may be
- * filled from a copy. After that, the topic is protected.
+ * Until this registry first writes to `_schemas`, it is an ordinary topic. Another registry may use it, or an operator
+ * may fill it from a copy. After the first write, the topic is protected.
  */
 export async function claimTopic(node: HttpNode): Promise<void> {
   const set = node.metadata.image.configOverrides(ConfigResourceType.topic, schemasTopic)

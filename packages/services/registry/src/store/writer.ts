@@ -13,7 +13,7 @@ interface Ports extends Time {
   readonly log: SchemasLog
 }
 
-/** A change that has been queued for longer is rejected, because its client has probably given up. */
+/** A change that has been queued for longer than this is rejected, because its client has probably given up. */
 const QUEUED_MS_MAX = 15_000
 /** Maximum number of times a change is re-evaluated because the topic has grown in the meantime. */
 const DECISIONS_MAX = 5
@@ -23,10 +23,10 @@ const busy = (): Error =>
 
 /**
  * Applies changes one at a time on the leader of `_schemas`. An id is never assigned twice, because each decision sees
- * all records that can precede it:
+ * every record that could precede it in the log:
  * - A change is appended only in the term in which the topic was read, so a deposed leader writes nothing.
- * - A failed write may still be committed. After a failure, and in each new term, a no-op record is therefore written
- *   first. Once it is committed, so is everything before it.
+ * - A failed write may still be committed. The writer therefore appends a no-op record after a failure and at the
+ *   start of each term. Once the no-op is committed, so is everything before it.
  */
 export class StoreWriter {
   readonly #ports: Ports

@@ -29,7 +29,10 @@ export class Claim {
   }
 }
 
-/** Limited because a record is parsed without yielding, and millions of empty headers compress to almost nothing. */
+/**
+ * The header count is limited because a record is parsed without yielding, and millions of empty headers compress to
+ * almost nothing.
+ */
 const HEADERS_MAX = 100_000
 const headerNames = { key: Buffer.from(schemaHeaders.key), value: Buffer.from(schemaHeaders.value) }
 

@@ -4,7 +4,7 @@ import { defaultContext } from '../core/subject.ts'
 import type { Registry } from '../registry.ts'
 import type { Claim, Field } from './claims.ts'
 
-/** Returns the problem with a reference to one schema, if any. */
+/** Returns the problem with a record's schema reference, or undefined if there is none. */
 export type FieldValidator = (claim: Claim) => string | undefined
 
 export interface FieldRule {

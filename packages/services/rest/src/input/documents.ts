@@ -4,7 +4,9 @@ const [quote, backslash, openBrace, closeBrace, openBracket, closeBracket, space
 
 const DOCUMENTS_PER_TURN = 500
 
-/** Yields the JSON documents of each chunk together. Documents before an error are yielded before it is thrown. */
+/**
+ * Yields the JSON documents of each chunk together. If there is an error, the documents before it are yielded first.
+ */
 export async function* documentsOf(chunks: AsyncIterable<Buffer>, bytesMax: number): AsyncGenerator<Buffer[]> {
   const splitter = new DocumentSplitter(bytesMax)
   for await (const chunk of chunks) {

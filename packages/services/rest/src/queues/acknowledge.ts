@@ -15,7 +15,7 @@ import { type Receipt, receiptsIn, receiptText } from './receipts.ts'
 import { shareConfigOf } from './share-config.ts'
 import { requirePermissions } from './take.ts'
 
-/** The limit is large because the body may contain complete take lines, including the record values. */
+/** The limit is large because the body may contain entire lines from a take response, including the record values. */
 const BODY_BYTES_MAX = 16 << 20
 
 interface Result {
@@ -30,7 +30,7 @@ interface Result {
 export async function acknowledge(request: HttpRequest, verdict: Verdict): Promise<HttpResponse> {
   const group = request.param('group')
   request.caller.require(permissions.group.read, group)
-  // A leader would return the same error as for a lost lock, although the receipt is still valid, so check here.
+  // Check here whether renewals are disabled. A leader would report a lost lock, although the receipt is still valid.
   if (verdict === 'renew' && !shareConfigOf(request.node, group)['share.renew.acknowledge.enable'])
     throw refusal(
       RestCode.conflict,

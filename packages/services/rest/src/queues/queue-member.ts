@@ -7,11 +7,19 @@ import { type Taker, Takers, type TakeRequest } from './takers.ts'
 export const RECORDS_PER_TAKE_MAX = 500
 /** The size limit of a fetch from one leader. A larger batch is still returned in full. */
 const FETCH_BYTES_MAX = 1 << 20
-/** A round fetches for the requests that were waiting at its start. It is short, because clients may disconnect. */
+/**
+ * Each fetch round serves the requests that were waiting when it started. Rounds are short, because clients may
+ * disconnect.
+ */
 const ROUND_MS_MAX = 250
-/** A member with no waiting requests or locks leaves after this time, so that the group can be reset or deleted. */
+/**
+ * A member that has no waiting requests and no locks leaves after this time, so that the group can be reset or deleted.
+ */
 const IDLE_MS_MAX = 5000
-/** How long a partition may be unavailable before an empty take fails. A new group needs a moment to initialize. */
+/**
+ * How long a partition may be unavailable before a take without records fails. A new group needs a moment to
+ * initialize.
+ */
 const UNAVAILABLE_MS_MAX = 5000
 const LOOK_EVERY_MS = 1000
 
@@ -33,9 +41,9 @@ export interface MemberOptions {
 }
 
 /**
- * A share group member that serves any number of HTTP workers, and acquires only as many records as they are waiting
- * for. It stays subscribed only while a partition's share state may be uninitialized, because a subscription would take
- * partition assignments away from other members.
+ * A share group member that serves any number of HTTP workers. It acquires only as many records as the workers are
+ * waiting for. The member stays subscribed only while a partition's share state may be uninitialized, because a
+ * subscription takes partition assignments away from other members.
  */
 export class QueueMember {
   readonly #options: MemberOptions
@@ -58,7 +66,7 @@ export class QueueMember {
     this.#timer = options.node.scheduler.after(LOOK_EVERY_MS, this.#look)
   }
 
-  /** A failed member serves no more takes, but its receipts remain valid. */
+  /** A failed member serves no more take requests, but its receipts remain valid. */
   get hasFailed(): boolean {
     return this.#hasFailed
   }
@@ -103,7 +111,10 @@ export class QueueMember {
     this.#busyAtMs = this.#nowMs
   }
 
-  /** Requests do not time out during a round, because the records acquired for them would waste a delivery attempt. */
+  /**
+   * Requests do not time out during a round. Otherwise the records acquired for them would each lose a delivery
+   * attempt.
+   */
   async #round(takers: readonly Taker[]): Promise<void> {
     const wanted = takers.reduce((sum, { recordsMax }) => sum + recordsMax, 0)
     const leftMs = this.#obstacle === undefined ? Math.min(...takers.map(({ endMs }) => endMs)) - this.#nowMs : Infinity

@@ -14,7 +14,7 @@ export interface Receipt {
 export const MEMBER_KEY_BYTES = 14
 const RECEIPTS_MAX = 1000
 
-/** Receipts have a fixed length, because `curl -d` strips the line breaks between them. */
+/** Receipts have a fixed length so that they can be split even if `curl -d` strips the line breaks between them. */
 const receiptForm = /^[\w-]{32}$/
 const at = { broker: 0, member: 4, lock: 18, end: 24 }
 
@@ -26,7 +26,9 @@ export function receiptText({ broker, member, lock }: Receipt): string {
   return bytes.toString('base64url')
 }
 
-/** Returns the distinct receipts in a body of bare receipts, or of the JSON lines returned by a take. */
+/**
+ * Returns the distinct receipts in a body. The body contains either bare receipts or the JSON lines of a take response.
+ */
 export async function receiptsIn(body: Buffer): Promise<Receipt[]> {
   const texts = new Set<unknown>()
   for await (const text of textsIn(body))

@@ -13,8 +13,8 @@ import { refusal, RestCode } from '../errors.ts'
 import { readAhead } from './read-ahead.ts'
 
 /**
- * Batches are decompressed on the broker's event loop, and this size blocks it for a few tens of milliseconds. A header takes two
- * bytes in a batch, but about a hundred as an object.
+ * Batches are decompressed on the broker's event loop. A batch of this size blocks the loop for a few tens of
+ * milliseconds. A header takes two bytes in a batch, but about a hundred bytes as an object.
  */
 export const unpackLimits = { bytesMax: 16 << 20, headersMax: 10_000 }
 /** The maximum amount of work in one event-loop iteration. */

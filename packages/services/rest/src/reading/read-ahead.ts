@@ -6,8 +6,8 @@ interface Holder {
 }
 
 /**
- * Limits the total size of the records that a broker's HTTP consumers have prefetched. The slowest clients' records are
- * evicted, so they never block other clients.
+ * Limits the total size of the records that a broker's HTTP consumers have prefetched. The records of the slowest
+ * clients are evicted, so that slow clients never block other clients.
  */
 export class ReadAhead {
   readonly #bytesMax: number
@@ -19,7 +19,7 @@ export class ReadAhead {
     this.#bytesMax = bytesMax
   }
 
-  /** Records a holder's size, and evicts other holders if necessary. This holder is never evicted. */
+  /** Records a holder's size, and evicts other holders if necessary. The given holder is never evicted. */
   hold(holder: Holder, bytes: number): void {
     this.release(holder)
     if (bytes === 0) return

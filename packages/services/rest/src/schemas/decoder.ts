@@ -21,7 +21,7 @@ const SCHEMAS_MAX = 100
 /** One line of JSON, or the reason why decoding failed. */
 export type Decoded = Result<string, string>
 
-/** Schema details that accompany the JSON, and that a producer needs to encode it back to the same bytes. */
+/** Schema details that accompany the JSON. A producer needs them to encode the JSON back to the same bytes. */
 interface SchemaNote {
   readonly id: number
   /** The Protobuf message type, unless it is the first one in the schema. */
@@ -52,7 +52,7 @@ interface Framed {
   readonly payload: Payload
 }
 
-/** Throws while the registry is unavailable, because falling back would change the format of the data. */
+/** Throws while the registry is unavailable, because falling back to undecoded data would change the output format. */
 export class Decoder {
   readonly #context: Pick<HttpRequest, 'caller' | 'node'>
   readonly #schemas = new LruMap<Result<KnownSchema, string>>(SCHEMAS_MAX)

@@ -8,7 +8,7 @@ type NameOf = (index: number) => string
 
 interface Unencoded {
   readonly text: string | null
-  /** The record header that identifies the schema instead of a prefix, if the record has one. */
+  /** The record header that identifies the schema, if the record uses a header instead of a prefix. */
   readonly header?: Uint8Array | undefined
 }
 
@@ -22,7 +22,8 @@ export class Encoder {
   static async find(request: HttpRequest, choice: SchemaChoice): Promise<Encoder> {
     const subjects = [`${request.param('topic')}-${choice.field}`, ...(choice.subject ? [choice.subject] : [])]
     const schema = await findSchema(request, choice)
-    // Schema text cannot contain rules, so it also matches the version from before the rules were added.
+    // Schema text contains no rules, so it can match a version that predates the rules. Check the latest version's
+    // rules too.
     const withLatest = choice.id === undefined && choice.text !== undefined
     return new Encoder(request.node, schema, registryOf(request.node).whyNotWritable(schema, subjects, { withLatest }))
   }

@@ -28,7 +28,9 @@ export interface StreamPlan extends ReadOptions {
   readonly ends: Offsets | undefined
 }
 
-/** Performs the steps that can fail before the response starts, while an error can still set the HTTP status. */
+/**
+ * Performs the steps that can fail. They run before the response starts, while an error can still set the HTTP status.
+ */
 export async function planStream(request: HttpRequest, options: ReadOptions): Promise<StreamPlan> {
   const { caller, session } = request
   const { from, partition, group } = options
@@ -107,7 +109,8 @@ export class TopicStream {
     const { group, topic, start } = this.#plan
     if (group === undefined) {
       this.#consumer.assign(start)
-      // A client that disconnects before its first record must not resume at a later end.
+      // Send the start position now. Otherwise a client that disconnects before its first record would resume at a
+      // later end offset.
       return send({ event: 'start', id: this.#id(offsetsOf(start)), data: '{}' })
     }
     this.#subscription = await this.#consumer.subscribe({
@@ -134,7 +137,7 @@ export class TopicStream {
     const records = await this.#consumer.next(wait, { records: Math.min(this.#recordsLeft, perTurn) })
     this.#recordsLeft -= records.length
     const gaps = this.#gaps.splice(0)
-    // An event's id must not skip the records that come after that event.
+    // A client that resumes from an event's id must not skip the records that follow that event.
     const offsets = offsetsOf(this.#consumer.positions)
     for (const { partition, offset } of records.toReversed()) offsets.set(partition, offset)
     const lines = await recordsAsJson(this.#decoder, records, this.#plan.format)

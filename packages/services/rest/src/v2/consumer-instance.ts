@@ -31,9 +31,9 @@ export interface ConsumerSettings {
 export type Topics = MemberOptions['subscription']
 
 /**
- * A consumer that persists between requests. Call its methods through `exclusively`. As in Kafka's Java consumer, a
- * read confirms the records of the previous read. Only then does `autoCommit` commit them, and only then can their
- * partitions be reassigned.
+ * A consumer that persists between requests. Call its methods through `exclusively`. As in Kafka's Java consumer, each
+ * read confirms the records of the previous read. `autoCommit` commits records only after they are confirmed, and their
+ * partitions cannot be reassigned before then.
  */
 export class ConsumerInstance {
   readonly settings: ConsumerSettings
@@ -154,7 +154,10 @@ export class ConsumerInstance {
     this.#syncWhileIdle()
   }
 
-  /** Commits only if the client `confirmed` the deletion. A lost client may not have processed its last records. */
+  /**
+   * Commits only if the client deleted the instance itself (`confirmed`). A client that disappeared may not have
+   * processed its last records.
+   */
   async close({ confirmed }: { readonly confirmed: boolean }): Promise<void> {
     this.#isClosed = true
     this.#endRead()

@@ -15,9 +15,9 @@ import { IDLE_MS_MAX, Instances } from './instances.ts'
 import { TIMEOUT_MS_MAX } from './poll.ts'
 
 /*
- * An instance exists only on the broker that created it, and other brokers forward its requests. A generated id
- * contains the id of that broker. Client-chosen names cannot be changed, because clients build URLs from them, so
- * brokers locate those instances by querying each other.
+ * An instance exists only on the broker that created it, and other brokers forward requests to that broker. A generated
+ * instance id contains the broker's id. A name chosen by the client cannot include it, because clients build URLs from
+ * the name. Brokers locate such instances by querying each other.
  */
 
 const generatedId = /^gregor-(\d{1,10})-[\w-]{22}$/
@@ -31,7 +31,7 @@ const knownHomes: Part<LruMap<number>> = { open: () => new LruMap(2000) }
 
 export const instancePath = '/consumers/{group}/instances/{instance}'
 
-/** Instances are scoped to a principal, which cannot detect the instances of other principals. */
+/** Instances are scoped to a principal. One principal cannot detect another principal's instances. */
 const keyOf = ({ caller, param }: HttpRequest, name = param('instance')): string =>
   JSON.stringify([caller.principal, param('group'), name])
 
@@ -62,8 +62,8 @@ export async function createInstance(
     `Consumer instance ${name} already exists. Use it, delete it, or choose another name.`
   )
   if (here.has(key)) throw exists
-  // Add the instance before querying the other brokers. If two brokers get the same name concurrently, at least one
-  // then detects the conflict.
+  // Add the instance before querying the other brokers. If two brokers get the same name concurrently, at least one of
+  // them will detect the conflict.
   here.add(key, () => new ConsumerInstance(request, name, settings))
   if (chosenName !== undefined && (await findHost(request, name)) !== undefined) {
     await here.delete(key)

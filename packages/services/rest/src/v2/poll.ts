@@ -15,10 +15,10 @@ export interface PollOptions {
   readonly format: Format
   /** The default if the request has no timeout. */
   readonly timeoutMs: number
-  /** The response waits for the timeout unless keys and values total at least this many bytes. */
+  /** The response is held until the timeout, unless the keys and values total at least this many bytes. */
   readonly bytesMin: number
   readonly signal: AbortSignal
-  /** Called before each poll while the response is still empty, which is when the assignment may change. */
+  /** Called before each poll while the response is still empty. The assignment may change only at these points. */
   readonly prepare?: () => Promise<void> | undefined
 }
 
@@ -49,8 +49,8 @@ export async function poll(request: HttpRequest, consumer: HttpConsumer, options
 }
 
 /**
- * Polls a consumer with a single partition. Clients treat an empty response as the end of the partition, so this waits
- * past the timeout while the position is before `endOf`.
+ * Polls a consumer that has a single partition. Clients treat an empty response as the end of the partition, so this
+ * keeps waiting after the timeout if the position is still before `endOf`.
  */
 export async function pollPartition(
   request: HttpRequest,

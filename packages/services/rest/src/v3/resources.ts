@@ -1,7 +1,7 @@
 import { type HttpResponse, type HttpRequest, json, type Method, noContent, type Route } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 
-/** The location of a resource in the API. It provides the URL and the resource name that responses use in links. */
+/** The location of a resource in the API. Provides the URL and the resource name for links in responses. */
 export class ResourcePath {
   readonly url: string
   readonly #name: string

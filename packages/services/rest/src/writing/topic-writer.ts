@@ -6,7 +6,7 @@ import { restErrorOf } from '../errors.ts'
 import { findTopic, noSuchPartition, type Topic } from '../topics.ts'
 
 const producerIds: Part<ProducerIdPool> = { open: () => new ProducerIdPool() }
-/** Bodies are parsed in one pass, and take many times their size in memory as objects. */
+/** Bodies are parsed in one pass, and the resulting objects take many times the body's size in memory. */
 const bodyBytes = { min: 1 << 20, max: 16 << 20 }
 
 export interface OutgoingRecord extends Pick<NewRecord, 'key' | 'value' | 'headers'> {

@@ -83,7 +83,7 @@ test('gives the records of a disconnected worker to another worker, or releases 
   expect(consumer.told).toEqual(['release 2', 'release 3'])
 })
 
-test('returns an empty response only after a round that fetched for that worker', async () => {
+test("returns an empty response only after a fetch round that included the worker's request", async () => {
   const { time, consumer, worker, deliver } = story()
   const patient = await worker(1, 100)
   const hasty = await worker(1, 0)

@@ -20,7 +20,7 @@ function broker() {
   return { time, members, of }
 }
 
-test('shares one member among the workers of a user, and hides it from other users', () => {
+test("shares one member among a user's workers, and hides the member from other users", () => {
   const { members, of } = broker()
   const alice = of('alice', 'a')
   expect(of('alice', 'a')).toBe(alice)

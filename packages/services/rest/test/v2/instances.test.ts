@@ -24,7 +24,7 @@ test('closes an idle instance five minutes after its last call, without committi
   expect(instances.has('a')).toBe(false)
 })
 
-test('cancels the timer of a deleted instance, so that it cannot close a new instance with the same name', async () => {
+test('cancels the timer of a deleted instance, so that the timer cannot close a new instance with the same name', async () => {
   const { time, instances, add } = table()
   add('a')
   await instances.use('a', () => instances.delete('a'))

@@ -22,7 +22,7 @@ export interface DrainOptions {
 
 const POLL_INTERVAL_MS = 2000
 const SAMPLES_MAX = 30
-/** The controller computes a plan for each request, so the reasons are polled less often. */
+/** The controller computes a plan for each request, so poll less often for the reasons why replicas are stuck. */
 const REASONS_INTERVAL_MS = 30_000
 /** If all remaining replicas are stuck for this long, an operator has to intervene. */
 const STUCK_TIMEOUT_MS = 30_000

@@ -8,7 +8,7 @@ import { startOffsets } from './start-offsets.ts'
 import { ConsumeProgress } from './consume-progress.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
 
-/** Bounds the delay of a commit that becomes due while no records arrive. */
+/** If no records arrive, a commit that is due is delayed by at most this long. */
 const POLL_MS = 200
 
 export interface ConsumeOptions extends Omit<PrintOptions, 'terminal'> {
@@ -34,7 +34,7 @@ export async function consume(session: TerminalSession, topic: string, options: 
   // Partitions that are added to the topic later are not read, unless the command follows the topic.
   const endOf = (place: TopicPartition): number =>
     ends === undefined ? Infinity : (endOffsetOf.get(partitionText(place)) ?? 0)
-  // With a count, the next records may not be needed.
+  // With --count, prefetched records may never be needed.
   const consumer = new Consumer(session, { ...isolation, endOf, prefetch: options.count === undefined })
   const committer =
     group === undefined
@@ -47,7 +47,7 @@ export async function consume(session: TerminalSession, topic: string, options: 
     else await committer.join()
     await printAll(session, { consumer, committer, progress, endOf }, options)
   } catch (error) {
-    // Report the first failure, not that of the final commit.
+    // If the final commit fails too, report the original error.
     await committer?.finish().catch(() => {})
     await consumer.close()
     if (!(error instanceof KafkaError) || error.code !== ErrorCode.OFFSET_OUT_OF_RANGE) throw error

@@ -56,7 +56,10 @@ export class GroupCommitter {
     })
   }
 
-  /** Applies rebalances, and commits if due. Returns false when done; a member without partitions keeps waiting. */
+  /**
+   * Applies rebalances and commits if a commit is due. Returns false when there is nothing left to read. A member
+   * without partitions keeps waiting.
+   */
   async sync(): Promise<boolean> {
     await this.#subscription!.sync()
     if (this.#context.clock.monotonicMs() - this.#committedAtMs >= COMMIT_INTERVAL_MS) await this.#commit()
@@ -85,7 +88,7 @@ export class GroupCommitter {
     const { start } = this.#options
     const added = await offsetsAt(this.#context.cluster, without(places, start), logPlace.earliest)
     const positions = [...without(start, without(start, places)), ...added]
-    // Commit the start offsets first, so that the next member does not start at a later end offset and skip records.
+    // Commit the start offsets first. Otherwise the next member could start at a later end offset and skip records.
     for (const position of positions) this.printed(position)
     return positions
   }
@@ -96,7 +99,7 @@ export class GroupCommitter {
     this.#uncommitted.clear()
   }
 
-  /** Reports rebalances, which explain why records stop arriving or come from other partitions. */
+  /** Reports rebalances, so that the user knows why records stop arriving or come from other partitions. */
   #checkAndReport(topicIds: readonly string[]): void {
     const { group, topic } = this.#options
     if (topicIds.some((id) => id !== topic.id)) {

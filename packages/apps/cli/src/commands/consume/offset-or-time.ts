@@ -15,7 +15,7 @@ export interface OffsetSpan {
  */
 export function meaningOf(number: number, spans: readonly OffsetSpan[]): 'offset' | 'time' {
   const asOffset = `write offset:${number} for an offset`
-  // Offsets that retention has removed, or that have not been written yet, are also valid arguments.
+  // An offset is a valid argument even if retention has removed it or it has not been written yet.
   if (number < EARLIEST_PLAUSIBLE_MS) {
     if (spans.some(({ end }) => number <= 2 * end)) return 'offset'
     const asSeconds = new Date(number * 1000).toISOString()

@@ -56,7 +56,7 @@ function* recordLines(
 const LINE_FEED = 0x0a
 const nothing = Buffer.from('null')
 
-/** Packs the values in place, which is five times faster than copying each one but overwrites the fetched bytes. */
+/** Packs the values in place, overwriting the fetched bytes. This is five times faster than copying each value. */
 function* valueLines(
   { bytes: fetched, batches, fromOffset }: FetchedRecords,
   { endOffset, recordsMax }: PrintLimits

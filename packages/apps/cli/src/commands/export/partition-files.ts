@@ -10,7 +10,7 @@ const OVERHEAD_BYTES = 200
 export interface Destination {
   readonly fileSystem: FileSystem
   readonly folder: string
-  /** Only one row group is in memory at a time. A file is closed after the row group that takes it to `fileBytes`. */
+  /** Only one row group is in memory at a time. A file is closed once a row group brings its size to `fileBytes`. */
   readonly limits?: { readonly rowGroupBytes: number; readonly fileBytes: number }
 }
 
@@ -113,8 +113,8 @@ async function append(open: OpenFile, bytes: Uint8Array): Promise<void> {
 }
 
 /**
- * A record's fields are views into the fetch buffer. Without a copy, one record among many aborted ones would keep the
- * entire buffer in memory.
+ * A record's fields are views into the fetch buffer. Without a copy, a single record could keep the entire buffer in
+ * memory, even if all other records in the buffer were aborted.
  */
 function copyOf({ offset, timestamp, key, value, headers }: KafkaRecord): KafkaRecord {
   const copy = (bytes: Buffer | null): Buffer | null => bytes && Buffer.from(bytes)

@@ -23,7 +23,7 @@ const dumps: Readonly<Record<string, Dump>> = {
   [SNAPSHOT_SUFFIX]: dumpSnapshot
 }
 
-/** The file name consists of the base offset in twenty digits, and an extension that gives the file type. */
+/** The file name is the 20-digit base offset plus an extension that identifies the file type. */
 export async function dumpFile(file: DumpedFile, options: { readonly records: boolean }): Promise<Report> {
   try {
     for (const [suffix, dump] of Object.entries(dumps)) {

@@ -22,7 +22,9 @@ const neverCopied = [
   'unclean.leader.election.enable'
 ]
 
-/** MirrorMaker could not create a topic if Gregor rejected one of its configs. */
+/**
+ * Returns the configs to exclude. If Gregor rejected one of a topic's configs, MirrorMaker could not create the topic.
+ */
 export function excludedConfigs(topics: readonly KafkaTopic[]): string[] {
   const refused = topics
     .flatMap(({ configs }) => configs)

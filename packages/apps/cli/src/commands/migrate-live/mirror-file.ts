@@ -17,7 +17,9 @@ export interface MirrorSettings {
   readonly excludedConfigs: readonly string[]
 }
 
-/** The topic in Gregor where MirrorMaker stores its source offsets. `kafka` is the cluster alias in its file. */
+/**
+ * The Gregor topic in which MirrorMaker stores its source offsets. `kafka` is the cluster alias in `mm2.properties`.
+ */
 export const positionsTopic = 'mm2-offsets.kafka.internal'
 
 const flow = 'kafka->gregor.'
@@ -92,7 +94,7 @@ const line = (key: string, value: string): string =>
     .replaceAll('\\', '\\\\')
     .replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)}`
 
-/** Matches the topics or groups that MirrorMaker copies according to its file, which the user may have edited. */
+/** Returns a matcher for the topics or groups that `mm2.properties` selects. The user may have edited that file. */
 export function selection(file: string, kind: 'topics' | 'groups'): (name: string) => boolean {
   const settings = new Map(parseProperties(file).map(({ key, value }) => [key, value]))
   const pattern = (key: string, otherwise: string): RegExp => {

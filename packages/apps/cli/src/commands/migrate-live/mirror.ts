@@ -22,7 +22,10 @@ const REPLICAS_MAX = 3
 /** The default of `max.request.size` in Java's producer. */
 const REQUEST_BYTES_MIN = 1 << 20
 
-/** Prepares MirrorMaker 2's configuration, and reports its progress once it has run. Writes to neither cluster. */
+/**
+ * Prepares MirrorMaker 2's configuration, and reports progress once MirrorMaker has run. Does not write to either
+ * cluster.
+ */
 export async function migrateLive(sides: Sides, options: MirrorOptions): Promise<Report> {
   const { kafka, gregor } = sides
   const { path, existing, create } = options
@@ -70,8 +73,8 @@ const steps = (path: string): string => `Next:
 5. Stop MirrorMaker.`
 
 /**
- * Mirroring a cluster to itself would copy each record endlessly. That is easy to do by accident, because on a Kafka
- * host the default of --bootstrap is Kafka itself.
+ * Mirroring a cluster to itself would copy each record endlessly. This is an easy mistake to make, because on a Kafka
+ * host the default --bootstrap address points to Kafka.
  */
 async function refuseOneCluster({ kafka, gregor }: Sides): Promise<void> {
   const sources = new Set(Array.from((await kafka.brokers()).values(), addressText))

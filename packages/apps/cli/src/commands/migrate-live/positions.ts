@@ -68,7 +68,9 @@ export async function mirrorPositions(gregor: Cluster, partitionCount: number): 
   return positions
 }
 
-/** Kafka Connect stores `[connector, {topic, partition}]` with `{offset}`, or a tombstone after a reset. */
+/**
+ * Kafka Connect stores the key `[connector, {topic, partition}]` with the value `{offset}`. A reset writes a tombstone.
+ */
 function notePosition(positions: Map<string, number>, { key, value }: KafkaRecord): void {
   const [connector, place] = JSON.parse(String(key)) as [string, TopicPartition]
   if (connector !== 'MirrorSourceConnector') return

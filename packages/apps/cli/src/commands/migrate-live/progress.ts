@@ -9,7 +9,9 @@ export interface TopicProgress {
   readonly name: string
   readonly partitions: number
   readonly missingPartitions: number
-  /** The number of Kafka offsets not known to be copied, including markers, aborted records and compaction gaps. */
+  /**
+   * The number of Kafka offsets that may still need copying, including markers, aborted records and compaction gaps.
+   */
   readonly behind: number
 }
 
@@ -51,7 +53,7 @@ export async function mirrorProgress(sides: Sides, inventory: Inventory): Promis
   const { kafka, gregor } = sides
   const { copies } = inventory
   const originals = inventory.topics.flatMap(({ name, partitions }) => partitionsOf(name, partitions))
-  // Read before the end offsets, so that a record that arrives in between counts as not copied.
+  // Read the positions before the end offsets, so that a record that arrives in between counts as not copied.
   const positions = await mirrorPositions(gregor, copies.get(positionsTopic) ?? 0)
   const starts = await offsetsAt(kafka, originals, 'earliest')
   const ends = await offsetsAt(kafka, originals, 'latest')

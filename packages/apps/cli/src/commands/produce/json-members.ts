@@ -17,7 +17,9 @@ export function membersOf(text: string): ReadonlyMap<string, string> {
   }
 }
 
-/** Returns the source text of each item of a JSON array, which must be non-empty and have no surrounding space. */
+/**
+ * Returns the source text of each item of a JSON array. The array must be non-empty and have no surrounding whitespace.
+ */
 export function itemsOf(text: string): string[] {
   const inner = text.slice(1, -1)
   const items: string[] = []

@@ -48,7 +48,7 @@ export async function produce(session: TerminalSession, topic: string, options: 
     onWritten: ({ partition }, records, baseOffset) => note(written, partition, records, baseOffset)
   })
   try {
-    // Racing with `failed` reports a write failure immediately instead of when the next line arrives.
+    // Race against `failed` so that a write failure is reported immediately, not when the next line arrives.
     await Promise.race([
       writeLines(session, { topic, partitions, messageBytesMax, producer, options }),
       producer.failed
@@ -75,7 +75,7 @@ interface Writing {
   readonly options: ProduceOptions
 }
 
-/** Lines that arrived together and whose records have been appended to the producer. */
+/** A group of lines that arrived together. Their records have already been appended to the producer. */
 interface Block {
   readonly records: number
   readonly bytes: number
@@ -123,8 +123,8 @@ async function* queued(session: TerminalSession, writing: Writing): AsyncGenerat
 }
 
 /**
- * Returns the longest line that can fit in a record, so that input without line breaks is rejected early. The record
- * size of a JSON line or a compressed record is not known until the line is complete.
+ * Returns the maximum line length that fits in a record, so that input without line breaks is rejected early. For JSON
+ * input or with compression, the record size is not known until the line is complete.
  */
 function lineBytesMax({ messageBytesMax, options }: Writing): number {
   return options.lines === 'json' || options.compression !== 'none' ? READ_BYTES_MAX : messageBytesMax

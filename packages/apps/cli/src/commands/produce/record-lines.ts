@@ -17,14 +17,14 @@ export interface LineRecord extends NewRecord {
   readonly partition: number | undefined
 }
 
-/** Does not re-encode bytes. Throws a CommandError with the 1-based number of an invalid line. */
+/** Parses lines without re-encoding their bytes. An invalid line causes a CommandError with its 1-based line number. */
 export class LineParser {
   readonly #form: LineForm
   readonly #separator: Buffer | undefined
   readonly #key: Buffer | null
   #headers: readonly { readonly key: string; readonly value: Buffer }[] = []
   #line = 0
-  /** The number of an empty line that is not a record. Such a line is allowed only at the end of the input. */
+  /** The line number of a blank line that was skipped. Blank lines are allowed only at the end of the input. */
   #blankLine: number | undefined
 
   constructor(form: LineForm) {

@@ -55,7 +55,7 @@ export class RedriveProgress {
     for (const end of ends) this.#checkpoints.set(partitionText(end), end)
   }
 
-  /** Removes the checkpoints. Call this once all sent jobs, also those of earlier runs, are marked as redriven. */
+  /** Removes the checkpoints. Call this once every sent job is marked as redriven, including jobs from earlier runs. */
   async finish(): Promise<void> {
     const cleared = Array.from(this.#checkpoints.values(), (at) => ({ ...at, offset: NO_OFFSET }))
     if (cleared.length > 0) await this.#mailbox.save(cleared)

@@ -33,7 +33,7 @@ export interface RedriveOptions {
   readonly execute?: boolean
 }
 
-/** A dead letter and, if it is skipped, the reason. `sentBefore` means that an interrupted run already sent it. */
+/** A dead letter, plus the reason if it is skipped. `sentBefore` means that an interrupted run already sent it. */
 interface Planned {
   readonly letter: DeadLetter
   /** Undefined if the dead letter has no copy and the original record was deleted. */
@@ -120,8 +120,8 @@ class Redrive {
       if (this.sums.shown.length === 0) await this.#mailbox.checkMarking()
       await this.#send(lot)
       add(this.sums, lot)
-      // If a rejected job's dead letter could not be requeued, marking would skip it. In that case the checkpoints
-      // record what was sent.
+      // Stop marking if the dead letter of a rejected job cannot be requeued, because marking would skip that dead
+      // letter. From then on, only the checkpoints record what was sent.
       isMarking &&= await this.#keepRefused(lot)
       if (isMarking) await this.#mailbox.markRedriven(lot.map(({ letter }) => letter))
     }
@@ -181,7 +181,7 @@ class Redrive {
     return (await ifAllowed(this.#write(letters)))?.size === 0
   }
 
-  /** Returns the reason for each record that its topic rejected. Throws any other error. */
+  /** Writes the records, and returns the reason for each one that was rejected. Any other error is thrown. */
   async #write<Item extends ProducerRecord>(records: readonly Item[]): Promise<Map<Item, string>> {
     const rejected = new Map<Item, string>()
     for (const [index, result] of (await this.#producer.send(records)).entries()) {

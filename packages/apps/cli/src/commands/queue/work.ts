@@ -24,7 +24,7 @@ export interface WorkOptions extends WorkerOptions {
   readonly json?: boolean
 }
 
-/** Failed jobs do not affect the exit code. Only the job command writes to standard output. */
+/** Failed jobs do not affect the exit code. Standard output is reserved for the job's command. */
 export async function work(
   session: Session,
   { topics, program }: { readonly topics: readonly string[]; readonly program: Program },

@@ -41,7 +41,7 @@ type WorkerSession = Pick<Session, 'clock' | 'pause' | 'remark' | 'stopping'>
 const results = { accept: 'accepted', release: 'released', reject: 'rejected' } as const
 /** How often an idle worker checks whether it should exit. */
 const IDLE_CHECK_MS = 500
-/** A lock is renewed this many times per lock duration, so that one late renewal does not lose it. */
+/** The number of renewals per lock duration. Renewing this often keeps the lock even if one renewal is late. */
 const RENEWALS_PER_LOCK = 3
 
 /** Acquires only as many jobs as it can run concurrently, and renews their locks while they run. */
@@ -53,7 +53,7 @@ export class Worker {
   readonly #running = new Set<Promise<void>>()
   /** The most recent unfinished run for each key. */
   readonly #lastOfKey = new Map<string, Promise<Ending>>()
-  /** Aborted with the reason if the worker cannot continue. */
+  /** Aborted if the worker cannot continue. The abort reason says why. */
   readonly #broken = new AbortController()
   #onJobEnd = (): void => {}
   #taken = 0
@@ -129,7 +129,7 @@ export class Worker {
     const running = this.#runInOrder(delivery)
     const [ending] = await Promise.all([running.finally(() => ended.abort()), this.#keepLock(delivery, ended.signal)])
     const tookMs = clock.monotonicMs() - startMs
-    // Check before releasing the job, or this worker would acquire it again.
+    // Check the program before releasing the job. Otherwise this worker would acquire the job again.
     this.#checkProgram(ending)
     this.#report(delivery, { ending, tookMs }, await consumer.acknowledge(delivery.lock, verdictOf(ending)))
   }

@@ -187,7 +187,7 @@ describe('gregor brokers drain', () => {
     expect(healthy).toBe(false)
   })
 
-  test("changes nothing with --dry-run, returns the current state with --json, and passes on the controller's rejection", async () => {
+  test("changes nothing with --dry-run, returns the current state with --json, and reports the controller's rejection", async () => {
     const fake = new FakeCluster()
     expect((await fake.drain({ dryRun: true })).text).toBe(
       'Other brokers have space for the 2 replicas (2.0 KiB) of broker 3. Nothing was changed.'

@@ -65,7 +65,7 @@ test('fish completes commands, options and option values', () => {
 
 test('zsh completes commands, options and option values', () => {
   if (!hasShell('zsh')) return
-  // Stubs for the functions of zsh's completion system print the candidates.
+  // Stub out zsh's completion functions so that they print the candidates.
   const offers = (...words: readonly string[]) =>
     said(
       'zsh',

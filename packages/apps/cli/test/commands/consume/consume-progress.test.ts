@@ -12,7 +12,7 @@ describe('ConsumeProgress', () => {
     expect(way.done).toBe(23)
   })
 
-  test('counts printed records if a count is given or a group decides the start', () => {
+  test('counts printed records if a count is given or a group determines the start offsets', () => {
     const counted = new ConsumeProgress({ count: 7, start: [at(0, 0)], ends: [at(0, 100)] })
     counted.reached(at(0, 50), 4)
     expect([counted.done, counted.total]).toEqual([4, 7])

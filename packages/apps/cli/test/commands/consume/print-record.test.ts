@@ -22,7 +22,7 @@ function recordLine(from: typeof place, what: KafkaRecord, options: PrintOptions
 }
 
 describe('recordPrinter', () => {
-  test('prints the value, preceded by headers and key on request', () => {
+  test('prints the value, optionally preceded by the headers and key', () => {
     expect(recordLine(place, record, { terminal: false })).toBe('v\u001b[0m')
     expect(recordLine(place, record, { terminal: false, keys: true, headers: true })).toBe('a=1,b=null\tk\tv\u001b[0m')
   })

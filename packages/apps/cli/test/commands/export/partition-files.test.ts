@@ -47,7 +47,7 @@ test('round-trips null, empty and binary data, duplicate header keys and large o
   ])
 })
 
-test('limits the size of row groups and files, and writes each record before the end offset once', async () => {
+test('limits the size of row groups and files, and writes each record below the end offset exactly once', async () => {
   const { files, names, rowsOf, bytesOf } = await open({ rowGroupBytes: 1000, fileBytes: 1000 })
   await files.add(
     Array.from({ length: 50 }, (_, offset) => plain(offset)),

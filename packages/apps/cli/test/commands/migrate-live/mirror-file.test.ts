@@ -35,7 +35,7 @@ test.each([
   ['listeners=P://:2\nadvertised.listeners=P://[::1]:3', '[::1]:3'],
   ['listeners=IN://a:1, OUT://b:2\ninter.broker.listener.name=IN', 'b:2'],
   ['listeners=IN://a:1\ninter.broker.listener.name=IN', 'a:1']
-])('derives from %j that clients connect to %s', (text, address) => {
+])('given %j, finds the client address %s', (text, address) => {
   expect(clientAddress('f', text)).toBe(address)
 })
 
@@ -43,7 +43,7 @@ test('finds no client address in the properties of a controller', () => {
   expect(() => clientAddress('f', 'listeners=C://:1\ncontroller.listener.names=C')).toThrow('--from HOST:PORT')
 })
 
-test('excludes a config that Gregor would reject, and lists it with everything else that is not copied', () => {
+test('excludes a config that Gregor would reject, and lists it among the items that are not copied', () => {
   const configs: KafkaTopic['configs'] = [
     { name: 'retention.ms', value: '5', source: 'topic' },
     { name: 'vendor.key', value: 'x', source: 'topic' },

@@ -20,7 +20,7 @@ describe('parsing text lines', () => {
     expect(record.headers).toEqual([{ key: 'h', value: Buffer.from('x') }])
   })
 
-  test('keeps an empty value, or converts it to null on request', () => {
+  test('keeps an empty value, or optionally converts it to null', () => {
     expect(text('a:', { keySeparator: ':' })[0]!.value).toEqual(Buffer.alloc(0))
     expect(text('a:', { keySeparator: ':', nullValue: true })[0]!.value).toBeNull()
   })

@@ -142,7 +142,7 @@ describe('Worker', () => {
     expect(queue).toMatchObject({ taken: 1, said: ['renew 0', 'renew 0', 'renew 0', 'accept 0'], end: 'ended' })
   })
 
-  test('reports a lost lock, and does not count the job as done', async () => {
+  test('reports a lost lock, and does not count the job as completed', async () => {
     const { worker, queue, pass } = working([{ ms: 3500 }], { quiet: true })
     queue.outcomeOf = () => ({ status: 'lost', why: 'the leader has changed' })
     await pass(3500)
@@ -195,7 +195,7 @@ describe('Worker', () => {
     expect(queue.end).toBe('ended')
   })
 
-  test('waits until the queue is empty, however long no job arrives', async () => {
+  test('keeps waiting until the queue is empty, even if no job arrives for a long time', async () => {
     const { queue, pass } = working([], { untilEmpty: true })
     await pass(3000)
     expect(queue.end).toBeUndefined()

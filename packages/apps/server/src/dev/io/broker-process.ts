@@ -39,8 +39,8 @@ export function spawnBroker(options: {
 }
 
 /**
- * Starts `gregor`, or `command`, in its own process group, so that Ctrl-C reaches only the parent, which then shuts the
- * brokers down cleanly. The GREGOR_NODE environment variable selects the Node executable, which defaults to the current
+ * Starts `gregor`, or `command`, in its own process group. Ctrl-C therefore reaches only the parent, which shuts the
+ * brokers down cleanly. The GREGOR_NODE environment variable selects the Node executable; the default is the current
  * one.
  */
 export function spawnGregor(

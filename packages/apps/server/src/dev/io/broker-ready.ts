@@ -9,7 +9,10 @@ const RESPONSE_TIMEOUT_MS = 2_000
 /** Polling more often would take CPU time that the brokers need to start. */
 const POLL_INTERVAL_MS = 100
 
-/** Polls a broker until it is ready. Rejects with its last response after `timeoutMs`, or if the process exits. */
+/**
+ * Polls a broker until it is ready. Rejects if the process exits, or with the last response once `timeoutMs` has
+ * passed.
+ */
 export async function brokerReady(
   { id, adminPort }: Pick<LocalBrokerLayout, 'id' | 'adminPort'>,
   options: { readonly host: string; readonly timeoutMs: number; readonly isRunning: () => boolean }
@@ -27,7 +30,10 @@ export async function brokerReady(
   throw new Error(`broker ${id} is not ready after ${timeoutMs} ms: ${detail}`)
 }
 
-/** Returns undefined if there is no response. Using `fetch` would take 0.1 s of CPU from the starting brokers. */
+/**
+ * Returns undefined if there is no response. Avoids `fetch`, which costs 0.1 s of CPU time while the brokers are
+ * starting.
+ */
 function ask(url: string): Promise<{ readonly ok: boolean; readonly text: string } | undefined> {
   return new Promise((resolve) => {
     const none = (): void => resolve(undefined)

@@ -11,7 +11,7 @@ export interface Host {
   readonly config: NodeConfig
   ready(): void
   serve(node: Pick<GregorNode, 'answer' | 'accept'>): void
-  /** Requests the metrics or health of the whole host, for a connection that the host has handed over. */
+  /** Requests the metrics or health of the whole host. Used to serve connections that the host has handed over. */
   readonly ask: (url: string) => Promise<AdminResponse>
   /** Disconnects from the host so that this process can exit. */
   leave(): void
@@ -21,7 +21,8 @@ export interface Host {
 export async function joinHost(): Promise<Host | undefined> {
   if (process.send === undefined) return undefined
   const tell = (message: FromProcess): void => void process.send?.(message)
-  // After a kill -9, the host may restart immediately, so this process must release its ports and directories now.
+  // After a kill -9, the host may restart immediately, so this process must release its ports and directories right
+  // away.
   const abandoned = (): void => void process.kill(process.pid, 'SIGKILL')
   process.on('disconnect', abandoned)
   const { file, properties } = await new Promise<Extract<ToProcess, { type: 'start' }>>((resolve) => {

@@ -21,7 +21,7 @@ export function createFetcher({ session, signal }: HttpRequest, topic: string, r
     )
   }
 
-  // After one timeout there are no more retries, or a scan would wait again for each partition of a dead broker.
+  // Stop retrying after the first timeout. Otherwise a scan would wait again for each partition of a dead broker.
   let hasTimedOut = false
   const retryIf = (error: unknown): boolean => !hasTimedOut && httpErrorOf(error).status === 503
   const context = { ...session, retryTimeoutMs: RETRY_TIMEOUT_MS }

@@ -12,9 +12,9 @@ interface ThrottlePolicy {
 const alone: ThrottlePolicy = { share: 1 / 5, burstMs: 150, sliceBytes: SLICE_BYTES }
 /** While producers are active, slices must be rare enough not to affect the p99 latency of their requests. */
 const withProducers: ThrottlePolicy = { ...alone, share: 1 / 30 }
-/** A search runs for a long time, so it gets no burst, and slices too small to affect latency noticeably. */
+/** A search runs for a long time, so it gets no burst. Its slices are also too small to affect latency noticeably. */
 const searchWithProducers: ThrottlePolicy = { ...withProducers, burstMs: 0, sliceBytes: SLICE_BYTES / 4 }
-/** A slice that takes longer than this was waiting rather than working. */
+/** A slice that takes longer than this is assumed to have been waiting rather than working. */
 const SLICE_MS_MAX = 50
 
 export interface Worked {
@@ -30,7 +30,10 @@ export interface Pacing {
   readonly sliceBytes: number
 }
 
-/** Throttles readers in proportion to their work, and therefore more on a busy broker, where slices take longer. */
+/**
+ * Throttles readers in proportion to the time that their slices take. Slices take longer on a busy broker, so readers
+ * are throttled more.
+ */
 export class Throttle {
   /** The work allowed before the next delay. Negative if readers have exceeded their share. */
   #creditMs = alone.burstMs

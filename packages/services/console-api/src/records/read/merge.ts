@@ -25,8 +25,8 @@ interface Lane {
 }
 
 /**
- * Merges the partitions of a range by timestamp, keeping offset order within each partition. It always reads the
- * partition that is furthest behind, so a row can be returned as soon as all other partitions have passed its
+ * Merges the partitions of a range by timestamp, keeping offset order within each partition. The partition that is
+ * furthest behind is always read next. A row is returned as soon as all other partitions have passed the row's
  * timestamp.
  */
 export class Merge {

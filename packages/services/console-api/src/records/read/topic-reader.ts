@@ -31,7 +31,10 @@ export class TopicReader {
   readonly #readAs: Task['readAs']
   readonly #slicer: Slicer
   readonly #schemas = new Map<string, KnownSchema>()
-  /** The partitions read so far. First reads are not throttled, because no row can be shown until all are done. */
+  /**
+   * The partitions read so far. The first read of each partition is not throttled, because no row can be shown until
+   * every partition has been read.
+   */
   readonly #begun = new Set<number>()
   #pacing = unthrottled
 
@@ -84,7 +87,7 @@ export class TopicReader {
     })
   }
 
-  /** Only the worker sees which schemas the records use, so the job is repeated until it finds no new ones. */
+  /** Only the worker sees which schemas the records use, so repeat the job until the worker finds no new schemas. */
   async #work(job: Job, slice: Slice): Promise<JobResults[Job['kind']]> {
     if (this.#schemas.size > SCHEMAS_MAX) this.#schemas.clear()
     const bytesMax = Math.min(BATCH_BYTES_MAX, this.#request.node.memory.answers.bytesMax)

@@ -67,7 +67,9 @@ export function datumOf(decoded: Decoded, lengthMax: number, { indent = false } 
 /** Truncates without splitting a surrogate pair. */
 export const cut = (text: string, lengthMax: number): string => text.slice(0, lengthMax).replace(/[\ud800-\udbff]$/, '')
 
-/** Longer text is classified as JSON by its brackets alone, because parsing takes many times its size in memory. */
+/**
+ * Longer text is classified as JSON by its brackets alone, because parsing needs many times the text's size in memory.
+ */
 const PARSED_LENGTH_MAX = 1 << 20
 
 function isJson(text: string): boolean {

@@ -79,8 +79,8 @@ function fieldTest(path: string, value: string): Test {
   return {
     header: (key, datum) => key === path && isText(datum, wanted),
     datum({ text }) {
-      // Rule out most records without parsing them. An escape sequence could hide the value, so those records are
-      // parsed.
+      // Rule out most records without parsing them. Records with an escape sequence are still parsed, because it could
+      // hide the value.
       if (isScalar && !text.includes(wanted) && !text.includes('\\')) return false
       const parsed = parseJson(text)
       return parsed.ok && hasField(parsed.value, names.split('.'), fits)
@@ -88,7 +88,7 @@ function fieldTest(path: string, value: string): Test {
   }
 }
 
-/** Without an index, any item of an array can match. A field name can itself contain dots. */
+/** If the path has no array index, any item of an array can match. A field name can itself contain dots. */
 function hasField(json: Json | undefined, path: readonly string[], fits: (json: Json) => boolean): boolean {
   if (json === undefined) return false
   if (path.length === 0 && fits(json)) return true

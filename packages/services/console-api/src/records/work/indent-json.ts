@@ -1,4 +1,4 @@
-/** Deeper levels are not indented further, or indentation alone would fill the page. */
+/** Levels beyond this depth get no extra indentation. Otherwise indentation alone could fill the page. */
 const DEPTH_MAX = 40
 /** In truncated text, the last string may have no closing quote. */
 const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"?|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g

@@ -68,7 +68,10 @@ export class SchemaDecoder {
     this.#codecs = codecs
   }
 
-  /** Only the most frequent unknown schemas, because binary numbers can look like a new schema id in every record. */
+  /**
+   * Returns only the most frequent unknown schemas, because binary numbers can look like a new schema id in every
+   * record.
+   */
   get wanted(): SchemaTag[] {
     const missed = [...this.#missed.values()].toSorted((a, b) => b.times - a.times)
     return missed.slice(0, WANTED_MAX).map(({ tag }) => tag)

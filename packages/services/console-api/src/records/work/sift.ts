@@ -9,7 +9,7 @@ import type { Matches } from './filter.ts'
 /** The key and value lengths add up to the 300 characters of a row. */
 const KEY_LENGTH = 80
 const ROW_LENGTH = 300
-/** Processing of a highly compressed slice stops after the batch that exceeds this decompressed size. */
+/** In a highly compressed slice, processing stops after the batch that takes the decompressed size past this limit. */
 const openedBytesMax = 8 * SLICE_BYTES
 /** The maximum number of records from one batch that are buffered to reverse their order. */
 const HELD_MAX = 50_000

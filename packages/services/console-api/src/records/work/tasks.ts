@@ -40,10 +40,10 @@ export interface Done {
 
 let codecs: Codecs | undefined
 
-/** Producers control how long decoding takes, so this must run in the worker. */
+/** Decoding must run in the worker, because a producer can write records that take a long time to decode. */
 export async function runTask(task: Task): Promise<Done> {
   await prepareZstd()
-  // Load the schema formats only if needed, because that takes longer than decoding a page without schemas.
+  // Load the schema formats only if needed, because loading them takes longer than decoding a page without schemas.
   if ([...task.schemas.values()].some((schema) => schema.ok))
     codecs ??= new Codecs(await import('@gregor/schemas/engine'))
   const schemas = new SchemaDecoder(task.schemas, codecs)
@@ -70,8 +70,8 @@ function runJob(task: Task, schemas: SchemaDecoder): Done['result'] {
 }
 
 /**
- * Returns a decoder whose text encodes back to the same bytes. Forced text decoding is lossy, and an unwrapped union
- * may match a different branch.
+ * Returns a decoder whose output encodes back to the same bytes. The normal decoder does not guarantee that: forced
+ * text decoding is lossy, and an unwrapped union may match a different branch.
  */
 function exactDecoder({ key, value }: Task['readAs'], schemas: SchemaDecoder): Decode {
   const exact = (readAs: ReadAs): ReadAs => (readAs === 'text' ? 'auto' : readAs)

@@ -40,7 +40,7 @@ const plans = fc.record({
 })
 
 describe('Scan', () => {
-  test('returns every match once and in order, however often it is interrupted and resumed', async () => {
+  test('returns every match once and in order, no matter how often it is interrupted and resumed', async () => {
     const property = fc.asyncProperty(
       topics,
       plans,

@@ -16,7 +16,7 @@ describe('Tail', () => {
     })
   })
 
-  test('returns 50 records of a burst, and reports the range of the rest', async () => {
+  test('returns 50 records from a burst, and reports the range of the skipped records', async () => {
     expect(await tailFrom('0:10').advance(at('0:2000'))).toMatchObject({
       rows: { length: 50 },
       skipped: { count: '1940', range: '0:10-1950' }

@@ -52,7 +52,7 @@ describe('opening a record', () => {
     expect(result).toMatchObject(ok({ value: { text: '"a"' }, headerCount: 1, draft: { headers: [] } }))
   })
 
-  test('fills the form losslessly, even if the record is displayed as text', async () => {
+  test('fills in the form without data loss, even if the record is displayed as text', async () => {
     const { result } = await run([hex('61 ff')], { readAs: { key: 'text', value: 'text' } })
     expect(result).toMatchObject(
       ok({ value: { text: 'a\ufffd' }, draft: { key: { isNull: true }, value: { text: '61 ff' } } })

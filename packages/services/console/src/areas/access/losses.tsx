@@ -19,7 +19,7 @@ interface Change {
   readonly user?: string
 }
 
-/** `isPending` blocks the action until the lost permissions are shown, or the request for them has failed. */
+/** `isPending` blocks the action until the permissions that would be lost are shown, or until that request fails. */
 export function useLosses(change: Change | undefined): Preview<AccessLossesResponse> & { readonly isPending: boolean } {
   const preview = usePreview<AccessLossesResponse>('access/losses', change)
   return { ...preview, isPending: !preview.isCurrent && preview.error === undefined }

@@ -94,7 +94,10 @@ function Permissions({ access, name }: { readonly access: AccessResponse; readon
 
 interface DeletedUser {
   readonly name: string
-  /** The ACLs that can be deleted with the user. Empty for the caller, who can change nothing once deleted. */
+  /**
+   * The ACLs that can be deleted along with the user. Empty if callers delete themselves, because a deleted user cannot
+   * delete ACLs.
+   */
   readonly acls: readonly AclEntry[]
 }
 
@@ -122,7 +125,9 @@ function DeleteUser({ name, acls, onClose }: DeletedUser & { readonly onClose: (
   )
 }
 
-/** The user is deleted first and restored last, so that it never exists without its Deny rules. */
+/**
+ * The user is deleted before the ACLs and restored after them, so that the user never exists without the Deny rules.
+ */
 async function deleteUser({ name, acls }: DeletedUser): Promise<void> {
   async function undo(): Promise<void> {
     await addAcls(acls)

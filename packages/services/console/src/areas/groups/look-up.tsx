@@ -19,7 +19,7 @@ import { PartitionStory } from './share.tsx'
 export function LookUp({ group: { id, partitions } }: { readonly group: GroupResponse }) {
   const chosen = partitions.find((row) => partitionName(row) === query.value.get('partition')) ?? partitions[0]
   const typed = query.value.get('offset') ?? ''
-  // Offsets are displayed with commas, and users copy them from there.
+  // Offsets are displayed with commas, and users may paste them in that form.
   const offset = useSettled(typed.replaceAll(/[\s,]/g, ''))
   if (chosen === undefined)
     return <Empty title="No partitions">No worker has subscribed to a topic that you may see.</Empty>

@@ -60,7 +60,7 @@ interface MoveDialogProps {
 
 /** Previews an offset change, and applies exactly the previewed offsets. */
 export function MoveDialog({ group, members, question, command, children, ...dialog }: MoveDialogProps) {
-  // Members commit when they leave, so the preview is refreshed when the member count changes.
+  // Members commit when they leave, so refresh the preview when the member count changes.
   const preview = usePreview<OffsetPreviewResponse>(
     withQuery('group/preview', { id: group }),
     question && { ...question, members }

@@ -80,7 +80,7 @@ export function MoveOffsets(props: {
 function positionOf(way: WayName, typed: string): string {
   if (way === 'group') return typed
   if (way === 'time') return timeZone.value === 'utc' ? typed.trim() : localToUtc(typed.trim())
-  // Offsets are displayed with commas, and users copy them from there.
+  // Offsets are displayed with commas, and users may paste them in that form.
   return typed.replaceAll(/[\s,+]/g, '')
 }
 

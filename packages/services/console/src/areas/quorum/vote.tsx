@@ -33,7 +33,7 @@ export function VoteButton(props: VoteProps) {
 
 function VoteDialog({ quorum, member, close }: VoteProps & { readonly close: () => void }) {
   const { id, state, afterChange } = member
-  // Keeps the dialog from switching between add and remove if the role changes while it is open.
+  // If the member's role changes while the dialog is open, the dialog must not switch between add and remove.
   const [removes] = useState(member.isVoter)
   const act = `${removes ? 'Remove' : 'Add'} voter ${id}`
   async function change(): Promise<void> {

@@ -3,7 +3,7 @@ import { Text, visible } from '../../ui/index.ts'
 
 const isStructured = ({ format }: Datum): boolean => format !== 'text' && format !== 'hex'
 
-/** Null and empty values have their own styles, so that no text can be mistaken for them. */
+/** Null and empty values have their own styles, so that they cannot be confused with literal text. */
 export function DatumText({ datum, keepLines = false }: { readonly datum: Datum; readonly keepLines?: boolean }) {
   const { format, text, isCut } = datum
   if (text === '') return <span class="absent">{format === 'null' ? 'null' : 'empty'}</span>

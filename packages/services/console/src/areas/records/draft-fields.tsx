@@ -17,7 +17,7 @@ interface DatumProps {
   readonly onChange: (draft: DatumDraft) => void
 }
 
-/** Null is a separate switch, because the text may be empty. Typing turns the switch off. */
+/** Null has its own toggle, because an empty string is a valid value. Typing turns the toggle off. */
 export function DatumFields(props: DatumProps & { readonly rows: number; readonly usualSubject: string }) {
   const { name, draft, rows, usualSubject, onChange } = props
   const subject = draft.subject ?? (draft.schemaId === undefined ? usualSubject : '')

@@ -43,7 +43,7 @@ function Results({ topic, view }: Props) {
   return <Ranged topic={topic} view={view} />
 }
 
-/** Polls for a range until it contains records, and then stores the range in the URL. */
+/** Polls until the offset range contains records, and then stores the range in the URL. */
 function Ranged({ topic, view }: Props) {
   const question = questionOf(topic.name, view)
   const range = query.value.get('range') ?? undefined

@@ -7,7 +7,7 @@ import { TopicField } from './topic-field.tsx'
 interface Props {
   readonly topic: string
   readonly records: readonly RecordPlace[]
-  /** Receives the records that were not written, so that a retry does not duplicate the others. */
+  /** Receives the records that were not written, so that a retry does not duplicate those that were. */
   readonly onLeft: (records: readonly RecordPlace[]) => void
   readonly onClose: () => void
 }

@@ -14,7 +14,9 @@ export interface SearchState extends Pick<ScanProgress, 'rows' | 'notes' | 'rest
 
 const NOTES_MAX = 5
 
-/** Runs the scans that fill one page. When a scan stops, its rows are kept and the next one resumes from there. */
+/**
+ * Runs the scans that fill one page. When a scan stops, its rows are kept and the next scan resumes where it left off.
+ */
 export class Search {
   readonly state: Signal<SearchState>
   readonly #topic: string

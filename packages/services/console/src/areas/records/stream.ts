@@ -7,7 +7,7 @@ interface Streams {
   readonly tail: TailProgress
 }
 
-/** The caller stops after the last event, so reaching the end of the stream is a failure. */
+/** The caller stops reading after the final event, so reaching the end of the stream means that the stream failed. */
 export async function* eventsOf<Kind extends keyof Streams>(
   kind: Kind,
   topic: string,

@@ -10,7 +10,7 @@ export interface ChangedLine {
 type Compared = Pick<SchemaText, 'schema' | 'references'>
 
 const CONTEXT_LINES = 8
-/** The cost is quadratic in this number. Beyond it, the whole schema is shown as replaced. */
+/** The cost of the diff is quadratic in this limit. If there are more edits, the whole schema is shown as replaced. */
 const MAX_EDIT_LENGTH = 1000
 
 export function changedLines(before: Compared, after: Compared): ChangedLine[] {
@@ -28,7 +28,7 @@ function linesOf({ schema, references }: Compared): string[] {
   return [...notes, ...schema.trimEnd().split(/\r?\n/)]
 }
 
-/** In JSON, a line gets a comma when another is added after it. */
+/** In JSON, a line gains a trailing comma when another line is added after it. */
 const isSame = (a: string, b: string): boolean => a === b || a === `${b},` || b === `${a},`
 
 const marked = (kind: ChangedLine['kind'], texts: readonly string[]): ChangedLine[] =>

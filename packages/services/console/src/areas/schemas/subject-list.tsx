@@ -63,7 +63,7 @@ export function SubjectList() {
 }
 
 function Subjects({ subjects }: SubjectsResponse) {
-  // A record may carry the id of an old version, which the list does not show.
+  // Also search by id, because a record may carry the id of an old version that is not in the list.
   const id = useSettled(/^\d{1,9}$/.exec(query.value.get('search')?.trim() ?? '')?.[0])
   const { data: places = [] } = useResource<SubjectVersion[]>(id && path`schema-ids/${id}`, { everyMs: 0 })
   const words = ({ subject }: SubjectRow): string[] =>

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { EventParser } from '../../../src/areas/records/event-parser.ts'
 
-test('the same events are parsed wherever the stream is split', () => {
+test('the same events are parsed no matter where the stream is split', () => {
   const stream = ':\n\nid: 0:5\ndata: {"a":"\u2028"}\n\nevent: error\ndata: x\n\n'
   for (let cut = 0; cut < stream.length; cut++) {
     const parser = new EventParser()

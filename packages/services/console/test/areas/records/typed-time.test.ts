@@ -14,7 +14,7 @@ test.each([
   expect(parseTypedTime(typed, 'utc', nowMs)).toBe(Date.parse(time))
 })
 
-test('a date without a time is also in the selected time zone', () => {
+test('a date without a time is also interpreted in the selected time zone', () => {
   expect(parseTypedTime('2026-02-03', 'local', nowMs)).toBe(new Date(2026, 1, 3).getTime())
 })
 
