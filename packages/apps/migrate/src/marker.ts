@@ -20,7 +20,7 @@ export const NESTED_DIRECTORY = `${KAFKA_METADATA_DIRECTORY}.gregor-future`
 export const siblingDirectory = (kafkaDirectory: string): string => `${resolve(kafkaDirectory)}-gregor`
 export const nestedDirectory = (kafkaDirectory: string): string => join(resolve(kafkaDirectory), NESTED_DIRECTORY)
 
-/** A hard-linked segment that Kafka appends to if it is started again. */
+/** A hard-linked segment that Kafka would append to if Kafka were restarted. */
 export interface BorrowedSegment {
   /** Path relative to the log directory. */
   readonly path: string
@@ -45,7 +45,10 @@ export interface Origin {
   readonly voters: readonly string[]
 }
 
-/** Markers are first written without `origin`. The metadata directory gets it last, once everything is durable. */
+/**
+ * Markers are first written without `origin`. It is added to the metadata directory's marker last, once everything else
+ * is durable.
+ */
 export interface Marker {
   readonly origin?: Origin
   readonly borrowed?: readonly BorrowedSegment[]

@@ -7,7 +7,7 @@ import type { KafkaNode } from './node.ts'
 import { isMoving } from './plan/import-partition.ts'
 import { type DirPlan, totalOf } from './plan/plan-files.ts'
 
-/** 'checked' is the outcome of a dry run. The last two result from repeated runs, which change nothing. */
+/** 'checked' is the outcome of a dry run. 'already built' and 'in use' mean that a repeated run changed nothing. */
 export type Outcome = 'built' | 'checked' | 'already built' | 'in use'
 
 interface Total {

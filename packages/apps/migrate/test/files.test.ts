@@ -45,7 +45,7 @@ const start = () =>
   openMigrated({ logDirs: [host.path('data-gregor')], metadataDir: host.path('data-gregor') }, silentLogger)
 
 describe('the files of a log', () => {
-  test("are hard-linked if they belong to closed segments, and Kafka's directory is unchanged", async () => {
+  test("are hard-linked if they belong to closed segments, leaving Kafka's directory unchanged", async () => {
     await withLog({ logStartOffset: 1 })
     const before = await directoryChecksums(host.path('data'))
     expect((await host.migrate()).outcome).toBe('built')
@@ -76,7 +76,7 @@ describe('the files of a log', () => {
     expect(await host.files('t-0', '.log')).toEqual(['0.log linked', '2.log own', '4.log own'])
   })
 
-  test('are copied from the recovery point onward, without indexes, and marked for recovery if Kafka was killed', async () => {
+  test('are copied without indexes from the recovery point onward and marked for recovery, if Kafka was killed', async () => {
     await withLog({ recoveryPoint: 2 }, { ended: 'killed' })
     await appendFile(inLog(4, '.log'), 'torn')
     expect((await host.migrate()).notes).toContain('Kafka was killed on this node')
@@ -162,7 +162,7 @@ describe("Gregor's directories", () => {
     })
   })
 
-  test('use the configured path directly for a disk that is added later', async () => {
+  test('are not used for a disk that is added later, whose configured path is used directly', async () => {
     await withLog()
     await host.migrate()
     const logDirs = [host.path('data'), host.path('disk')]
@@ -271,7 +271,7 @@ describe('a dry run while Kafka is running', () => {
     for (const file of [metadataLog(), inLog(4, '.log')]) await appendFile(file, batchOf(99, 'x').subarray(0, 30))
   }
 
-  test('prints the plan although batches are half written, and changes nothing', async () => {
+  test('prints the plan even if batches are half written, and changes nothing', async () => {
     await running([kafka.partitionChange('t', { isr: [1] })])
     await truncate(inLog(4, '.index'), 10 * 2 ** 20)
     const before = await directoryChecksums(host.folder)
@@ -427,7 +427,7 @@ describe('a repeated migration', () => {
     expect(await directoryChecksums(host.folder)).toEqual(before)
   })
 
-  test('redoes an interrupted build, and Gregor refuses to start until then', async () => {
+  test('redoes an interrupted build, which Gregor refuses to start from', async () => {
     await again(() =>
       Promise.all([writeFile(host.path('data-gregor', 'from-kafka.json'), '{}'), rm(inLog(2, '.log', 'data-gregor'))])
     )
@@ -436,7 +436,7 @@ describe('a repeated migration', () => {
     expect(await host.files('t-0', '.log')).toHaveLength(3)
   })
 
-  test('rebuilds if only Kafka has run since, and Gregor refuses to start until then', async () => {
+  test('rebuilds the directories if only Kafka has run since, and Gregor refuses to start from the outdated ones', async () => {
     await again(kafkaRuns)
     await expect(start()).rejects.toThrow('Apache Kafka has run on')
     expect((await host.migrate()).notes).toContain('Kafka has run since the last attempt')

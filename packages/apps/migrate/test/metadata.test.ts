@@ -36,7 +36,7 @@ async function stateAfter(...records: Buffer[]): Promise<string> {
 }
 
 describe("Kafka's metadata", () => {
-  test('keeps its ids, and never reuses a producer id', async () => {
+  test('is imported with the same ids, and no producer id is reused', async () => {
     const { image } = await imported(
       kafka.topic('t'),
       kafka.partition('t', [3, 2]),
@@ -78,7 +78,7 @@ describe("Kafka's metadata", () => {
     expect([...image.topics.values()].map(({ name }) => name)).toEqual(['a', 'c'])
   })
 
-  test('includes ACLs, users, quotas and tokens, except those that were removed', async () => {
+  test('includes ACLs, users, quotas and tokens, unless they were removed', async () => {
     const acls = [kafka.acl('alice'), kafka.acl('bob'), kafka.removeAcl('bob')]
     const quotas = [kafka.quota(null, 5), kafka.quota('bob', 6), kafka.quota('bob', undefined)]
     const { image } = await imported(...acls, ...quotas, kafka.credential('alice'), kafka.token('id'))
@@ -93,7 +93,7 @@ describe("Kafka's metadata", () => {
     ])
   })
 
-  test('keeps the feature levels that clients depend on, and warns about streams groups', async () => {
+  test('keeps the feature levels that clients depend on, and causes a warning if streams groups are enabled', async () => {
     const { image, notes } = await imported(
       kafka.feature('metadata.version', 21),
       kafka.feature('share.version', 1),

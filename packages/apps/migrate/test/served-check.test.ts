@@ -19,7 +19,7 @@ interface Scenario {
   readonly served: readonly (number | 'nothing' | 'loading')[]
 }
 
-/** In Kafka's files, the only record of the log commits offset 5 for the group `g`. */
+/** In Kafka's files, the log has a single record, which commits offset 5 for the group `g`. */
 async function verdictAfter(scenario: Scenario): Promise<string> {
   const { leader = 1, epochEnd = 1, committedOffset = 1, records = [offset('g', 5)], served } = scenario
   const log: LogInventory = {
@@ -75,7 +75,7 @@ test.each<[string, Scenario, string]>([
     failed
   ],
   [
-    'accepts a key that another replica has compacted away',
+    'accepts a missing key if another replica has compacted it away',
     { leader: 2, records: [undefined], served: ['nothing'] },
     changed
   ],

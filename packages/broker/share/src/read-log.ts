@@ -5,7 +5,7 @@ import type { SharePorts } from './ports.ts'
 
 export interface LogRead {
   readonly fetchOffset: number
-  /** The first batch may be larger. */
+  /** The first batch may exceed this limit. */
   readonly maxBytes: number
   readonly readCommitted: boolean
   readonly waitsForTier?: boolean

@@ -2,12 +2,14 @@ import type { SharePartitionKey } from '@gregor/coordinator'
 
 /** The delivery status of a record. Times are in milliseconds since 1970. */
 export type RecordStatus =
-  /** The record precedes the group's start, or was accepted, rejected, abandoned, expired, aborted or deleted. */
+  /**
+   * The record is before the group's start offset, or was accepted, rejected, abandoned, expired, aborted or deleted.
+   */
   | { readonly state: 'done' }
   /** The leader has not read the record yet. */
   | { readonly state: 'unread' }
   | { readonly state: 'not-written' }
-  /** The next fetch gets the record, once earlier records have been delivered. */
+  /** The record can be fetched once the earlier available records have been delivered. */
   | { readonly state: 'available' }
   /** The outcome of the record's last delivery is being saved. */
   | { readonly state: 'saving' }
@@ -37,7 +39,7 @@ export type RecordReport = RecordStatus & {
 export interface SharePartitionReport extends SharePartitionKey {
   /** All records below this offset are complete. -1 if the state cannot be loaded. */
   readonly startOffset: number
-  /** The first record that the next fetch will get or inspect, or `endOffset` if there is none. */
+  /** The offset of the first record that the next fetch will acquire or inspect, or `endOffset` if there is none. */
   readonly readyOffset: number
   /** The end of the range that the group may read. */
   readonly endOffset: number

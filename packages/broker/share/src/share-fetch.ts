@@ -35,7 +35,7 @@ export interface ShareFetchOptions {
   readonly onGone: (task: () => void) => () => void
 }
 
-/** Even a fetch that does not wait gives its partitions this long to load and to scan past waiting records. */
+/** The time allowed for partitions to load and to scan past waiting records, even if the fetch has no wait time. */
 const LOAD_MS = 500
 
 /** The fetch part of a ShareFetch. It acquires records from the session's partitions, and waits if there are none. */
@@ -46,7 +46,7 @@ export class ShareFetch implements Waiter {
   readonly #delivered = new Map<SharePartition, Delivered>()
   readonly #refused = new Map<SessionPartition, Refusal>()
   readonly #entries = new Map<SharePartition, SessionPartition>()
-  /** Partitions that appear to have records, but where a read has returned nothing since the last wait. */
+  /** Partitions that appear to have records, although reading them has returned nothing since the last wait. */
   readonly #exhausted = new Set<SharePartition>()
   #bytes = 0
   #isGone = false
@@ -120,7 +120,7 @@ export class ShareFetch implements Waiter {
     for (const entry of entries) {
       const { joined } = entry
       if (joined?.closed !== undefined) session.part(entry)
-      // If the partition was closed before this fetch, the reason may no longer apply.
+      // If the partition was closed before this fetch started, the reason for closing it may no longer apply.
       if (joined?.closed?.refusal !== undefined && before.has(joined)) this.#refused.set(entry, joined.closed.refusal)
       else if (entry.joined === undefined && session.has(entry)) {
         const opened = open({ groupId: session.groupId, topicId: entry.topicId, partition: entry.partition })
@@ -167,8 +167,7 @@ export class ShareFetch implements Waiter {
         delivered,
         maxBytes,
         isFirst: this.#bytes === 0,
-        // A slow bucket may delay a fetch only once, not once per partition, and not while the fetch holds record
-        // locks.
+        // A fetch waits for a slow bucket at most once, not once per partition, and never while it holds record locks.
         waitsForTier: this.#bytes === 0 && this.#exhausted.size === 0,
         room,
         isWanted
@@ -181,7 +180,9 @@ export class ShareFetch implements Waiter {
     if (delivered.acquired.length > 0) this.#delivered.set(partition, delivered)
   }
 
-  /** If there is more to scan, such as after scheduled records, this only yields to the event loop. */
+  /**
+   * If there is more to scan (for example, past scheduled records), this yields to the event loop instead of waiting.
+   */
   #wait(untilMs: number): Promise<void> {
     const { clock, scheduler } = this.#options.ports
     const partitions = [...this.#entries.keys()]
@@ -225,7 +226,7 @@ export class ShareFetch implements Waiter {
   }
 }
 
-/** The memory for one more read after `bytes`. A response that has acquired records does not wait for memory. */
+/** Returns the memory for the next read, given `bytes` already read. A response with records never waits for memory. */
 function capacityAfter(room: FetchMemory, bytes: number): FetchMemory {
   return {
     tryTake: (atLeastBytes, wantedBytes) => room.tryTake(atLeastBytes, wantedBytes),

@@ -43,9 +43,9 @@ export interface TakeOptions {
   readonly isWanted: () => boolean
 }
 
-/** Without sessions, backoffs and scheduled records stay in memory for this long, in case a worker restarts. */
+/** How long backoffs and scheduled records stay in memory after the last session ends, in case a worker restarts. */
 const IDLE_MS = 300_000
-/** A read is sized to roughly fit the wanted records, within these bounds. */
+/** Reads are sized to roughly fit the requested number of records, within these bounds. */
 const READ_BYTES = { min: 64 * 1024, max: 1024 * 1024 }
 
 const notLeader = (errorMessage: string): Refusal => ({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage })
@@ -55,7 +55,7 @@ const stillLoading: Refusal = {
   errorMessage: "The partition leader is still loading the group's locks. Try again"
 }
 
-/** The error for fetches after each kind of fencing. Undefined means that they reload the state. */
+/** The error that fetches get for each kind of fencing. Undefined means that the fetch reloads the state instead. */
 const FETCH_REFUSALS: Readonly<Record<Fencing, Refusal | undefined>> = {
   'other-leader': notLeader('This broker no longer leads the partition'),
   'state-replaced': undefined,
@@ -77,7 +77,7 @@ export class SharePartition implements LogWatcher {
   readonly waiters = new Set<Waiter>()
   /** Undefined until the state is loaded. */
   state: ShareState | undefined
-  /** Set once the partition is closed, with the error for fetches. */
+  /** Set once the partition is closed. Holds the error to return to fetches. */
   closed: { readonly refusal: Refusal | undefined } | undefined
   readonly #options: SharePartitionOptions
   readonly #backoffs: Backoff
@@ -137,7 +137,7 @@ export class SharePartition implements LogWatcher {
     return this.state !== undefined && this.#unconfirmed === 0
   }
 
-  /** The offset that a fetch would read from, or undefined if it would get nothing right now. */
+  /** The offset that a fetch would read from, or undefined if there is nothing to fetch right now. */
   get fetchOffset(): number | undefined {
     if (!this.isLoaded || this.closed !== undefined || this.#isReading) return undefined
     return fetchOffsetOf(this.state!, this.endOffset, this.isLowOnMemory)
@@ -145,7 +145,7 @@ export class SharePartition implements LogWatcher {
 
   // --- sessions
 
-  /** Since the last session, the group may have been empty and had its offsets altered. */
+  /** Confirms the state with the coordinator, because the group's offsets may have been altered while it was empty. */
   join(): void {
     this.#sessions++
     this.#idleTimer?.cancel()
@@ -217,9 +217,9 @@ export class SharePartition implements LogWatcher {
   }
 
   /**
-   * Returns false if the next leader might not know about the delivery. If this broker is still the leader and only the
-   * coordinator is unavailable, the records are delivered and the write is retried, because withholding them would use
-   * up their attempts.
+   * Returns false if the next leader might not know about the delivery. If this broker is still the leader and the
+   * coordinator is merely unavailable, the records are delivered anyway and the write is retried. Withholding the
+   * records would use up their delivery attempts.
    */
   async #saveDelivery(state: ShareState): Promise<boolean> {
     const refusal = await this.persister.saved(state)
@@ -289,7 +289,8 @@ export class SharePartition implements LogWatcher {
     const loaded = await this.persister.load(rules)
     if (loaded === undefined || this.closed !== undefined) return
     const state = new ShareState({ ...loaded, rules: rules(), observer: meters, now: nowOf(ports.clock) })
-    // Save the start offset first. If the next leader chose it again, `latest` would skip the records in between.
+    // Save the start offset first. Otherwise the next leader would resolve `latest` again and skip the records written
+    // in the meantime.
     while (state.needsSave && this.closed === undefined) await this.persister.saved(state)
     if (this.closed !== undefined) return
     if (state.startOffset > this.log.logEndOffset) {
@@ -307,7 +308,9 @@ export class SharePartition implements LogWatcher {
     await this.#inheritLocks(state)
   }
 
-  /** Reads records that workers may still hold from a previous leader, since workers renew locks without fetching. */
+  /**
+   * Reads the records that a previous leader may have locked for workers, because workers renew locks without fetching.
+   */
   async #inheritLocks(state: ShareState): Promise<void> {
     const { replicas, clock } = this.#options.ports
     this.#isInheriting = true
@@ -347,7 +350,7 @@ export class SharePartition implements LogWatcher {
     this.wakeNext()
   }
 
-  /** An unneeded timer is not canceled, because a spurious wakeup is cheaper than resetting it for each lock. */
+  /** A timer that is no longer needed keeps running, because a spurious wakeup costs less than a reset per lock. */
   #setTimer(state: ShareState): void {
     const { clock, scheduler } = this.#options.ports
     const now = nowOf(clock)

@@ -46,7 +46,7 @@ export type ShareResponse = Result<
 
 /** As in Kafka, this is the length of a uuid with dashes. */
 const MEMBER_ID_LENGTH_MAX = 36
-/** A session may keep this many partitions that the broker does not know, because the broker's metadata may lag. */
+/** How many unknown partitions a session may keep. Some are allowed because the broker's metadata may be behind. */
 const UNKNOWN_PARTITIONS_MAX = 1000
 
 export async function acknowledge(manager: SharePartitionManager, request: AcknowledgeRequest): Promise<ShareResponse> {
@@ -60,7 +60,7 @@ export async function acknowledge(manager: SharePartitionManager, request: Ackno
   return responses.done()
 }
 
-/** Acknowledgements are applied first, so that the records they free can be part of the same response. */
+/** Acknowledgements are applied first, so that any records they free up can be returned in the same response. */
 export async function fetch(manager: SharePartitionManager, request: FetchRequest): Promise<ShareResponse> {
   const { epoch, limits } = request
   const found = epoch === SessionEpoch.initial ? openSession(manager, request) : continueSession(manager, request)
@@ -167,7 +167,7 @@ function acknowledgeOne(
 function openForInheritedLocks(manager: SharePartitionManager, key: SharePartitionKey): SharePartition | undefined {
   const opened = ordersByKey(manager.rulesOf(key.groupId)) ? manager.open(key) : undefined
   if (opened?.ok !== true) return undefined
-  // Joining and leaving starts the partition's idle timer.
+  // Join and immediately leave, to start the partition's idle timer.
   opened.value.join()
   opened.value.leave()
   return opened.value
@@ -185,7 +185,7 @@ async function fetchAll(
     if (refusal !== undefined) responses.of(entry).fetchRefusal = refusal
     return refusal === undefined
   })
-  // An error is returned immediately.
+  // If any partition has an error, respond without waiting.
   if (entries.length < session.partitions.size) limits = { ...limits, deadlineMs: -Infinity }
   const priority = manager.rulesOf(session.groupId).config['share.topic.priority']
   const { ports, open } = manager
@@ -201,7 +201,7 @@ async function fetchAll(
   for (const [entry, refusal] of refused) responses.of(entry).fetchRefusal = refusal
   for (const [{ key, leaderEpoch }, { batches, acquired }] of delivered) {
     const response = Object.assign(responses.of(key), { batches, acquired, leaderEpoch })
-    // Omit the error, because clients drop the records of a partition that has one. The next fetch will report it.
+    // Omit the error, because clients discard a partition's records if it has an error. The next fetch will report it.
     delete response.fetchRefusal
   }
 }

@@ -87,7 +87,7 @@ export class StatePersister {
     if (!this.#isSaving && this.#closedBy === undefined && state.needsSave) void this.#saveAll(state)
   }
 
-  /** Resolves when all changes so far are saved or the attempt has failed. After a failure, they are saved later. */
+  /** Resolves when all changes so far have been saved, or when the write fails. A failed write is retried later. */
   saved(state: ShareState): Promise<Refusal | undefined> {
     if (this.#closedBy !== undefined || !state.needsSave) return Promise.resolve(this.#closedBy)
     const outcome = new Promise<Refusal | undefined>((resolve) => this.#waiting.push(resolve))
@@ -101,7 +101,10 @@ export class StatePersister {
     for (const response of this.#waiting.splice(0)) response(refusal)
   }
 
-  /** New records reuse the offsets of lost ones, so they must not count as complete. Undefined if closed or fenced. */
+  /**
+   * Removes the state of lost records, so that new records that reuse their offsets do not count as complete. Returns
+   * undefined if the persister is closed or fenced.
+   */
   async #withoutLostRecords(saved: SavedState, previous: StateSummary): Promise<SavedState | undefined> {
     const { ports, key, leaderEpoch, log } = this.#options
     if (previous.leaderEpoch < 0 || previous.stateEpoch !== saved.stateEpoch) return saved

@@ -63,7 +63,7 @@ test('errors.deadletterqueue.copy.record.enable: a dead letter copies the key, v
   ])
 })
 
-test("a dead letter goes to its record's partition number, modulo the partition count", async () => {
+test("a dead letter goes to the same partition number as its record, modulo the topic's partition count", async () => {
   const leader = withDeadLetters({ topics: { jobs: 4 } })
   for (const log of leader.logs.values()) leader.produce([{ headers: { 'expires-at': 1 } }], { log })
   await leader.worker().take()
@@ -96,7 +96,7 @@ test('thousands of dead letters arrive exactly once, in order, with their cause'
   )
 })
 
-test('kafka#22502: a dead letter waits while its topic is unavailable without blocking its key, and a new leader sends it', async () => {
+test('kafka#22502: a dead letter waits for an unavailable topic without blocking its key, and is sent by the next leader', async () => {
   const leader = withDeadLetters({ configs: { 'share.ordering': 'key' } })
   leader.letterCode = ErrorCode.NOT_ENOUGH_REPLICAS
   leader.produce([{ key: 'a' }, { key: 'a' }])
@@ -211,7 +211,7 @@ async function withDelays(leader = withDeadLetters({ configs: copying })): Promi
   return leader
 }
 
-test('a record that is due after its retention time is copied to the dead-letter topic an hour before retention ends', async () => {
+test('a record scheduled beyond its retention time is copied to the dead-letter topic an hour before retention ends', async () => {
   const leader = await withDelays()
   await leader.pass(7 * dayMs - 3_600_001)
   expect(leader.letters).toEqual([])
@@ -222,7 +222,7 @@ test('a record that is due after its retention time is copied to the dead-letter
   expect(await leader.worker('b').take()).toBe('1')
 })
 
-test('raising retention keeps a scheduled record, and lowering it dead-letters the records that it would delete', async () => {
+test('raising retention keeps a scheduled record, and lowering retention dead-letters the records that would be deleted', async () => {
   const leader = await withDelays()
   const retain = async (days: number): Promise<void> => {
     leader.log.retentionMs = days * dayMs

@@ -45,7 +45,7 @@ describe('acquiring', () => {
     expect(partitions).toEqual([0, 1, 2, 0])
   })
 
-  test('a new record wakes the longest-waiting fetch, and any leftover records wake the next', async () => {
+  test('a new record wakes the longest-waiting fetch, and any leftover records wake the next fetch', async () => {
     const leader = new Leader()
     const taken: Promise<string>[] = []
     for (const name of ['a', 'b', 'c']) {
@@ -60,7 +60,7 @@ describe('acquiring', () => {
     expect(await Promise.all(taken)).toEqual(['0', '1', ''])
   })
 
-  test('a fetch waits for minBytes without withholding records from a fetch that needs fewer', async () => {
+  test('a fetch that waits for minBytes does not withhold records from a fetch with a lower minBytes', async () => {
     const leader = new Leader()
     const patient = leader.worker('a').take({ waitMs: 5000, minBytes: 10_000 })
     await leader.pass()
@@ -97,7 +97,7 @@ describe('acquiring', () => {
 })
 
 describe('acknowledging', () => {
-  test('the start offset advances past completed records, and a write contains only the state after it', async () => {
+  test('the start offset advances past completed records, and a write omits the state below the start offset', async () => {
     const leader = new Leader()
     leader.produce(5)
     const worker = leader.worker()
@@ -164,7 +164,7 @@ describe('acknowledging', () => {
     expect(leader.report().counts.acquired).toBe(5)
   })
 
-  test('records released by a ShareFetch can be in its own response, and an invalid acknowledgement does not stop the fetch', async () => {
+  test('a ShareFetch can reacquire the records that it releases, and an invalid acknowledgement does not stop the fetch', async () => {
     const leader = new Leader()
     leader.produce(2)
     const worker = leader.worker()

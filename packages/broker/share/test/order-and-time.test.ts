@@ -51,7 +51,7 @@ describe('ordering by key', () => {
     expect(await worker.take()).toBe('0 2#2')
   })
 
-  test('order is preserved across a leader change and when the log start offset passes records', async () => {
+  test('order is preserved when the leader changes and when records are deleted from the log', async () => {
     const leader = new Leader({ configs: byKey })
     leader.produce(keyed('ababab'))
     const worker = leader.worker()
@@ -102,7 +102,7 @@ describe('ordering by key', () => {
     expect(await b.take()).toBe('0-1#2')
   })
 
-  test('a member gets a record only after its delivery is saved, and never if the leader is replaced first', async () => {
+  test('a record is delivered only after the delivery is saved, and not at all if the leader is replaced before that', async () => {
     const leader = new Leader({ configs: byKey })
     const [a, b] = [leader.worker('a'), leader.worker('b')]
     await Promise.all([a.take(), b.take()])
@@ -249,7 +249,7 @@ describe('deliver-at and expires-at', () => {
     expect(leader.metric('gregor_share_given_up_records_total workers jobs expired')).toBe(3)
   })
 
-  test('a dead letter does not expire along with the record that it copies', async () => {
+  test('a dead letter does not inherit the expiry time of the original record', async () => {
     const leader = new Leader()
     leader.produce([{ headers: { 'expires-at': 1, '__dlq.errors.offset': 7 } }, { headers: { 'expires-at': 1 } }])
     expect(await leader.worker().take()).toBe('0')

@@ -18,7 +18,7 @@ describe("a group's start offset", () => {
     expect(await leader.worker().take()).toBe(expected)
   })
 
-  test('is saved as soon as it is chosen, so a new leader skips nothing with latest', async () => {
+  test('is saved as soon as it is chosen, so a new leader skips no records when the reset policy is latest', async () => {
     const leader = new Leader({ configs: { 'share.auto.offset.reset': 'latest' } })
     leader.produce(5)
     const worker = leader.worker()
@@ -82,7 +82,7 @@ describe('leader and coordinator changes', () => {
     }
   )
 
-  test('a new leader knows the completed records, but not the locks', async () => {
+  test('a new leader knows which records are complete, but not which are locked', async () => {
     const leader = new Leader()
     leader.produce(6)
     const worker = leader.worker()
@@ -107,7 +107,7 @@ describe('leader and coordinator changes', () => {
     expect(await worker.settle('accept', '0')).toBe('NOT_LEADER_OR_FOLLOWER')
   })
 
-  test('a leader that does not know it was replaced confirms no acknowledgements', async () => {
+  test('a leader that is unaware of being replaced does not confirm any acknowledgements', async () => {
     const leader = new Leader()
     leader.produce(2)
     const worker = leader.worker()

@@ -26,7 +26,7 @@ export class ConditionRefusedError extends BucketError {
   }
 }
 
-/** How long an upload from a previous leader, or an upload that appeared to fail, may still arrive in the bucket. */
+/** How long an upload may still arrive in the bucket after its leader was replaced or after it appeared to fail. */
 export const LATE_UPLOAD_MS = 15 * 60_000
 
 export interface ObjectBody {
@@ -50,9 +50,9 @@ export interface ListedObject {
 }
 
 /**
- * An object store such as S3. Puts are atomic and immediately visible. Each call retries internally, completes within a
- * bounded time, and on failure rejects with a BucketError or with the error thrown by `chunks`. A put that rejects may
- * still have taken effect, or may take effect shortly afterwards.
+ * An object store such as S3. Puts are atomic and immediately visible. Each call retries internally and completes
+ * within a bounded time. A failed call rejects with a BucketError, or with the error thrown by `chunks`. A put that
+ * rejects may still have taken effect, or may take effect shortly afterwards.
  */
 export interface Bucket {
   put(

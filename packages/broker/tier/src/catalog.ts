@@ -6,7 +6,7 @@ import { parseObject, partitionPrefix, type TierObject } from './core/object-key
 import { endsLikeLog } from './read/compare-object.ts'
 import type { TierServices } from './services.ts'
 
-/** The leader's view of a partition's objects. It comes from listing the bucket, so it cannot stay stale for long. */
+/** The leader's view of a partition's objects. It is built from bucket listings, so it is never stale for long. */
 export class Catalog {
   readonly #services: TierServices
   readonly #log: PartitionLog
@@ -44,7 +44,7 @@ export class Catalog {
     return endOfChain(this.chain, this.#log.logStartOffset)
   }
 
-  /** Returns the link that contains `offset` and the links after it, `count` at most. */
+  /** Returns up to `count` links, starting with the link that contains `offset`. */
   linksFrom(offset: number, count: number): Link[] {
     const { chain } = this
     const at = linkIndexFor(chain, offset)
@@ -88,7 +88,8 @@ export class Catalog {
     if (lineage === 'discarded' || object.endOffset <= log.logStartOffset) return object.endOffset
     const endOffset =
       agreesUpTo(object, log) ?? agreesUpTo(object, log, (await this.#services.footers.load(object)).epochs)!
-    // A leader has verified or uploaded the bucket's records up to here. Objects of our own lineage take precedence.
+    // Up to this offset, a leader has already verified or uploaded the bucket's records. Objects of our own lineage
+    // take precedence.
     const checkedEnd = Math.max(log.localStartOffset, log.tierEndOffset)
     if (lineage === 'own' || endOffset <= Math.max(checkedEnd, object.baseOffset)) return endOffset
     return (await endsLikeLog(this.#services, { object, endOffset }, log)) ? endOffset : checkedEnd

@@ -3,7 +3,7 @@ import { type Bucket, BucketError } from './bucket.ts'
 import { type BucketLocation, claimPrefix, directoryOf, type Marker, readMarker, writeMarker } from './marker.ts'
 import { rootedBucket } from './rooted-bucket.ts'
 
-/** The marker is re-read after this time, so that a cluster presumed lost soon stops deleting if it comes back. */
+/** How often the marker is re-read. If a cluster was presumed lost and comes back, it soon stops deleting objects. */
 const MARKER_TTL_MS = 60_000
 
 export interface ClusterPrefixOptions extends BucketLocation {
@@ -33,7 +33,7 @@ export class ClusterPrefix {
     return this.#claiming
   }
 
-  /** Returns the marker and objects of the cluster that owns the prefix, or undefined if it is unowned. */
+  /** Returns the marker and objects of the cluster that owns the prefix, or undefined if the prefix has no owner. */
   async look(): Promise<{ readonly marker: Marker; readonly bucket: Bucket } | undefined> {
     const marker = await readMarker(this.#options)
     return marker && { marker, bucket: rootedBucket(this.#options.bucket, () => this.#directory(marker.root)) }
@@ -44,7 +44,7 @@ export class ClusterPrefix {
     const owner = this.#clusterId()
     const found = await claimPrefix(this.#options, { owner, root: owner })
     if (found.owner !== owner) await writeMarker(this.#options, { owner, root: found.root })
-    // A claim in progress may have read the previous owner, so wait for it first.
+    // Wait for any claim in progress, because it may have read the previous owner's marker.
     await this.#claiming?.catch(() => {})
     await this.claim()
   }

@@ -13,10 +13,13 @@ interface Expiring {
   readonly signal: AbortSignal
 }
 
-/** How long followers may take to save a new log start offset. After a timeout, the next round retries. */
+/** How long to wait for followers to save a new log start offset. On timeout, the next round retries. */
 const START_TIMEOUT_MS = 10_000
 
-/** Objects that no reader needs: those below the log start offset, and expired ones from a divergent history. */
+/**
+ * Returns the objects that no reader needs: those below the log start offset, and expired objects from a divergent
+ * history.
+ */
 export function obsoleteObjects({ log, catalog, services }: Expiring): TierObject[] {
   const used = new Set(catalog.chain.map(({ object }) => object))
   const retentionMs = log.config['cleanup.policy'].includes('delete') ? log.config['retention.ms'] : -1
@@ -31,7 +34,8 @@ export function obsoleteObjects({ log, catalog, services }: Expiring): TierObjec
 
 /**
  * Advances the log start offset and deletes the objects that become obsolete. All replicas learn the new start offset
- * first (kafka#14349), so a crash in between only leaves garbage, which the next leader deletes.
+ * before anything is deleted (kafka#14349). A crash between the two steps only leaves unused objects, which the next
+ * leader deletes.
  */
 export async function expireObjects(expiring: Expiring, startOffset: Offset): Promise<void> {
   const { services, log, catalog, signal } = expiring
@@ -61,9 +65,9 @@ export async function expireObjects(expiring: Expiring, startOffset: Offset): Pr
 }
 
 /**
- * An uncleanly elected leader may have a log start offset below records that a previous leader deleted. It skips those
- * records only if the bucket records the deletion, because missing objects alone could mean that this is the wrong
- * bucket.
+ * After an unclean election, the new leader's log may start at records that a previous leader has deleted. The new
+ * leader skips those records only if the start offset stored in the bucket confirms the deletion. Missing objects alone
+ * could mean that the wrong bucket is configured.
  */
 export async function skipDeleted(expiring: Expiring): Promise<void> {
   const { services, log, catalog } = expiring

@@ -14,7 +14,7 @@ export class Histories {
     this.#ports = ports
   }
 
-  /** Returns the stamp for objects uploaded by a leader whose leadership has already started. */
+  /** Returns the stamp for new uploads. The uploading broker must already be the partition's leader. */
   stamp(): Stamp | undefined {
     const { image } = this.#ports
     const term = currentTermOf(image)

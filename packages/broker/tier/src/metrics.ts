@@ -26,7 +26,7 @@ const CAUSES: readonly TierCause[] = ['unavailable', 'forbidden', 'full', 'no-bu
 interface Moment {
   readonly cacheBytes: number
   readonly nowMs: number
-  /** The maximum number of partitions with their own series. */
+  /** The maximum number of partitions that get their own metric series. */
   readonly partitionsMax: number
 }
 

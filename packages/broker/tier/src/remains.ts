@@ -8,7 +8,7 @@ import { problemOf, type TierProblem, type TierReport } from './reports.ts'
 import type { TierServices } from './services.ts'
 import { surveyPartition } from './topics/survey-topic.ts'
 
-/** How long a lookup may delay a leader whose log looks intact. */
+/** How long a lookup may delay a new leader if the leader's log looks intact. */
 const OPTIONAL_TIMEOUT_MS = 3000
 const RETRY_MS = 2000
 
@@ -16,7 +16,7 @@ const RETRY_MS = 2000
 export class Remains {
   readonly #services: TierServices
   readonly #onProblem: (log: PartitionLog, problem: TierProblem) => void
-  /** Logs that cannot become leader because their lookup is failing. */
+  /** The logs for which this broker cannot become leader yet, because their lookup is failing. */
   readonly #waiting = new Map<AbortSignal, { readonly log: PartitionLog; readonly problem: TierProblem }>()
 
   constructor(services: TierServices, onProblem: (log: PartitionLog, problem: TierProblem) => void) {
@@ -78,7 +78,8 @@ export class Remains {
     // An object with this epoch or a later one comes from a later leader or from a discarded history.
     const objects = listed.flatMap((one) => parseObject(one) ?? []).filter(({ lastEpoch }) => lastEpoch < leaderEpoch)
     if (objects.length === 0) return undefined
-    // Keep gaps so that the leader reports them. Starting after a gap would let retention delete the objects before it.
+    // Keep gaps so that the leader reports them. If the log started after a gap, retention would delete the objects
+    // before the gap.
     const options = { bucket: ranges, footers, history: histories.of(identity.topicId), keepsGaps: true }
     const survey = await surveyPartition(identity, objects, options)
     return survey.chain.length === 0 ? undefined : survey

@@ -42,7 +42,7 @@ export interface TierReport extends LogIdentity {
   readonly toUpload: Backlog & {
     /** Undefined if there is nothing to upload. */
     readonly hold: UploadHold | undefined
-    /** When this leader's current upload backlog started, ignoring segments that configs hold back. */
+    /** When this leader's current upload backlog started. Segments that are held back by configs do not count. */
     readonly sinceMs: number | undefined
   }
   readonly toDelete: Backlog

@@ -24,7 +24,7 @@ export class TieredPartition {
   #isRunning = false
   #isDue = false
   #hasNotes = false
-  /** Monotonic times at which to list the bucket again, because it may have objects that the catalog does not know. */
+  /** When to list the bucket again (monotonic times), in case it has objects that are missing from the catalog. */
   #listAgainMs: number[] = []
   #uploadedMs: number | undefined
   #behindSinceMs: number | undefined
@@ -51,7 +51,7 @@ export class TieredPartition {
     return this.#problems.size > 0
   }
 
-  /** Runs any work that is due. If a round is in progress, it does the work after its current upload. */
+  /** Runs any work that is due. If a round is in progress, that round picks up the work after its current upload. */
   tick(): void {
     this.reader.forgetDeletedDamage()
     this.#isDue = true
@@ -135,8 +135,8 @@ export class TieredPartition {
       if (this.#isDue) {
         mayUpload = (await this.#attempt('list', () => maintenance.run(() => this.#catchUp()))) === true
         if (mayUpload) await this.#attempt('delete', () => maintenance.run(() => this.#expire()))
-        // Clear the flag only now. Otherwise rounds that take longer than their interval would leave no time for
-        // uploads.
+        // Clear the flag only after the work is done. Otherwise rounds that take longer than their interval would leave
+        // no time for uploads.
         this.#isDue = false
       } else mayUpload = (await this.#attempt('upload', () => uploads.run(() => this.#uploadNext()))) === true
     }
@@ -211,7 +211,7 @@ export class TieredPartition {
     if (!this.#isOver) await expireObjects(this.#expiring, retainedFrom(tiers, this.log))
   }
 
-  /** Before its first upload, a leader writes the metadata that a restore needs to use its objects. */
+  /** Before its first upload, a leader writes the metadata that is needed to restore the topic from its objects. */
   async #writeNotes(): Promise<void> {
     if (this.#hasNotes || this.#isOver) return
     await this.#services.histories.note(this.log.identity.topicId)

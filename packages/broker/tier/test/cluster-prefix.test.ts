@@ -29,7 +29,7 @@ describe('ClusterPrefix', () => {
     expect((await listAll(own, 't/')).map(({ key }) => key)).toEqual(['t/1', 't/2'])
   })
 
-  test('is owned by exactly one of two clusters that claim it concurrently, and by all nodes of that cluster', async () => {
+  test('is won by exactly one of two clusters that claim it concurrently, and all nodes of the winner can use it', async () => {
     const { nodeOf } = world()
     const claims = await Promise.allSettled(['A', 'B', 'A'].map((id) => nodeOf(id).claim()))
     expect(claims).toMatchObject([
@@ -63,7 +63,7 @@ describe('ClusterPrefix', () => {
     expect(await node.claim()).toBe('A')
   })
 
-  test('gives the objects to a cluster that takes over, and rejects the previous owner within a minute', async () => {
+  test('transfers the objects to a cluster that takes over, and rejects the previous owner within a minute', async () => {
     const { bucket, clock, nodeOf } = world()
     const [lost, heir] = [nodeOf('A'), nodeOf('B')]
     await lost.bucket.put('k', body)
@@ -90,7 +90,7 @@ describe.each(['supported', 'refused', 'ignored'])('a store in which conditional
     return made
   }
 
-  test('is recognized by the probe, which leaves no object', async () => {
+  test('is recognized by the probe, which leaves no object behind', async () => {
     const { bucket } = store()
     expect(await probeConditionalWrites(bucket, 'probe')).toBe(behavior)
     expect(bucket.objects.size).toBe(0)

@@ -56,7 +56,7 @@ test('a damaged object is reported until it is repaired, and other offsets stay 
   expect(leader.report.problems).toEqual([])
 })
 
-test('a damaged object is no longer reported once the log starts after the damage', async () => {
+test('a damaged object is no longer reported once the log start offset has passed the damage', async () => {
   const { leader, bytes, object } = await twoObjects()
   bytes[object.recordBytes - 2]! ^= 1
   await expect(leader.read(5)).rejects.toThrow(object.key)

@@ -21,7 +21,7 @@ function lineageIn(image: MetadataStore, term: string, index: number): string {
 
 test.each([
   [first, 49, 'own'],
-  // The backup was taken while the cluster ran, and that term continued in the discarded history.
+  // The backup was taken while the cluster was running, so its last term continued in the discarded history.
   [first, 50, 'discarded'],
   [second, 2 ** 41, 'own'],
   [other, 20, 'discarded']

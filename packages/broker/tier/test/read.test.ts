@@ -101,7 +101,7 @@ describe('reads from the bucket', () => {
   })
 
   test.each([false, true])(
-    'chunks that reuse a buffer keep their own bytes (some disk writes fail: %j)',
+    'chunks stay intact when their buffer is reused (some disk writes fail: %j)',
     async (refuses) => {
       let writes = 0
       const cacheDisk = wrapFileSystem(memoryFileSystem(), ({ kind }, work) =>
@@ -171,7 +171,7 @@ describe('reads from the bucket', () => {
     expect([new Set(waits).size, leader.count('get')]).toEqual([64, 6 + 8])
   })
 
-  test.each(['write', 'read'])('continue when the cache disk cannot %s', async (failing) => {
+  test.each(['write', 'read'])('still succeed when the cache disk cannot %s', async (failing) => {
     const cacheDisk = wrapFileSystem(memoryFileSystem(), ({ kind }, work) =>
       kind === failing ? Promise.reject(new Error('EIO')) : work()
     )

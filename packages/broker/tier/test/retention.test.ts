@@ -61,7 +61,7 @@ describe('retention across both tiers', () => {
     expect(leader.objects).toEqual(['2-2'])
   })
 
-  test('kafka#15817: records uploaded by two leaders are read once and both copies are deleted, even if one arrives late', async () => {
+  test('kafka#15817: records uploaded by two leaders are read once, and both copies are deleted even if one arrives late', async () => {
     const [deposed, leader] = [
       await TieredLeader.start({ config: { 'segment.bytes': 2 * BYTES } }),
       await TieredLeader.start()
@@ -108,9 +108,7 @@ test('a deletion that takes longer than a round does not block uploads', async (
 })
 
 describe('after an unclean election', () => {
-  /**
-   * Both leaders have offsets 0 and 1 from epoch 0. The first leader has uploaded its offsets up to 3 as one object.
-   */
+  /** Both leaders have offsets 0 and 1 from epoch 0. The first leader has uploaded offsets up to 3 as one object. */
   async function twoHistories(firstEpoch: number, config = {}) {
     const first = await TieredLeader.start({ config: { 'segment.bytes': 4 * BYTES } })
     await first.write(2)

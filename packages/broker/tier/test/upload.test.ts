@@ -161,7 +161,7 @@ describe('a failing bucket', () => {
     expect(leader.objects).toEqual(['0-0'])
   })
 
-  test('kafka#16959: an upload whose response is lost counts once, and an upload that never arrived does not count', async () => {
+  test('kafka#16959: an upload is counted once if its response is lost, and not at all if it never arrives', async () => {
     const leader = await TieredLeader.start({ config: { 'retention.bytes': 450 } })
     await leader.write(3)
     const { intercept } = leader.bucket

@@ -1,7 +1,7 @@
 /** Kafka's Long.MAX_VALUE, rounded to the nearest double. */
 export const NO_LIMIT = 2 ** 63
 
-/** The burst allowed after an idle period. It keeps timers that fire slightly late from lowering the rate. */
+/** The burst allowed after an idle period. Without it, timers that fire slightly late would lower the rate. */
 const BURST_MS = 50
 
 /**
@@ -24,7 +24,7 @@ export class ByteRate {
     return this.#bytesPerSecond
   }
 
-  /** Caps any existing debt at one second, because at a very low rate it could take hours to pay off. */
+  /** Caps any existing debt at one second's worth, because at a very low rate the debt could take hours to pay off. */
   setRate(bytesPerSecond: number, nowMs: number): void {
     this.#refill(nowMs)
     this.#bytesPerSecond = bytesPerSecond

@@ -19,7 +19,7 @@ const rootName = 'root'
 
 /**
  * The named loggers of a process. Levels can be changed at runtime, and a logger without its own level uses the level
- * of `root`. All loggers write to one sink, which must not filter.
+ * of `root`. All loggers write to one sink, which must not filter by level.
  */
 export class LoggerTree {
   readonly root: Logger

@@ -1,6 +1,6 @@
 /**
  * Each package declares its metrics in one table (`defineMetrics`). The server exports all tables, and
- * `docs/reference/metrics.md` is generated from them. Drivers record metrics; cores do not.
+ * `docs/reference/metrics.md` is generated from them. Metrics are recorded by drivers, never by core logic.
  */
 export interface MetricDefinition {
   readonly name: string
@@ -36,7 +36,7 @@ export interface Metrics {
   summary(definition: MetricDefinition, labels?: Readonly<Record<string, string>>): Summary
   /** Registers `collect` to be called before each scrape, for gauges that are cheaper to compute than to update. */
   onScrape(collect: () => void): void
-  /** Removes the series for a label set, for use when the thing it measures no longer exists. */
+  /** Removes the series for a label set. Call this when the thing being measured no longer exists. */
   remove(definition: MetricDefinition, labels: Readonly<Record<string, string>>): void
 }
 

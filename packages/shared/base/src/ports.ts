@@ -41,7 +41,7 @@ export interface Logger {
 
 /** An open file. Concurrent calls for disjoint ranges are allowed. Errors reject with Node's `code`. */
 export interface FileHandle {
-  /** Resolves with the number of bytes read, which is less than `target` holds only at the end of the file. */
+  /** Resolves with the number of bytes read. `target` is filled completely unless the end of the file is reached. */
   read(target: Uint8Array, position: number): Promise<number>
   /** Writes all of `chunks`, one after the other, at `position`. */
   write(chunks: readonly Uint8Array[], position: number): Promise<void>

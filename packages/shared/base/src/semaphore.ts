@@ -17,7 +17,7 @@ export class Semaphore {
     }
   }
 
-  /** Resolves with a function that releases the permit. It must be called exactly once. */
+  /** Resolves with a function that releases the permit. That function must be called exactly once. */
   async acquire(): Promise<() => void> {
     if (this.#running >= this.#permits) await new Promise<void>((resolve) => this.#waiting.push(resolve))
     else this.#running++
@@ -30,7 +30,7 @@ export class Semaphore {
   }
 }
 
-/** One semaphore per key, such as a log dir, so that work that hangs on one key does not block the others. */
+/** One semaphore per key (such as a log dir), so that hung work for one key does not block other keys. */
 export class KeyedSemaphore<Key> {
   readonly #permits: number
   readonly #semaphores = new Map<Key, Semaphore>()

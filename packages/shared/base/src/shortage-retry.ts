@@ -56,7 +56,7 @@ export class ShortageRetry {
     return this.#waiting.size > 0 && codes.some((code) => this.#waiting.has(keyOf({ code, where })))
   }
 
-  /** `work` must be safe to retry after a partial failure. `mayRepeat` selects the error codes for which it is safe. */
+  /** `work` must be safe to retry after a partial failure. `mayRepeat` selects the error codes that are retried. */
   run<Value>(
     where: string,
     work: () => Promise<Value>,

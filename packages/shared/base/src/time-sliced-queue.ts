@@ -5,8 +5,8 @@ const SLICE_MS = 4
 const ITEMS_PER_SLICE_MAX = 32
 
 /**
- * Spreads work on many items across event-loop iterations, so that records and heartbeats do not have to wait for all
- * of it. The first items in a slice are processed immediately, and the rest later in FIFO order.
+ * Spreads work on many items across event-loop iterations, so that records and heartbeats are not held up. Items are
+ * processed immediately while the current slice has time left, and otherwise later in FIFO order.
  */
 export class TimeSlicedQueue<Item> {
   readonly #scheduler: Scheduler
@@ -45,13 +45,13 @@ export class TimeSlicedQueue<Item> {
     if (this.idle) this.#onIdle()
   }
 
-  /** Reserves a slot in the current slice for an item that the caller processes itself. If that fails, use `add`. */
+  /** Reserves time in this slice for an item that the caller processes itself. If this returns false, use `add`. */
   tryTakeSlot(): boolean {
     if (!this.#scheduled) this.#startSlice()
     return this.idle && this.#canContinue()
   }
 
-  /** Schedules the next slice as soon as this one has work, because that work may add more items. */
+  /** Schedules the next slice as soon as the current slice has work, because that work may add more items. */
   #startSlice(): void {
     this.#scheduled = true
     this.#left = ITEMS_PER_SLICE_MAX

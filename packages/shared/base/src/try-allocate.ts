@@ -1,6 +1,6 @@
 /**
  * Returns an uninitialized buffer of `bytes` bytes, or undefined if there is not enough memory. The operating system
- * commits memory only when it is written, so until then a large buffer uses only address space.
+ * commits memory on first write, so an untouched large buffer uses only address space.
  */
 export function tryAllocate(bytes: number): Buffer | undefined {
   try {

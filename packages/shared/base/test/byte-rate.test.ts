@@ -17,7 +17,7 @@ describe('ByteRate', () => {
     }
   )
 
-  test('allows more bytes after the wait time that it returns', () => {
+  test('allows more bytes once the returned wait time has passed', () => {
     const rate = new ByteRate(1000, 0)
     rate.spend(5000, 0)
     const waitMs = rate.waitMs(0)

@@ -13,7 +13,7 @@ export type ClientAttribute = (typeof clientAttributes)[number]
 
 export type ClientMatch = (client: Readonly<Record<ClientAttribute, string>>) => boolean
 
-/** Parses `name=expression` entries, all of which must match the entire value. The error names the invalid entry. */
+/** Parses `name=expression` entries. Each expression must match the entire value. An error names the invalid entry. */
 export function parseClientMatch(entries: readonly string[]): Result<ClientMatch, string> {
   const patterns = new Map<ClientAttribute, Pattern>()
   for (const entry of entries) {

@@ -1,14 +1,15 @@
 export type ConfigType = 'boolean' | 'short' | 'int' | 'long' | 'double' | 'string' | 'list' | 'class' | 'password'
 
 /**
- * The definition of a config key, from which parsing, validation, DescribeConfigs and `docs/reference/config-*.md` are derived.
- * Names, defaults and units are Kafka's; the documentation of a key that Kafka does not have says so.
+ * The definition of a config key. Parsing, validation, DescribeConfigs and `docs/reference/config-*.md` are all derived
+ * from it. Names, defaults and units are the same as in Kafka. If Kafka does not have a key, the key's documentation
+ * says so.
  */
 export interface ConfigKey<Value = unknown> {
   readonly name: string
   readonly type: ConfigType
   readonly defaultValue: Value
-  /** One to three sentences, with the unit unless the name ends with it. */
+  /** One to three sentences. Include the unit, unless the key's name ends with it. */
   readonly doc: string
   /** The inclusive bounds of a number. */
   readonly min?: number
@@ -25,7 +26,9 @@ export interface ConfigKey<Value = unknown> {
    * Can be changed without a restart for one listener of one broker, using a `listener.name.NAME.` prefix (KIP-226).
    */
   readonly dynamicForListener?: boolean
-  /** Can only be set dynamically, for one broker, because it is a temporary request and not a lasting property. */
+  /**
+   * Can only be set dynamically and per broker, because the key is a temporary request rather than a lasting setting.
+   */
   readonly whileRunning?: boolean
   /** A Kafka key that is accepted but has no effect. Its documentation says why, and setting it causes a warning. */
   readonly ignored?: boolean
@@ -34,8 +37,9 @@ export interface ConfigKey<Value = unknown> {
   /** True for keys that exist only in Gregor. */
   readonly own?: boolean
   /**
-   * Can also be set for one listener, as `listener.name.external.ssl.client.auth` (KIP-103), or in addition for one SASL mechanism
-   * there, as `listener.name.external.plain.sasl.jaas.config` (KIP-86).
+   * Whether the key can also be set per listener, as in `listener.name.external.ssl.client.auth` (KIP-103). With
+   * 'mechanism', it can also be set per SASL mechanism of a listener, as in
+   * `listener.name.external.plain.sasl.jaas.config` (KIP-86).
    */
   readonly scope?: 'listener' | 'mechanism'
   /** For a topic config: the broker config that sets its default (Kafka's synonym). */

@@ -12,7 +12,7 @@ export function parseConfigValue<Value>(key: ConfigKey<Value>, text: string): Pa
 
 /**
  * Normalizes a value's text: " 05" becomes 5, TRUE becomes true, and "compact, delete" loses its space. Returns
- * undefined if the value is invalid. Integers keep all their digits, which a double would round.
+ * undefined if the value is invalid. Integers keep all their digits, even those too large for a double.
  */
 export function normalizeConfigText(key: ConfigKey, text: string): string | undefined {
   const raw = text.trim()
@@ -26,7 +26,7 @@ export function defaultConfigText({ defaultValue, type }: ConfigKey): string | u
   return defaultValue === undefined ? undefined : formatConfigValue(defaultValue, type)
 }
 
-/** Whether a value equals the default. For a key without a default, the empty string does. */
+/** Whether a value equals the default. If the key has no default, the empty string counts as its default. */
 export function isDefaultConfig(key: ConfigKey, text: string): boolean {
   return (normalizeConfigText(key, text) ?? text.trim()) === (defaultConfigText(key) ?? '')
 }

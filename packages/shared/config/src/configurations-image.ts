@@ -7,7 +7,7 @@ export interface ConfigResourceImage {
   readonly values: ReadonlyMap<string, string>
 }
 
-/** The dynamic configs, which are the part of the metadata image that config values are resolved from. */
+/** The part of the metadata image that holds the dynamic configs. */
 export interface ConfigurationsImage {
   /** Explicitly set values only. `name` is '' for the cluster-wide broker default. */
   configOverrides(type: number, name: string): ReadonlyMap<string, string>

@@ -35,7 +35,7 @@ export function parseScopedName(name: string): ScopedName | undefined {
   return undefined
 }
 
-/** Returns the names in `explicit` that set a key for a listener that is not in `listeners`, and so have no effect. */
+/** Returns the names in `explicit` that have no effect because their listener is not in `listeners`. */
 export function strayListenerKeys(explicit: ReadonlyMap<string, string>, listeners: readonly string[]): string[] {
   const known = listeners.map((name) => name.toLowerCase())
   const isKnown = (of: string): boolean => known.some((name) => of === name || of.startsWith(`${name}.`))
@@ -45,7 +45,7 @@ export function strayListenerKeys(explicit: ReadonlyMap<string, string>, listene
   })
 }
 
-/** The names that can provide a broker key's value, in order of precedence. For most keys, just their own name. */
+/** Returns the names that can provide a broker key's value, in order of precedence. Most keys have only one name. */
 export function inheritedNames(name: string): readonly string[] {
   const scoped = parseScopedName(name)
   if (scoped === undefined) return [name]
@@ -61,7 +61,7 @@ export function brokerKey(name: string): ConfigKey | undefined {
   return { ...key, name, ...(key.dynamicForListener === true && { dynamic: true }) }
 }
 
-/** The known name that `name` is most likely a misspelling of. */
+/** Returns the known key that was most likely intended by the misspelled `name`. */
 export function nearestBrokerKey(name: string): string | undefined {
   const scope = /^listener\.name\.[^.]+\./.exec(name)?.[0] ?? ''
   const nearest = nearestName(name.slice(scope.length), allBrokerKeys.keys())

@@ -1,6 +1,6 @@
 const KNOWN_MAX = 1000
 
-/** Caches `resolve` by overrides, so that thousands of topics created together need only one resolution. */
+/** Memoizes `resolve` per set of overrides, so that thousands of topics created together are resolved only once. */
 export function oncePerOverrides<Value extends object>(
   resolve: (overrides: ReadonlyMap<string, string>) => Value
 ): (overrides: ReadonlyMap<string, string>) => Value {

@@ -15,14 +15,14 @@ const brokerPlaces = [
   { place: 'static', source: ConfigSource.staticBroker }
 ] as const satisfies readonly { readonly place: keyof BrokerConfigSources; readonly source: ConfigSource }[]
 
-/** One source that sets a key, with the name used there. */
+/** A source that sets a key, and the name under which it sets the key. */
 export interface ConfigSynonym {
   readonly name: string
   readonly value: string
   readonly source: ConfigSource
 }
 
-/** A key's effective value, and the sources that set it in order of precedence. */
+/** A key's effective value, and the sources that set the key, in order of precedence. */
 export interface ConfigEntry {
   readonly key: ConfigKey
   readonly name: string
@@ -103,7 +103,7 @@ function entry(key: ConfigKey, synonyms: readonly ConfigSynonym[]): ConfigEntry 
   return { key, name: key.name, value, source, synonyms }
 }
 
-/** The broker's value for a topic key, in that key's unit, from the first synonym that is set anywhere. */
+/** Returns the broker's value for a topic key, in the topic key's unit. The first synonym that is set wins. */
 function brokerSetting(
   key: ConfigKey,
   sources: BrokerConfigSources
@@ -125,8 +125,9 @@ function ownSetting(key: ConfigKey, overrides: ReadonlyMap<string, string>, sour
 }
 
 /**
- * Returns the sources that set a broker key under any of its synonyms, starting with the first that uses the key's own
- * name. So `log.retention.hours` is listed after `log.retention.ms` but never alone, which matches Kafka.
+ * Returns the sources that set a broker key under any of its synonyms. The list starts at the first source that uses
+ * the key's own name. For example, as in Kafka, `log.retention.hours` can be listed after `log.retention.ms`, but never
+ * on its own.
  */
 function brokerSynonyms(name: string, sources: BrokerConfigSources): ConfigSynonym[] {
   const names = inheritedNames(name).flatMap((inherited) => synonymsOf(inherited))

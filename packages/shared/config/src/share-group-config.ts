@@ -7,7 +7,7 @@ export type ShareSettings = ConfigValues<typeof shareKeys>
 
 const keysByName: ReadonlyMap<string, ConfigKey> = new Map<string, ConfigKey>(Object.entries(shareGroupKeys))
 
-/** Resolves a share group's configs: its overrides within the broker's limits, and otherwise the broker's values. */
+/** Resolves a share group's configs. Overrides are kept within the broker's limits, and unset keys use its values. */
 export function resolveShareGroupConfig(
   overrides: ReadonlyMap<string, string>,
   broker: ShareSettings

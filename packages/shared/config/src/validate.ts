@@ -47,7 +47,7 @@ export function checkGroupConfigs(configs: ReadonlyMap<string, string>, broker: 
   return checked
 }
 
-/** Users often try to set broker keys and limits, early Kafka names, or consumer configs on a group. */
+/** Common mistakes are to set a broker key or limit, a name from an early Kafka version, or a consumer config. */
 function nearestGroupKey(name: string): string | undefined {
   const bare = name
     .replace(/^group\./, '')
@@ -99,7 +99,7 @@ const CORDONED = 'cordoned.log.dirs'
 const ALL_DIRS = '*'
 
 /**
- * Describes the problem with a value of `cordoned.log.dirs` (KIP-1066), as the rest of a sentence. `logDirs` are the
+ * Describes the problem with a value of `cordoned.log.dirs` (KIP-1066), as a sentence fragment. `logDirs` are the
  * broker's log dirs, if they are known.
  */
 export function cordonedDirsProblem(cordoned: readonly string[], logDirs?: readonly string[]): string | undefined {

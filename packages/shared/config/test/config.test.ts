@@ -42,7 +42,7 @@ function sources(
 
 describe('the key tables', () => {
   test.each([...allBrokerKeys, ...allTopicKeys, ...allGroupKeys])(
-    '%s has the right name, and documents its effect or that it has none',
+    '%s has the right name, and its documentation describes its effect or says that it has none',
     (name, key) => {
       expect(key.name).toBe(name)
       expect(key.doc).toMatch(/^[A-Z].*[.]$/s)
@@ -91,7 +91,7 @@ describe('a config file', () => {
     ])
   })
 
-  test('reports every invalid value, the allowed values, and the key that was probably meant', () => {
+  test('produces an error for every invalid value, listing the allowed values, and a suggestion for a misspelled key', () => {
     const text = { 'num.partitions': 'many', 'min.insync.replicas': '0', 'num.patitions': '3', zzz: '1' }
     const { problems, unknown } = parseBrokerConfig(new Map(Object.entries(text)))
     expect(problems).toEqual([
@@ -199,7 +199,7 @@ describe('a topic config', () => {
     expect(retention(undefined, sources())).toEqual(['604800000', 5])
   })
 
-  test('lists all sources that set it, with the effective one first', () => {
+  test('is described with all sources that set it, starting with the effective one', () => {
     const { synonyms } = resolveTopicEntry(
       topicKeys['retention.ms'],
       new Map([['retention.ms', '1']]),
@@ -225,7 +225,7 @@ describe('a topic config', () => {
     })
   })
 
-  test('is validated with a readable error message', () => {
+  test('is rejected with a readable error message if it is invalid', () => {
     const check = (name: string, value: string): unknown => checkTopicConfigs(new Map([[name, value]]))
     expect(check('retention.ms', '5')).toMatchObject({ ok: true })
     const message = expect.stringContaining('did you mean retention.ms?')

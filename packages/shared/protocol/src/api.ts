@@ -2,8 +2,8 @@ import type { Reader } from './wire/reader.ts'
 import type { Writer } from './wire/writer.ts'
 
 /**
- * One API key with its codecs. The Input types are what an encoder accepts. They may omit fields with a default, tagged
- * fields, and fields that exist only in some versions.
+ * An API key with its codecs. The Input types are what the encoders accept. An input may omit tagged fields, fields
+ * with a default, and fields that exist only in some versions.
  */
 export interface Api<Request, RequestInput, Response, ResponseInput> {
   readonly key: number

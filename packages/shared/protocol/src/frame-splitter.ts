@@ -3,14 +3,14 @@ import { FRAME_SIZE_BYTES } from './frames.ts'
 /** The shortest response is just a correlation id. */
 const FRAME_BYTES_MIN = 4
 /**
- * Larger than any response to our clients' requests. The first bytes from a server that is not a Kafka broker decode to
- * a larger size.
+ * Larger than any response that our clients expect. If the server is not a Kafka broker, its first bytes decode to a
+ * size above this limit.
  */
 const FRAME_BYTES_MAX = 256 << 20
 
 /**
- * Splits the bytes received by a client into frames, without their size prefixes. A server must not accept more than it
- * has memory for, so it reads its requests one at a time instead.
+ * Splits the bytes received by a client into frames, without their size prefixes. Servers do not use this class. They
+ * read one request at a time, so that they never accept more data than they have memory for.
  */
 export class FrameSplitter {
   #pieces: Buffer[] = []

@@ -2,8 +2,8 @@ import { Reader } from './wire/reader.ts'
 import { Writer } from './wire/writer.ts'
 
 /**
- * Standalone messages in a record or in a request's bytes field start with an int16. It is their version, or the record
- * type in keys of __consumer_offsets and __transaction_state.
+ * A standalone message, stored in a record or in a request's bytes field, starts with an int16. This is normally the
+ * message version, but in keys of __consumer_offsets and __transaction_state it is the record type.
  */
 export function encodeVersioned<Input>(
   encode: (writer: Writer, message: Input, version: number) => void,
@@ -20,8 +20,9 @@ export function encodeVersioned<Input>(
 export const versionedPrefix = (data: Buffer): number => new Reader(data).int16()
 
 /**
- * Decodes the output of encodeVersioned. Without `version`, the prefix is used as the version. With `versionMax`, newer
- * versions are decoded as that version, which is safe because consumer protocol messages only add fields at the end.
+ * Decodes the output of encodeVersioned. Without `version`, the prefix is used as the version. Versions above
+ * `versionMax` are decoded as `versionMax`, which is safe because consumer protocol messages only add fields at the
+ * end.
  */
 export function decodeVersioned<Message>(
   decode: (reader: Reader, version: number) => Message,

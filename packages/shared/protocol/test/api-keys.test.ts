@@ -32,7 +32,7 @@ describe('API keys', () => {
     expect(never.map(({ name }) => name)).toEqual(['SaslHandshake', 'OffsetDelete'])
   })
 
-  test('header versions depend on flexibility, but the ApiVersions response always uses 0', () => {
+  test('the header version depends on whether the API version is flexible, but ApiVersions responses always use 0', () => {
     for (const info of API_KEYS) {
       for (let version = info.versions.min; version <= info.versions.max; version++) {
         const flexible = version >= info.flexibleFrom

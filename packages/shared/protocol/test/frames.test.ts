@@ -24,7 +24,7 @@ describe('frames', () => {
     expect(decodeRequestBody(MetadataApi, frame, header).topics).toBeNull()
   })
 
-  test('a request without a client id is decoded without one', () => {
+  test('a request can omit the client id', () => {
     const message = { clientSoftwareName: '', clientSoftwareVersion: '' }
     const frame = body(encodeRequest(ApiVersionsApi, { correlationId: 1, clientId: null, version: 0, message }))
     expect(decodeRequestHeader(frame).clientId).toBeNull()

@@ -16,7 +16,7 @@ describe('version-prefixed messages', () => {
     expect(decodeVersioned(decodeConsumerProtocolSubscription, data)).toEqual(subscription)
   })
 
-  test('are decoded as the newest known version if they are newer', () => {
+  test('are decoded as the newest known version if their version is higher', () => {
     const data = encodeVersioned(encodeConsumerProtocolSubscription, subscription, { version: 3, prefix: 9 })
     const newer = Buffer.concat([data, Buffer.from('what version 9 adds')])
     expect(decodeVersioned(decodeConsumerProtocolSubscription, newer, { versionMax: 3 })).toEqual(subscription)

@@ -1,6 +1,6 @@
 import type { Finding } from './language.ts'
 
-/** Limits the findings, because more would not be useful and each pair of types stores its own list. */
+/** The maximum number of findings. More would not be useful, and each pair of types stores its own list. */
 export const FINDINGS_MAX = 20
 
 /** Compares each pair of types once. A pair in progress is assumed compatible, so that recursion terminates. */

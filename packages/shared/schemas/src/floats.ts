@@ -24,8 +24,8 @@ export function printFloat(kind: FloatKind, value: number): string {
 const nearest = (kind: FloatKind, text: string): number => (kind === 'float' ? Math.fround(Number(text)) : Number(text))
 
 /**
- * Parses a float or double, or returns undefined if a digit would be lost. A float accepts 0.1 and 0.100000001, because
- * both equal the stored value rounded to their length. It does not accept 16777217 or 1e300.
+ * Parses a float or double, or returns undefined if a digit would be lost. For a float, both 0.1 and 0.100000001 are
+ * accepted, because each equals the stored value rounded to that many digits. 16777217 and 1e300 are rejected.
  */
 export function exactFloat(kind: FloatKind, text: string): number | undefined {
   const stored = nearest(kind, text)

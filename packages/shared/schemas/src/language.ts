@@ -7,7 +7,7 @@ export const TOO_MUCH_JSON = 'The data is larger than 16 MiB as JSON.'
 
 /** Implemented for Avro, JSON Schema and Protobuf. All functions throw a `Refusal` for invalid input. */
 export interface Language<Schema> {
-  /** Without `strict`, only errors that make the schema unreadable are rejected. */
+  /** Without `strict`, a schema is rejected only if it is unreadable. */
   parse(source: SchemaSource, strict: boolean): Schema
   describe(schema: Schema, normalize: boolean): Description
   /** Returns undefined if the language does not support the format. */
@@ -19,7 +19,7 @@ export interface Language<Schema> {
 
 interface Description {
   readonly text: string
-  /** A canonical string that is equal for schemas with the same content. */
+  /** A canonical string. Two schemas with the same content have the same string. */
   readonly content: string
   readonly resolvedContent?: string
   readonly recordName: string | undefined
@@ -36,7 +36,7 @@ export interface Comparison {
 }
 
 export interface Finding {
-  /** The code that other registries use for this kind of change, because users search for it. */
+  /** The code that other registries use for this kind of change. It is included because users search for it. */
   readonly code: string
   /** Describes the difference and how to fix it. */
   readonly text: string

@@ -41,7 +41,7 @@ export type Outcome<Value> = Result<Value, SchemaFault>
 
 export interface InspectOptions {
   readonly normalize?: boolean
-  /** A registry has already accepted the schema, so only errors that make it unreadable are rejected. */
+  /** Set if a registry has already accepted the schema. Then it is rejected only if it is unreadable. */
   readonly stored?: boolean
 }
 
@@ -88,24 +88,27 @@ export interface DecodeOptions {
   /** By default, union values are wrapped as in Avro's JSON encoding (`{"string":"a"}`). `plain` gives `"a"`. */
   readonly unions?: 'wrapped' | 'plain'
   /**
-   * Deviates from the standard JSON forms to make the text unambiguous: Avro decimals are numbers, an unwrapped union
-   * names its branch where necessary, and Protobuf includes unknown fields. Avro strings must be valid UTF-8.
+   * Deviates from the standard JSON forms to make the text unambiguous. Avro decimals are printed as numbers, union
+   * values name their branch where necessary, and Protobuf messages include unknown fields. Avro strings must be valid
+   * UTF-8.
    */
   readonly exact?: boolean
 }
 
 export interface DecodedPayload {
   readonly text: string
-  /** Protobuf only: the full name of the message, unless it is the first. */
+  /** Protobuf only: the full name of the message, or undefined for the first message in the schema. */
   readonly message: string | undefined
-  /** Whether encoding the text gives the same bytes. It may not if, for example, map entries are reordered. */
+  /** Whether encoding the text reproduces the original bytes. Reordered map entries, for example, can prevent that. */
   readonly isReversible: boolean
 }
 
 export interface EncodeOptions {
   /** Protobuf only: the message name. Defaults to the first message. */
   readonly message?: string | undefined
-  /** Set if the API specifies Avro's JSON encoding, where a one- or two-digit string is a decimal's raw bytes. */
+  /**
+   * Set if the API specifies Avro's JSON encoding, in which a one- or two-digit string is the raw bytes of a decimal.
+   */
   readonly isStandardJson?: boolean | undefined
 }
 

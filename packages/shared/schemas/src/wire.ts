@@ -16,8 +16,8 @@ export const schemaHeaders = { key: '__key_schema_id', value: '__value_schema_id
 export type SchemaTag = { readonly id: number } | { readonly guid: string }
 
 /**
- * Returns the schema that a key or value refers to. `header` is the value of its `schemaHeaders` header, which takes
- * precedence. Unrelated data can look like a prefix by chance.
+ * Returns the schema that a key or value refers to. `header` is the value of the matching `schemaHeaders` header, which
+ * takes precedence over a prefix. Unrelated data can look like a prefix by chance.
  */
 export function readSchemaTag(data: Uint8Array, header?: Uint8Array | null): SchemaTag | undefined {
   const bytes = header ?? data

@@ -21,7 +21,7 @@ describe('compatibility levels', () => {
       ['int', 'long'],
       ['NONE', 'BACKWARD', 'BACKWARD_TRANSITIVE', 'FORWARD', 'FULL']
     ]
-  ])('after the versions %j, changing to long is allowed by the levels %j', (history, levels) => {
+  ])('given the earlier versions %j, a change to long is allowed by the levels %j', (history, levels) => {
     expect(levelsThatAllow(history, avro('"long"'))).toEqual(levels)
   })
 

@@ -17,7 +17,7 @@ describe('the wire format', () => {
     expect(readPayload(type, hex(framed))).toEqual({ bytes, indexes })
   })
 
-  test('a header takes precedence, and no prefix is stripped from the data', () => {
+  test('a schema header takes precedence over a prefix, and nothing is stripped from the data', () => {
     const guid = '00112233-4455-6677-8899-aabbccddeeff'
     const [data, header] = [hex('00 00000001'), hex(`01 ${guid} 02 04`)]
     expect(readSchemaTag(data, header)).toEqual({ guid })

@@ -1,10 +1,10 @@
-/** A Java regular expression translated to RE2 syntax. It matches the same way on text without line breaks. */
+/** A Java regular expression translated to RE2 syntax. Both match identically on text without line breaks. */
 export interface TranslatedPattern {
   readonly source: string
   readonly groupNumbers: ReadonlyMap<string, number>
 }
 
-/** Throws an Error that names any construct that RE2 does not support or would interpret differently. */
+/** If RE2 does not support a construct or would interpret it differently, throws an Error that names the construct. */
 export function translateJavaPattern(pattern: string): TranslatedPattern {
   // Java also expands \Q…\E before parsing.
   const unquoted = pattern.replaceAll(/\\Q(.*?)(?:\\E|$)|\\./gsu, (escape, quoted?: string) =>

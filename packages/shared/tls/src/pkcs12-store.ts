@@ -24,8 +24,8 @@ interface Bag {
 const fieldsOf = ({ content }: DerValue): DerValue[] => derValues(content)
 
 /**
- * Reads a PKCS12 store (RFC 7292), including the encryption of old JDKs that OpenSSL rejects. Node could open newer
- * files itself, but would trust every certificate in them. Entries other than private keys and certificates are
+ * Reads a PKCS12 store (RFC 7292), even if it uses the encryption of old JDKs, which OpenSSL rejects. Node could open
+ * newer files itself, but would trust every certificate in them. Entries other than private keys and certificates are
  * ignored.
  */
 export function readPkcs12Store(bytes: Buffer, passwords: StorePasswords): StoreContent {

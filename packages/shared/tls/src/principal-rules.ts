@@ -12,8 +12,8 @@ const ruleText = /\s*(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([L
 const lineBreak = /[\n\r\u0085\u2028\u2029]/
 
 /**
- * Compiles `ssl.principal.mapping.rules` (KIP-371). The first rule whose pattern matches the whole subject applies. A
- * rule either gives the same principal as in Kafka, or is rejected with an Error that names it.
+ * Compiles `ssl.principal.mapping.rules` (KIP-371). The first rule whose pattern matches the whole subject applies.
+ * Every accepted rule gives the same principal as in Kafka. Any other rule causes an Error that names the rule.
  */
 export function compileMappingRules(text: string): NameMapping {
   const rules: NameMapping[] = []
@@ -31,7 +31,7 @@ export function compileMappingRules(text: string): NameMapping {
   }
   return (subject) => {
     for (const rule of rules) {
-      // `.` and `$` treat line breaks differently than in Java, so a different rule might match than in Kafka.
+      // RE2 and Java differ in how `.` and `$` treat line breaks, so Gregor and Kafka might pick different rules.
       if (rule !== wholeName && lineBreak.test(subject)) return undefined
       const name = rule(subject)
       if (name !== undefined) return name

@@ -18,7 +18,10 @@ export interface StoreContent {
   readonly trusted: readonly X509Certificate[]
 }
 
-/** Builds a key's chain from an unordered list, ignoring unrelated certificates. Undefined if none matches. */
+/**
+ * Builds a key's chain from an unordered list, ignoring unrelated certificates. Returns undefined if no certificate
+ * matches the key.
+ */
 export function identityOf(key: KeyObject, certificates: readonly X509Certificate[]): Identity | undefined {
   const own = certificates.find((certificate) => certificate.checkPrivateKey(key))
   if (own === undefined) return undefined

@@ -64,7 +64,7 @@ const read = ({ file }: Pick<IssuedCertificate, 'file'>): Buffer => readFileSync
 describe('listener certificates', () => {
   const settings = { 'ssl.keystore.location': '/own.pem', 'ssl.truststore.location': '/ca.pem' }
 
-  test('ssl.keystore.location, ssl.truststore.location: reloads changed files, and keeps the old certificates if they are unusable', async () => {
+  test('ssl.keystore.location, ssl.truststore.location: reloads changed files, and keeps the old certificates if the new files are unusable', async () => {
     const world = new World()
     const other = new CertificateAuthority('Other CA')
     const [first, second] = [authority.issue('/CN=first'), authority.issue('/CN=second')]
@@ -131,7 +131,7 @@ describe('listener certificates', () => {
     expect(world.reads).toBe(2)
   })
 
-  test('rejects an expired replacement, but keeps using a certificate that expires in use and reports it in the metric', async () => {
+  test('rejects an expired replacement, but keeps using a certificate that expires while in use and reports the expiry in the metric', async () => {
     const world = new World()
     world.write('/own.pem', read(authority.issue('/CN=long', { days: 300 })))
     const tls = await world.open({ 'ssl.keystore.location': '/own.pem' })

@@ -38,7 +38,7 @@ const stores = (own: string, trusted: string) => ({
   'ssl.client.auth': 'required'
 })
 
-/** Returns the client's principal, or the reason for rejecting it. The client trusts only the issuing CA. */
+/** Returns the client's principal, or the reason why the client was rejected. The client trusts only the issuing CA. */
 async function outcomeOf(acceptor: TlsAcceptor, user: string): Promise<string | undefined> {
   const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1')
   const outcome = new Promise<string | undefined>((resolve) =>
@@ -60,7 +60,7 @@ async function outcomeOf(acceptor: TlsAcceptor, user: string): Promise<string | 
   })
 }
 
-test('a listener trusts each certificate in its trust store but not the issuer, also after a reload', async () => {
+test('a listener trusts each certificate in its trust store but not its issuer, even after a reload', async () => {
   const tls = await ListenerTls.open({
     listener: 'SSL',
     values: stores('broker', 'issuing'),

@@ -2,7 +2,7 @@ import { count } from '@gregor/base/format'
 import { abbreviatedList } from '../findings.ts'
 import { type Counts, countsText } from './inventory.ts'
 
-/** Progress of the check after a node's first start. It is persisted, so that the check resumes after a restart. */
+/** Progress of the check that runs after a node's first start. It is persisted so that it survives a restart. */
 export interface CheckResult {
   /** Names of the logs that remain to be checked, plus `metadata` until the metadata has been checked. */
   readonly pending: readonly string[]

@@ -23,7 +23,7 @@ const SHARE_UPDATE_TYPE = 1
 /** Transaction state names, indexed by the state code in the log records. */
 const transactionStates = ['Empty', 'Ongoing', 'PrepareCommit', 'PrepareAbort', 'CompleteCommit', 'CompleteAbort']
 
-/** The latest record for a key, if the coordinator would skip that record. */
+/** Represents a key's latest record when the coordinator would skip that record. */
 export interface SkippedRecord {
   readonly key: Buffer
   readonly offset: number
@@ -51,7 +51,9 @@ export class EntryReplay {
   readonly #entries = new Map<string, StoredEntry>()
   /** Offsets in open transactions, by entry id and producer id. */
   readonly #pending = new Map<string, Map<number, Entry>>()
-  /** The latest record of each key whose earlier records are irrelevant. This avoids decoding most of the log. */
+  /**
+   * Holds the latest record of each key that does not need its earlier records, so most of the log is never decoded.
+   */
   readonly #deferred = new Map<string, Omit<KeyedRecord, 'key'>>()
   /** Keys that were written in a transaction. Their records and markers must be applied in order. */
   readonly #transactional = new Set<string>()

@@ -16,7 +16,7 @@ export interface EntryKey {
 export interface Entry extends EntryKey {
   /** The value that the coordinator must report, as text. */
   readonly value: string
-  /** Offsets in open transactions, which replace the value if the transaction commits. */
+  /** Offsets committed in open transactions. Each one replaces the value if its transaction commits. */
   readonly pending?: readonly string[]
   /** The offset of the record that set the value. */
   readonly recordOffset: number

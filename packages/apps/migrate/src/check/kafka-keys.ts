@@ -1,5 +1,5 @@
-// Kafka's rules for the keys of its internal topics. They deliberately duplicate the coordinators' logic, because a
-// check that used the coordinators' code would share their bugs.
+// Kafka's rules for the keys of its internal topics. These rules deliberately duplicate the coordinators' logic,
+// because a check that reused the coordinators' code would have the same bugs.
 import { internalTopics } from '@gregor/metadata'
 import { Reader } from '@gregor/protocol'
 import type { EntryKey, GroupProtocol } from './inventory.ts'

@@ -57,7 +57,10 @@ export class ServedCheck {
     return { ...this.#found, pending: [...this.#pending] }
   }
 
-  /** `isOwnCopy` is true if the cluster just started from this node's copy of the metadata. Others may be older. */
+  /**
+   * `isOwnCopy` is true if the cluster just started from this node's copy of the metadata. If it started from another
+   * node's copy, this node's copy may be out of date.
+   */
   checkMetadata({ isOwnCopy }: { readonly isOwnCopy: boolean }): void {
     if (!this.#pending.has(PENDING_METADATA)) return
     const { served, mismatches } = compareMetadata(this.#inventory, this.#cluster.image)
@@ -65,7 +68,7 @@ export class ServedCheck {
     this.#finish(PENDING_METADATA, { served, ...finding })
   }
 
-  /** Checks the pending logs whose leaders respond. Call this repeatedly until no log is pending. */
+  /** Checks each pending log whose leader responds. Call this repeatedly until no log is pending. */
   async checkLogs(): Promise<void> {
     const logs = this.#inventory.logs.filter((log) => this.#pending.has(logName(log)))
     for (const [leader, led] of groupBy(logs, (log) => this.#partitionOf(log)?.leader)) {

@@ -43,7 +43,7 @@ export interface Build {
   readonly check: () => Promise<void>
 }
 
-/** The directories become valid once the last marker is durable, and are removed if the build fails. */
+/** Builds the directories, and removes them on failure. They become valid once the last marker is durable. */
 export async function buildDirectories(build: Build): Promise<void> {
   const targets = build.dirs.map(({ path }) => gregorDirectoryOf(path))
   const created = targets.filter((target) => !existsSync(target))
@@ -86,7 +86,7 @@ async function fillDirectories(build: Build): Promise<void> {
     await writeMarker(path, { origin, borrowed: borrowed[index]! })
 }
 
-/** Compares the built logs with the logs found in Kafka's directory, rather than with the plan derived from them. */
+/** Compares the built logs directly with the logs in Kafka's directory, not with the migration plan. */
 async function verifyLogs({ path, target, logs }: DirPlan): Promise<void> {
   const segmentsOf = ({ files }: FoundLog): string =>
     [...files].filter(([name, bytes]) => name.endsWith(LOG_SUFFIX) && bytes > 0).join()
@@ -132,7 +132,7 @@ async function fillDirectory(dir: DirPlan, { nodeId, clusterId, origin, random }
   return borrowed
 }
 
-/** Rejects only after all writes have finished, so that everything can be cleaned up. */
+/** Waits for all writes to finish before rejecting, so that the caller can clean up every file. */
 async function fillLogs({ path, logs }: DirPlan): Promise<BorrowedSegment[]> {
   const borrowed: BorrowedSegment[] = []
   let failure: Error | undefined

@@ -3,8 +3,8 @@ import { dirname, join, resolve } from 'node:path'
 import { siblingDirectory, nestedDirectory } from '../marker.ts'
 
 /**
- * Returns the Gregor directory for a Kafka directory: the existing one, or otherwise the one to create. A sibling of a
- * volume root would be on a different disk, and in a container it would be lost with the container.
+ * Returns the path of the Gregor directory for a Kafka directory, whether or not it exists yet. It is not placed next
+ * to a volume root, because it would then be on a different disk, or be lost along with the container.
  */
 export function gregorDirectoryOf(kafkaDirectory: string): string {
   const [inside, beside] = [nestedDirectory(kafkaDirectory), siblingDirectory(kafkaDirectory)]

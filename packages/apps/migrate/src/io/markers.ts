@@ -15,15 +15,15 @@ export function readMarker(directory: string): Marker | undefined {
   }
 }
 
-/** Whether this directory's node has joined a Gregor cluster, which may have accepted records since. */
+/** Whether this directory's node has joined a Gregor cluster. If so, the cluster may have accepted new records. */
 export function hasRun(directory: string): boolean {
   const path = join(directory, 'meta.properties')
   return existsSync(path) && readFileSync(path, 'utf8').includes('gregor.quorum.member=true')
 }
 
 /**
- * Whether a log directory is known never to have been used by Kafka. Gregor uses such a directory directly, because a
- * sibling of a new disk's root would fill up a different disk.
+ * Whether it is certain that Kafka never used this log directory. Gregor uses such a directory directly, because a
+ * directory next to a new disk's mount point would fill up a different disk.
  */
 export function isAddedLater(directory: string): boolean {
   if (existsSync(gregorDirectoryOf(directory))) return false

@@ -36,7 +36,7 @@ import { readBytes, retryIfDeleted, scanFile } from './scan-file.ts'
 export const CONCURRENT_LOGS = 16
 const leftoverName = /\.[\w-]+-(?:delete|stray|future)$/
 
-/** Reads the file names, sizes and small files of a log directory, and a few bytes of each segment. */
+/** Reads a log directory's file names and sizes, the contents of its small files, and a few bytes of each segment. */
 export async function readLogDir(path: string, state: KafkaState): Promise<FoundDir> {
   const entries = await readdir(path, { withFileTypes: true })
   const names = entries
@@ -60,7 +60,7 @@ export async function readLogDir(path: string, state: KafkaState): Promise<Found
       name,
       ...place,
       ...log,
-      // The plan of a dry run assumes that Kafka will shut down cleanly.
+      // A dry run plans on the assumption that Kafka will shut down cleanly.
       ...(state === 'running' && { endOffset: highWatermark }),
       recoveryPoint: recoveryPoints!.get(name) ?? 0,
       highWatermark,
@@ -119,7 +119,7 @@ function withoutOpenIndexes(files: FoundLog['files'], activeBase: number): Found
   return new Map([...files].filter(([name]) => !open.includes(name)))
 }
 
-/** The message format never gets older within a log, so checking the first batch of a segment is enough. */
+/** Within a log, the message format is never downgraded, so checking a segment's first batch is enough. */
 async function formatOf(path: string): Promise<number> {
   const header = await readBytes(path, 0, BATCH_HEADER_BYTES)
   // A preallocated segment starts with zeros.

@@ -98,9 +98,9 @@ async function clusterOf(directory: string, { nodeId }: KafkaNode): Promise<stri
 const marginMs = (fileBytes: number): number => 1_000 + fileBytes / 1_000
 
 /**
- * Distinguishes a killed Kafka, whose files contain every acknowledged record, from a copy taken while Kafka was
- * running, which misses later records. The contents look the same, but copied files were created after their last
- * record, or are hard links.
+ * Distinguishes the original files of a killed Kafka from a copy taken while Kafka was running. The originals contain
+ * every acknowledged record, but a copy is missing later records. The contents look the same, so a copy is recognized
+ * by its files: they are hard links, or were created after their last record.
  */
 async function isOriginal({ lastWrite }: KafkaMetadata): Promise<boolean> {
   if (lastWrite === undefined) return false
@@ -125,7 +125,7 @@ async function checkKilled(
   )
 }
 
-/** `cleanEpochs` holds each log directory's broker epoch at shutdown (KIP-966), or undefined if it was unclean. */
+/** `cleanEpochs` holds the broker epoch of each log directory's clean shutdown (KIP-966), or undefined if none. */
 function lastRun(
   { nodeId }: KafkaNode,
   { image }: KafkaMetadata,

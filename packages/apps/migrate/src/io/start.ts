@@ -1,5 +1,5 @@
-// Handles directories from Apache Kafka at node startup. A broker loads only this module of the package, and its
-// imports.
+// Handles migrated Kafka directories at node startup. A broker loads only this module and its imports, not the rest of
+// the package.
 import { existsSync } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -18,13 +18,14 @@ interface Directories {
 
 const isBuilt = (directory: string): boolean => existsSync(join(directory, MARKER_FILE))
 
-/** Returns the settings that redirect Kafka's config file to Gregor's directories. Empty if not migrated. */
+/** Returns the settings that override Kafka's config file to use Gregor's directories. Empty if not migrated. */
 export function settingsAfterMigration(
   config: Directories & { readonly cordonedDirs: readonly string[]; readonly hasVoters: boolean }
 ): Map<string, string> {
   const { logDirs, metadataDir, cordonedDirs, hasVoters } = config
   const isBeside = (directory: string): boolean => !isBuilt(directory) && isBuilt(gregorDirectoryOf(directory))
-  // This also redirects a log directory whose Gregor directory is lost, because Gregor must never write into Kafka's.
+  // Redirect a log directory even if its Gregor directory is missing, because Gregor must never write to Kafka's
+  // directories.
   const areAll = isBeside(metadataDir)
   const moved = (directory: string): string =>
     isBeside(directory) || (areAll && !isBuilt(directory) && !isAddedLater(directory))
@@ -43,7 +44,10 @@ export function settingsAfterMigration(
   return settings
 }
 
-/** Throws before any write if the directories belong to Apache Kafka, whose records would otherwise appear lost. */
+/**
+ * Throws if the directories belong to Apache Kafka, before anything is written. Otherwise Kafka's records would appear
+ * to be lost.
+ */
 export function rejectKafkaDirectory({ logDirs, metadataDir }: Directories): void {
   // A Gregor topic could have the same name as Kafka's metadata log.
   if (existsSync(join(metadataDir, 'metadata'))) return
@@ -60,7 +64,7 @@ export interface MigratedNode {
   readonly metadata: (NonNullable<Origin['position']> & { read(): Promise<Buffer> }) | undefined
 }
 
-/** Checks and prepares locked directories that `gregor migrate` built. Returns undefined for any others. */
+/** Checks and prepares the locked directories if `gregor migrate` built them. Otherwise returns undefined. */
 export async function openMigrated(
   { logDirs, metadataDir }: Directories,
   logger: Logger

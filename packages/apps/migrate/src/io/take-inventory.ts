@@ -17,10 +17,10 @@ import type { FoundNode } from './read-node.ts'
 import { retryIfDeleted, scanFile } from './scan-file.ts'
 
 const STREAMS_TYPES = { first: 17, last: 23 }
-/** Kafka 4.0's caches of topic metadata, which later versions ignore too. */
+/** Record types in which Kafka 4.0 cached topic metadata. Later Kafka versions ignore them too. */
 const OBSOLETE_TYPES = new Set([4, 9])
 
-/** Any record that the coordinators could not read or find blocks the migration. */
+/** The migration is blocked if the coordinators would be unable to read or find any of the records. */
 export async function takeInventory(
   found: FoundNode,
   options: { readonly nodeId: number; readonly imported: MetadataImage; readonly findings: Findings }
@@ -40,7 +40,7 @@ export async function takeInventory(
       findings.obstacle(`${read.damage}. Restore the file, or let Kafka copy this replica from another broker`)
     }
     for (const record of read.skipped) skipped.push({ ...record, log })
-    // After partitions were added to an internal topic, Kafka looks for older keys in the wrong partition.
+    // If partitions were added to an internal topic, Kafka looks for older keys in the wrong partition.
     const byPlace = groupBy(read.entries, ({ owner }) => kafkaPartitionOf(owner, partitions.length) === partition)
     for (const { owner } of byPlace.get(false) ?? []) stranded.push(owner)
     const { endOffset } = read
@@ -142,7 +142,7 @@ function reportSkipped(records: readonly (SkippedRecord & { readonly log: FoundL
   }
 }
 
-/** Detects, before the downtime, any metadata problem that would fail the check on first start. */
+/** Detects metadata problems that would fail the first-start check, so that they are found before the downtime. */
 function checkImported(inventory: Inventory, imported: MetadataImage, findings: Findings): void {
   const misplaced = inventory.logs.flatMap((log) =>
     [...new Set(log.entries.map(({ owner }) => owner))]

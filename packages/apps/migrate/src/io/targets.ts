@@ -16,9 +16,9 @@ export const isIgnorableEntry = (name: string): boolean =>
   name === 'lost+found' || name.startsWith('.lock') || name === `${MARKER_FILE}.tmp`
 
 /**
- * The state left by earlier attempts. 'built' and 'in use' need no further work. 'outdated' and 'unfinished'
- * directories contain no records of their own and are rebuilt, as are 'unchecked' ones, which an earlier release built
- * without a check.
+ * The state left by earlier attempts. 'built' and 'in use' need no further work. 'outdated', 'unfinished' and
+ * 'unchecked' directories are rebuilt, because they contain no records of their own. 'unchecked' means that an earlier
+ * release built them without a check.
  */
 export type EarlierAttempt = 'none' | 'unfinished' | 'outdated' | 'unchecked' | 'built' | 'in use'
 
@@ -53,8 +53,8 @@ function nearestDirectory(kafkaDirectory: string): string {
 }
 
 /**
- * Checks that the Gregor directory can be created, and whether files can be hard-linked into it. Two mounts of one file
- * system can be detected only by attempting a link, which a dry run does not do.
+ * Checks that the Gregor directory can be created, and returns whether files can be hard-linked into it. A dry run does
+ * not attempt a link, so it cannot detect that the directories are on two mounts of the same file system.
  */
 export async function canLinkFrom(
   kafkaDirectory: string,
@@ -76,7 +76,7 @@ export async function canLinkFrom(
   return isLinked
 }
 
-/** Minimum space for a file or directory, and the extra space that a broker needs to start. */
+/** The minimum space that a file or directory occupies, and the extra space that a broker needs to start. */
 const BLOCK_BYTES = 4096
 const START_BYTES = 16 * 1024 * 1024
 

@@ -11,7 +11,7 @@ const nothing: Apply = () => {}
 /** ZooKeeper migration states in which the cluster still depends on ZooKeeper (KIP-866). */
 const zooKeeperStates = [1, 2]
 
-/** Kafka's metadata record types by API key, each with its newest version in Kafka 4.4 and its handler. */
+/** Maps the API key of each Kafka metadata record type to its newest version (as of Kafka 4.4) and its handler. */
 const recordTypes: Readonly<Record<number, readonly [versionMax: number, apply: Apply]>> = {
   0: [4, registerBroker],
   1: [0, (image, reader) => image.brokers.delete(reader.int32())],

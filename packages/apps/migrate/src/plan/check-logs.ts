@@ -7,7 +7,7 @@ import { restartKafka } from '../refusal.ts'
 import type { FoundDir, FoundLog } from './found.ts'
 import { completeReplicas } from './import-partition.ts'
 
-/** Checks that a broker's logs match the metadata, because the cluster elects these replicas without checking. */
+/** Checks that a broker's logs match the metadata, because the cluster elects these replicas without verifying them. */
 export function checkLogs(image: KafkaImage, nodeId: number, dirs: readonly FoundDir[], findings: Findings): void {
   const logs = dirs.flatMap((dir) => dir.logs)
   const byName = groupBy(logs, ({ name }) => name)
@@ -79,14 +79,20 @@ function trustedReplicas({ topics }: KafkaImage, nodeId: number): string[] {
   )
 }
 
-/** A broker acts only on metadata that is in its log, and renames the directories of deleted topics immediately. */
+/**
+ * Whether the log is newer than the metadata. That should be impossible, because a broker acts only on metadata in its
+ * own metadata log, and renames the directories of deleted topics immediately.
+ */
 function isAheadOf({ topics }: KafkaImage, { topicId, partition, leaderEpoch, files }: FoundLog): boolean {
   const state = topicId === undefined ? undefined : topics.get(topicId)?.partitions[partition]
   if (state !== undefined) return leaderEpoch > state.leaderEpoch
   return [...files].some(([name, bytes]) => name.endsWith(LOG_SUFFIX) && bytes > 0)
 }
 
-/** Kafka first deletes the old segment with the same name. While that file exists, the old segments are complete. */
+/**
+ * In a swap, Kafka first deletes the old segment that has the new segment's name. As long as that file exists, none of
+ * the old segments is missing.
+ */
 function isHalfSwapped({ files }: FoundLog): boolean {
   return [...files.keys()].some((name) => name.endsWith(SWAP_SUFFIX) && !files.has(name.slice(0, -SWAP_SUFFIX.length)))
 }

@@ -6,13 +6,15 @@ export interface FoundLog {
   readonly name: string
   readonly topic: string
   readonly partition: number
-  /** Undefined if Kafka has not written the id yet. It does so before the first record. */
+  /** Undefined if Kafka has not written the id yet. Kafka writes the id before the first record. */
   readonly topicId: string | undefined
   /** File sizes by file name, sorted by name. */
   readonly files: ReadonlyMap<string, number>
   /** The last leader epoch in the log, or -1 if there is none. */
   readonly leaderEpoch: number
-  /** Undefined if Kafka was killed, because the last segment may be torn. The high watermark if Kafka is running. */
+  /**
+   * Undefined if Kafka was killed, because the last segment may be torn. While Kafka runs, this is the high watermark.
+   */
   readonly endOffset: number | undefined
   /** The oldest message format in any segment of the log. */
   readonly magic: number

@@ -20,7 +20,7 @@ import { configKey, type KafkaConfigs, type KafkaImage } from '../kafka/kafka-im
 import { siblingDirectory, nestedDirectory } from '../marker.ts'
 import type { KafkaNode } from '../node.ts'
 
-/** The node that converts the metadata. Its broker settings bound the allowed values of group configs. */
+/** The node that converts the metadata. Its broker settings limit the values that group configs may have. */
 export interface ImportingNode extends Pick<KafkaNode, 'nodeId' | 'values'> {
   /** The keys that the node's config file sets explicitly. */
   readonly explicit: ReadonlyMap<string, string>
@@ -109,7 +109,10 @@ function classifyConfig(
   return { type: 'obstacle', why: `is not valid in Gregor (${checked.error.message}). Change it in Kafka` }
 }
 
-/** Only a broker knows which of its log directories are volume roots, so other brokers' lists get both paths. */
+/**
+ * Only a broker itself knows which of its log directories are volume roots. For other brokers, each directory is
+ * therefore mapped to both possible paths.
+ */
 function movedDirs(list: string, broker: string, { nodeId, targets }: ImportingNode): string {
   const moved = (dir: string): string | string[] =>
     (broker === String(nodeId) ? targets.get(dir) : undefined) ?? [siblingDirectory(dir), nestedDirectory(dir)]

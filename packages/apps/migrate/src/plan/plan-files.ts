@@ -37,16 +37,16 @@ const COPIED_BYTES_MAX = 256 * 1024 * 1024
 const indexSuffixes = [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX]
 
 /**
- * Decides whether each file is linked, copied or skipped. Gregor copies a linked file before modifying it. Kafka does
- * not, so a file is linked only if Kafka would not modify its bytes after a rollback.
+ * Decides whether each file is linked, copied or skipped. Gregor copies a linked file before modifying it, but Kafka
+ * modifies files in place. A file is therefore linked only if Kafka would leave its bytes unchanged after a rollback.
  */
 export function planFiles(
   image: KafkaImage,
   dirs: readonly (FoundDir & Pick<DirPlan, 'target' | 'canLink'>)[]
 ): DirPlan[] {
   const settledOffset = ({ topicId, partition, highWatermark, recoveryPoint, endOffset }: FoundLog): number => {
-    // Kafka truncates a follower above the high watermark, and after a kill it rebuilds indexes starting at the
-    // recovery point.
+    // Kafka may truncate a follower's log to the high watermark. After being killed, it also rebuilds the indexes from
+    // the recovery point onward.
     const isAlone = image.topics.get(topicId!)?.partitions[partition]?.replicas.length === 1
     return Math.min(isAlone ? Infinity : highWatermark, endOffset ?? recoveryPoint)
   }
@@ -87,7 +87,7 @@ function planLog(
   const segments = bases.flatMap((base, index) => {
     const next = bases[index + 1] ?? Infinity
     const how = next <= linksUpTo ? 'link' : 'copy'
-    // After a kill, these indexes end with megabytes of zeros. Gregor rebuilds them when it recovers the segment.
+    // If Kafka was killed, these indexes end with megabytes of zeros. Gregor rebuilds them during segment recovery.
     const hasIndexes = log.endOffset !== undefined || next <= log.recoveryPoint
     return [
       ...file(offsetFileName(base, LOG_SUFFIX), next === Infinity && borrows ? 'link' : how),

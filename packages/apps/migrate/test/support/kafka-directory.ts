@@ -46,7 +46,7 @@ const noProducers = Buffer.from('000148674bc700000000', 'hex')
 const control = (baseOffset: number, type: number, value: Buffer): Buffer =>
   buildRecordBatch({ baseOffset, control: true, records: [{ key: Buffer.from([0, 0, 0, type]), value, timestamp: 0 }] })
 
-/** Writes a log directory in the state that Apache Kafka leaves it in. */
+/** Writes a log directory as Apache Kafka would leave it. */
 export async function writeKafkaDirectory(dir: string, spec: DirectorySpec): Promise<void> {
   const { nodeId = 1, logs = {}, ended = { brokerEpoch: 10 + nodeId } } = spec
   await mkdir(dir, { recursive: true })
@@ -78,7 +78,7 @@ async function writeMetadata(
     const batches = [...(voters ? [control(0, 6, voters)] : []), ...records, control(0, 4, Buffer.alloc(3))]
     await writeFile(join(directory, offsetFileName(start, '-0000000001.checkpoint')), batches)
   }
-  // The last record of a killed Kafka is newer than the file that contains it.
+  // If Kafka was killed, its last record is newer than the creation time of the file.
   const timestamp = Date.now() + (ended === 'killed' ? 600_000 : 0)
   const batches = metadata!.map((value, index) =>
     batchOf(start + index, value, { leaderEpoch: quorumEpoch, timestamp })

@@ -7,11 +7,11 @@ import type { Now } from './now.ts'
 import type { ShareState } from './share-state.ts'
 
 export interface Delivered {
-  /** Runs of complete batches. Each batch contains acquired records, and the client skips the other records. */
+  /** Runs of consecutive complete batches. Each batch contains some acquired records, and the client skips the rest. */
   readonly batches: Buffer[]
   readonly acquired: AcquiredRange[]
   bytes: number
-  /** Resolves with whether the deliveries were saved. Set only if they need to be saved. */
+  /** Set only if the deliveries need to be saved. Resolves with whether the save succeeded. */
   saved?: Promise<boolean>
   /** The last offset of the last batch, or -1 if there are no batches. */
   lastOffset: number
@@ -32,7 +32,7 @@ export function stallOf(state: ShareState, isLowOnMemory: boolean): SharePartiti
   return isLowOnMemory && window.open.size > rules.config['share.partition.max.record.locks'] ? 'memory' : undefined
 }
 
-/** Returns the offset that a fetch should read from, or undefined if it would get nothing. */
+/** Returns the offset that a fetch should read from, or undefined if the fetch would get nothing. */
 export function fetchOffsetOf(state: ShareState, endOffset: number, isLowOnMemory: boolean): number | undefined {
   if (state.locksLeft <= 0) return undefined
   const offset = state.window.available.first?.firstOffset

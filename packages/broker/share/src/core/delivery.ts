@@ -18,7 +18,7 @@ export class Delivery {
   readonly holder: Holder
   #limits: DeliveryLimits
   #records = 0
-  /** The delivery count of the acquired records, if they are on a late attempt and delivered in small groups. */
+  /** The delivery count of the acquired records. Set only for late attempts, which are delivered in small groups. */
   #suspectCount: number | undefined
 
   constructor(holder: Holder, limits: DeliveryLimits) {
@@ -40,8 +40,9 @@ export class Delivery {
   }
 
   /**
-   * Returns how many records of a range the delivery can take, whether or not it has already started on the batch.
-   * Records that are limited to `perAttempt` at a time are never mixed with other records.
+   * Returns how many records of a range this delivery can take. The result does not depend on whether the delivery
+   * already has records from the same batch. Records that are limited to `perAttempt` at a time are never mixed with
+   * other records.
    */
   capacityFor({ deliveryCount }: AcquiredRange, perAttempt: number): number {
     if (perAttempt < Infinity && this.#records === 0) {
@@ -53,7 +54,7 @@ export class Delivery {
     return this.#limits.isExact ? this.recordsLeft : Infinity
   }
 
-  /** Counts a range and adds it to its partition's acquired ranges. */
+  /** Adds a range to the delivery's record count and to the partition's acquired ranges. */
   take({ firstOffset, lastOffset, deliveryCount }: AcquiredRange, acquired: AcquiredRange[]): void {
     this.#records += lastOffset - firstOffset + 1
     const before = acquired.at(-1)

@@ -2,8 +2,8 @@
 const REVERSED_EVERY = 10
 
 /**
- * Returns the order in which the `turn`th fetch of a session visits its partitions. Each fetch starts with a different
- * partition, for fairness. Topics in `priority` come first, in that order.
+ * Returns the order in which a session's fetch number `turn` visits its partitions. For fairness, each fetch starts
+ * with a different partition. Topics listed in `priority` come first, in the listed order.
  */
 export function fetchOrder<Partition extends { readonly topic: string }>(
   partitions: readonly Partition[],
@@ -18,7 +18,8 @@ export function fetchOrder<Partition extends { readonly topic: string }>(
   )
   if (turn % REVERSED_EVERY !== REVERSED_EVERY - 1)
     return ranks.flatMap((rank) => rotate(rank, turn - Math.floor(turn / REVERSED_EVERY)))
-  // The lower priorities take turns, or the middle ones would starve between a busy highest and a busy lowest.
+  // The lower-priority topics take turns going first. Otherwise the topics in the middle would starve whenever the
+  // highest and lowest are both busy.
   const round = Math.floor(turn / REVERSED_EVERY)
   const [first = [], ...lesser] = ranks.filter((rank) => rank.length > 0)
   const visits = Math.floor(round / Math.max(1, lesser.length))

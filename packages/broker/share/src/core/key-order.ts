@@ -1,8 +1,9 @@
 import type { RecordRange } from './record-range.ts'
 
 /**
- * The incomplete records of each key, oldest first. Ordering is per key, not per member, so members that join or leave
- * block nothing. Each key's records form a ring: the map points to the newest record, whose `nextOfKey` is the oldest.
+ * The incomplete records of each key, oldest first. Ordering is per key rather than per member, so nothing is blocked
+ * when members join or leave. Each key's records form a ring: the map points to the newest record, whose `nextOfKey` is
+ * the oldest.
  */
 export class KeyOrder {
   readonly #newest = new Map<number, RecordRange>()
@@ -23,7 +24,7 @@ export class KeyOrder {
     this.#newest.set(key, range)
   }
 
-  /** Removes a record and returns the key's next record to deliver. This is fast for the oldest records. */
+  /** Removes a record and returns the next record to deliver for its key. Removing the oldest records is fast. */
   remove(range: RecordRange): RecordRange | undefined {
     const { key } = range
     if (key === undefined) return undefined

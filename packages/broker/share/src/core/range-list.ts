@@ -1,6 +1,6 @@
 import type { RecordRange } from './record-range.ts'
 
-/** A change moves at most this many entries, however long the list is. */
+/** Inserting or deleting a range moves at most this many entries, no matter how long the list is. */
 const CHUNK_MAX = 256
 
 /** Non-overlapping ranges, sorted by offset. */

@@ -1,11 +1,11 @@
 import { DeliveryState, type StateBatch } from '@gregor/coordinator'
 import { sizeOf } from './record-range.ts'
 
-/** How far this leader has read, and the state that previous leaders saved for the records after that. */
+/** Tracks how far this leader has read, and the state that previous leaders saved for the unread records. */
 export class ReadPosition {
   /** The first offset that has not been read and may still need delivery. */
   #offset = -1
-  /** In reverse order, so the next batch is last. No batch ends below the current offset. */
+  /** Stored in reverse order, so the next batch is the last element. No batch ends below the current offset. */
   readonly #saved: StateBatch[]
   #settledRecords = 0
 

@@ -2,11 +2,11 @@ import type { Holder } from '../reports.ts'
 
 /**
  * - available: the next fetch may acquire the record
- * - acquired: a member holds its lock
- * - saving: its last delivery has ended, and it is frozen until that is saved
- * - scheduled, backoff: it is waiting for its `deliver-at` time, or for its next attempt
- * - blocked: it is waiting for an earlier record with the same key
- * - archiving: it is waiting to be written to the dead-letter topic
+ * - acquired: a member holds the record's lock
+ * - saving: a delivery has ended, and the record is frozen until the outcome is saved
+ * - scheduled, backoff: the record is waiting for its `deliver-at` time, or for its next attempt
+ * - blocked: the record is waiting for an earlier record with the same key
+ * - archiving: the record is waiting to be written to the dead-letter topic
  */
 export type RangeState =
   | 'available'
@@ -47,7 +47,9 @@ export class RecordRange implements OffsetRange {
   expiresWallMs: number | undefined = undefined
   /** For a scheduled record, the time from which retention measures its age. */
   writtenWallMs: number | undefined = undefined
-  /** The hash of the record's key, while the record is in that key's queue. Such a range has exactly one record. */
+  /**
+   * The hash of the record's key. Set only while the record is in that key's queue, and then the range has one record.
+   */
   key: number | undefined = undefined
   nextOfKey: RecordRange | undefined = undefined
 

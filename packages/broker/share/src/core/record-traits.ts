@@ -26,7 +26,7 @@ export interface Wanted {
 }
 
 export interface Inspection {
-  /** The traits in record order, or 'plain' if no record has any. */
+  /** The traits of each record in order, or 'plain' if none of the records has any traits. */
   readonly traits: readonly RecordTraits[] | 'plain' | 'unreadable'
   /** The number of bytes inspected, as a measure of the work done. */
   readonly bytes: number
@@ -37,7 +37,10 @@ export const UNPACKED_BYTES_MAX = 32 * 1024 * 1024
 
 const DELIVER_AT = Buffer.from('deliver-at')
 const EXPIRES_AT = Buffer.from('expires-at')
-/** Marks a dead letter. Its time headers are ignored, because they are copies and may have caused the failure. */
+/**
+ * This header identifies a dead letter. A dead letter's time headers are ignored, because they were copied from the
+ * original record and may be the reason that it failed.
+ */
 const DEAD_LETTER_OFFSET = Buffer.from('__dlq.errors.offset')
 
 /**

@@ -5,8 +5,8 @@ import { RangeList } from './range-list.ts'
 import { type OffsetRange, type RangeState, RecordRange, sizeOf } from './record-range.ts'
 
 /**
- * The in-flight records of a share partition (read by the leader but not yet complete), and what each is waiting for.
- * Completed records take no space, so a slow record does not block later ones.
+ * Tracks a share partition's in-flight records and what each one is waiting for. A record is in flight from when the
+ * leader reads it until it is complete. Completed records take no space, so a slow record does not block later ones.
  */
 export class RecordWindow {
   readonly open = new RangeList()
@@ -49,7 +49,7 @@ export class RecordWindow {
     else this.counts[state] += sizeOf(range)
   }
 
-  /** Called when a range no longer has to wait for a time. */
+  /** Makes a range available once its delay is over, unless an earlier record with the same key blocks it. */
   offer(range: RecordRange): void {
     const isBlocked = range.key !== undefined && this.keys.oldest(range.key) !== range
     this.move(range, isBlocked ? 'blocked' : 'available')
@@ -61,7 +61,7 @@ export class RecordWindow {
     if (next?.state === 'blocked') this.move(next, 'available')
   }
 
-  /** Offers up to `rangesMax` ranges that are due. */
+  /** Calls `offer` for up to `rangesMax` ranges that are due. */
   offerDue(now: Now, rangesMax: number): void {
     for (let left = rangesMax; left > 0; left--) {
       const range = this.scheduled.takeDue(now.wallMs) ?? this.backoff.takeDue(now.monotonicMs)
@@ -70,7 +70,7 @@ export class RecordWindow {
     }
   }
 
-  /** Splits off the part of a range within `bounds`. The range must not be waiting for a time or a save. */
+  /** Splits off the part of a range that lies within `bounds`. The range must not be delayed or waiting to be saved. */
   carve(range: RecordRange, bounds: OffsetRange): RecordRange {
     const part = range.firstOffset < bounds.firstOffset ? this.#split(range, bounds.firstOffset) : range
     if (part.lastOffset > bounds.lastOffset) this.#split(part, bounds.lastOffset + 1)

@@ -1,11 +1,12 @@
 import type { RecordRange } from './record-range.ts'
 
-/** A record is abandoned this long before retention could delete it, capped at half the retention time. */
+/** How long before its possible deletion by retention a record is abandoned. Capped at half the retention time. */
 const MARGIN_MS = 3_600_000
 
 /**
- * Finds scheduled records that retention would delete before they are due. They are abandoned as late as is safe,
- * because an operator may still raise the retention, but early enough to copy them into their dead letters.
+ * Finds scheduled records that retention would delete before they are due. Such records are abandoned as late as
+ * possible, because an operator may still raise the retention. The margin leaves just enough time to copy them into
+ * their dead letters.
  */
 export class RetentionWatch {
   #retentionMs = Infinity
@@ -17,12 +18,12 @@ export class RetentionWatch {
     this.#retentionMs = retentionMs
   }
 
-  /** Returns whether a record must be abandoned now. If not, records when that will be. */
+  /** Returns whether a record must be abandoned now. If it must be abandoned later, schedules a check for that time. */
   isLost({ writtenWallMs }: RecordRange, dueWallMs: number, nowWallMs: number): boolean {
     const deletedWallMs = writtenWallMs! + this.#retentionMs
     if (dueWallMs <= deletedWallMs) return false
     const marginMs = Math.min(MARGIN_MS, this.#retentionMs / 2)
-    // Include records that would follow soon, because each check scans all scheduled records.
+    // Also abandon records whose turn would come soon, because each check scans all scheduled records.
     if (deletedWallMs - 1.5 * marginMs <= nowWallMs) return true
     this.nextWallMs = Math.min(this.nextWallMs, deletedWallMs - marginMs)
     return false

@@ -2,7 +2,7 @@ import type { ShareGroupConfig } from '@gregor/config'
 import { type RecordRange, sizeOf } from './record-range.ts'
 
 const JITTER = 0.2
-/** The fractional parts of its multiples are evenly distributed between 0 and 1. */
+/** The fractional parts of this number's multiples are evenly distributed between 0 and 1. */
 const GOLDEN_RATIO = 0.618_033_988_749_895
 
 /** The jitter depends on the offset, so that records that failed together are retried at different times. */
@@ -18,8 +18,8 @@ export function backoffMs({ firstOffset, deliveryCount }: RecordRange, config: S
 
 /**
  * Returns the maximum number of records to deliver together with this range. A record that crashes its consumer must
- * not use up the attempts of the records delivered with it. So from half the delivery limit on, each attempt has half
- * as many records, and the last attempt has only one.
+ * not use up the attempts of the records delivered with it. Once half the delivery limit is reached, each attempt
+ * therefore has half as many records as the previous one, and the last attempt has a single record.
  */
 export function recordsPerAttempt(range: RecordRange, deliveryLimit: number): number {
   if (range.deliveryCount < Math.max(2, Math.ceil(deliveryLimit / 2))) return Infinity

@@ -31,22 +31,22 @@ export interface Save {
   readonly state: Omit<StateChange, 'stateEpoch' | 'leaderEpoch'>
 }
 
-/** The limit on ranges offered per step, so that 100,000 ranges becoming due at once do not stall the broker. */
+/** The maximum number of due ranges handled per step, so that 100,000 due at once do not stall the broker. */
 const DUE_RANGES_MAX = 2000
 
-/** Holds the locks that a previous leader may have granted. The saved state does not record their real holders. */
+/** The placeholder owner of locks that a previous leader may have granted. The real owners are not saved. */
 const UNKNOWN_HOLDER: Holder = { memberId: '', clientId: 'a worker of the previous leader', host: 'unknown' }
 
 /**
  * The state of the records of one partition in one share group (KIP-932).
  *
- * Only changes that end a lock are saved, and they are never undone. Anything that follows from such a change waits
- * until it is saved: the next attempt, the next record with the same key, or the dead letter. So a new leader misses at
- * most one delivery of a record.
+ * Only changes that end a lock are saved, and they are never undone. Whatever follows from such a change (the next
+ * attempt, the next record with the same key, or the dead letter) waits until the change is saved. As a result, a new
+ * leader is unaware of at most one delivery of each record.
  *
- * With ordering by key, the start of a delivery is saved too. A new leader keeps such a record locked for one more lock
- * duration. Otherwise the key's next record could be delivered while a worker is still processing this one. The worker
- * takes over the lock by acknowledging or renewing the record.
+ * With ordering by key, the start of a delivery is saved too, and a new leader keeps the record locked for one more
+ * lock duration. Otherwise the key's next record could be delivered while a worker is still processing the previous
+ * one. The worker takes over the lock by acknowledging or renewing the record.
  */
 export class ShareState {
   rules: GroupRules
@@ -60,10 +60,10 @@ export class ShareState {
   #logStartOffset = 0
   /** No lock expires before this time. */
   #lockEndMs = Infinity
-  /** When the locks from previous leaders expire, and the last record that may have such a lock. */
+  /** When the locks inherited from previous leaders expire, and the last offset that may have such a lock. */
   readonly #inherited: { readonly endMs: number; readonly lastOffset: number }
 
-  /** `startOffset` is the saved start offset, or the one that was chosen if none was saved. */
+  /** `startOffset` is the saved start offset, or a newly chosen one if none was saved. */
   constructor(options: {
     readonly saved: Pick<SavedState, 'startOffset' | 'stateBatches'>
     readonly startOffset: number
@@ -97,9 +97,7 @@ export class ShareState {
     return this.rules.config['share.partition.max.record.locks'] - this.window.counts.acquired
   }
 
-  // Expires due locks and waits, and drops deleted records. Returns the number of in-flight records dropped.
-
-  /** Expires due locks and waits, and drops records that the log has deleted. Returns how many were dropped. */
+  /** Ends expired locks and delays, and drops deleted records. Returns the number of in-flight records dropped. */
   advance(now: Now, logStartOffset: number): number {
     const deleted = logStartOffset > this.#logStartOffset ? this.#dropBelow(logStartOffset) : 0
     if (now.monotonicMs >= this.#lockEndMs) this.#expireLocks(now)
@@ -113,7 +111,10 @@ export class ShareState {
     return deleted
   }
 
-  /** A deleted scheduled record gets a dead letter without content. Others may number millions and are only counted. */
+  /**
+   * A scheduled record that was deleted gets a dead letter without content. Other deleted records are only counted,
+   * because there may be millions of them.
+   */
   #dropBelow(logStartOffset: number): number {
     const { window, position } = this
     this.#logStartOffset = logStartOffset
@@ -177,7 +178,7 @@ export class ShareState {
     return isUnread && now.monotonicMs < endMs && ordersByKey(this.rules)
   }
 
-  /** Locks a newly read record if a worker may still hold it from a previous leader. Returns whether it was locked. */
+  /** Locks a newly read record if a previous leader's lock on it may still be held. Returns whether it was locked. */
   inheritLock(range: RecordRange, now: Now): boolean {
     const { endMs } = this.#inherited
     const isNext = range.key !== undefined && this.window.keys.oldest(range.key) === range
@@ -327,7 +328,7 @@ export class ShareState {
     return dead
   }
 
-  /** Called once the dead-letter topic has these records, or will never accept them. */
+  /** Called once the dead-letter topic has accepted these records, or has rejected them permanently. */
   archive(offsets: OffsetRange): void {
     for (const range of this.window.archiving.between(offsets.firstOffset, offsets.lastOffset)) {
       const cause = this.#causeOf(range)
@@ -351,7 +352,7 @@ export class ShareState {
     return !this.#unsaved.isEmpty || this.startOffset > this.#savedStartOffset
   }
 
-  /** Returns all unsaved changes. `saved` or `notSaved` must be called before the next call. */
+  /** Returns all unsaved changes. Call `saved` or `notSaved` before calling this again. */
   beginSave(): Save {
     const { startOffset, position, window } = this
     const changes = this.#unsaved

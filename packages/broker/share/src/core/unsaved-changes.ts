@@ -6,7 +6,7 @@ export interface AfterSave {
   readonly next: 'offer' | 'backoff' | 'dead-letter' | 'end-turn'
 }
 
-/** The changes of a share partition that one write saves. */
+/** The changes to a share partition that are saved together in one write. */
 export class UnsavedChanges {
   #batches: StateBatch[] = []
   #afterwards: AfterSave[] = []

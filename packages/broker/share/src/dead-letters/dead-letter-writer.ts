@@ -24,7 +24,7 @@ const LETTERS_MAX = 500
 const NO_COPIES: Copies = { records: new Map(), lastOffset: Infinity }
 
 interface Attempt {
-  /** The ranges that are no longer waiting. */
+  /** The ranges that no longer need to be written. */
   readonly settled: readonly OffsetRange[]
   readonly obstacle: Obstacle | undefined
 }
@@ -95,7 +95,7 @@ export class DeadLetterWriter {
     return outcome(ranges, refusal && obstacleOf(`${target.value.name} is not accepting writes`, refusal))
   }
 
-  /** Packs as many dead letters as the topic accepts in a batch. An oversized one loses its copy of the record. */
+  /** Packs as many dead letters into a batch as the topic accepts. An oversized one is sent without the record copy. */
   #pack(dead: readonly DeadRange[], copies: Copies, target: TopicImage): { batch: Buffer; ranges: OffsetRange[] } {
     const { ports, key, topic } = this.#options
     const bytesMax = ports.deadLetterTopics.configOf(target.name)['max.message.bytes']

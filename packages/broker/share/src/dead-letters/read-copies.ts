@@ -7,13 +7,15 @@ import type { SharePorts } from '../ports.ts'
 import { readLog } from '../read-log.ts'
 import type { Obstacle } from './find-target.ts'
 
-/** The limit for one read and for its decompressed data, unless a single batch is larger. */
+/** The size limit for one read, both before and after decompression. A single batch may exceed it. */
 const BYTES_MAX = 256 * 1024
 const HEADERS_MAX = 10_000
 
 export interface Copies {
   readonly records: ReadonlyMap<number, KafkaRecord>
-  /** Any record up to this offset that has no copy is unavailable, because it was compacted away or is damaged. */
+  /**
+   * Records up to this offset that were not copied are unavailable, because they were compacted away or are damaged.
+   */
   readonly lastOffset: number
 }
 

@@ -23,7 +23,7 @@ export interface Job {
 }
 
 export interface LeaderOptions {
-  /** The group's configs. The group starts at the earliest record unless they say otherwise. */
+  /** The group's configs. By default, the group starts at the earliest record. */
   readonly configs?: Configs
   readonly settings?: Partial<ShareSettings>
   readonly topics?: Readonly<Record<string, number>>

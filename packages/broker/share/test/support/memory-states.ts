@@ -27,7 +27,7 @@ export class MemoryStates implements Pick<ShareStates, 'read' | 'readSummary' | 
   readonly writes: StateChange[] = []
   /** If true, all calls time out. */
   isAway = false
-  /** While this is set, writes are queued in it. */
+  /** While this array is set, writes are queued in it instead of being applied. */
   held: (() => void)[] | undefined
   readonly #states = new Map<string, State>()
 

@@ -12,9 +12,9 @@ export interface Link {
 export type History = Pick<PartitionLog, 'endOffsetForEpoch' | 'nextEpoch' | 'logStartOffset'>
 
 /**
- * Returns the offset up to which an object matches the log, or undefined if the epochs in its footer are needed to
- * decide. After an unclean election the object may contain a divergent history. Two logs match up to the earlier end of
- * their last common epoch (KIP-101).
+ * Returns the offset up to which an object matches the log. Returns undefined if that cannot be determined without the
+ * epochs in the object's footer. After an unclean election, the object may contain a divergent history. Two logs match
+ * up to the point where their last common epoch ends in either log (KIP-101).
  */
 export function agreesUpTo(object: TierObject, log: History, epochs?: LogPrefix['epochs']): number | undefined {
   const endOfEpoch = (epoch: number): number | undefined => {

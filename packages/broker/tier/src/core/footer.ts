@@ -14,7 +14,8 @@ export interface Footer extends Omit<LogPrefix, 'endOffset'> {
   /** Sorted by offset. The first batch always has an entry. */
   readonly index: readonly IndexEntry[]
   /**
-   * All aborted transactions with records here, even if they end in a later object, so one object is enough to read.
+   * All aborted transactions that have records in this object, even if they end in a later one. This lets a reader work
+   * from a single object.
    */
   readonly aborted: readonly AbortedTransaction[]
 }
@@ -27,7 +28,7 @@ const MAGIC = 0x47_52_54_31 // "GRT1" in ASCII.
 /** The magic number, a CRC-32C of the rest, and the counts of index entries, aborted transactions and epochs. */
 const HEAD_BYTES = 20
 
-/** The layout is the header, three tables with rows of int64, and then the producer snapshot. */
+/** The footer consists of a header, three tables of int64 rows, and the producer snapshot. */
 export function encodeFooter({ index, aborted, epochs, producerSnapshot }: Footer): Buffer {
   const numbers = [
     ...index.flatMap((entry) => [entry.position, entry.baseOffset, entry.timestampBeforeMs]),

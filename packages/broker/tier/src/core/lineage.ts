@@ -5,7 +5,7 @@ import type { TierObject } from './object-keys.ts'
 /**
  * - own: uploaded by a leader in this cluster's history
  * - discarded: uploaded after the backup that the cluster was restored from
- * - unknown: the key has no stamp, as with objects from earlier versions, or the record of its term was lost
+ * - unknown: the key has no stamp (as in earlier versions), or the stamp's term is no longer on record
  */
 export type Lineage = 'own' | 'discarded' | 'unknown'
 

@@ -5,9 +5,7 @@ interface PartitionLocation {
   readonly partition: number
 }
 
-/**
- * The uploader's position in the metadata log while it was leader: the controller's term and the last applied index.
- */
+/** The uploading leader's position in the metadata log: the controller's term and the last applied index. */
 export interface Stamp {
   readonly term: string
   readonly index: number
@@ -37,8 +35,8 @@ export const partitionPrefix = ({ topicId, partition }: PartitionLocation): stri
 /** The prefix for small objects with topic metadata. */
 export const topicNotesPrefix = (topicId: string): string => `topics/${topicId}/`
 /**
- * The key of the object that stores the log start offset in decimal. It is written before objects below that offset are
- * deleted, unless the bucket is full.
+ * The key of the object that stores the log start offset as a decimal number. Unless the bucket is full, this object is
+ * written before any objects below the start offset are deleted.
  */
 export const startKey = ({ topicId, partition }: PartitionLocation): string =>
   `${topicNotesPrefix(topicId)}start-${partition}`

@@ -10,9 +10,9 @@ const lastOf = (objects: readonly TierObject[]): TierObject =>
   objects.reduce((best, one) => ((one.lastEpoch - best.lastEpoch || one.endOffset - best.endOffset) > 0 ? one : best))
 
 /**
- * Returns the last object of the last leader. After an unclean election, an earlier leader may have uploaded higher
- * offsets, which are ignored. Objects of unknown lineage may belong to a discarded history, so they can follow one of
- * our own objects only if they continue it exactly.
+ * Returns the last object uploaded by the most recent leader. After an unclean election, an earlier leader may have
+ * uploaded higher offsets, which are ignored. An object of unknown lineage may belong to a discarded history, so it is
+ * accepted after an object of our own lineage only if it is an exact continuation.
  */
 export function newestOf(own: readonly TierObject[], unknown: readonly TierObject[]): TierObject {
   if (own.length === 0) return lastOf(unknown)
@@ -53,9 +53,9 @@ export function gapsOf(chain: readonly Link[]): Gap[] {
 }
 
 /**
- * Returns the configs for a restored topic, adjusted so that retention does not delete anything immediately, and a
- * description of each adjustment. `inherited` contains the current broker defaults, and `oldestAgeMs` is the age of the
- * topic's oldest object.
+ * Returns the configs for a restored topic, and a description of each adjustment made to them. The configs are adjusted
+ * so that retention does not delete anything immediately. `inherited` contains the current broker defaults, and
+ * `oldestAgeMs` is the age of the topic's oldest object.
  */
 export function configsToRestore(
   manifest: TopicManifest,

@@ -32,14 +32,16 @@ export class DamagedBatchError extends Error {
  */
 export class SegmentSurvey {
   readonly index: IndexEntry[] = []
-  /** The position where the part to upload starts, or undefined if that part has no batches. */
+  /** The position of the first batch to upload, or undefined if there is none. */
   startPosition: number | undefined
-  /** The checksum of the part to upload. */
+  /** The checksum of the bytes to upload. */
   crc32c = 0
   maxTimestampMs = -1
   readonly #fromOffset: number
   #position = 0
-  /** The batch being scanned. The upload's checksum reuses the batch's own CRC for `combinedBytes` bytes, if any. */
+  /**
+   * The batch being scanned. `combinedBytes` is how many bytes of the upload checksum come from the batch's own CRC.
+   */
   #batch = { offset: 0, leftBytes: 0, crc: 0, wantedCrc: 0, combinedBytes: 0 }
   #nextOffset: number
 

@@ -31,7 +31,7 @@ export function onlyLocal({ segments, tierEndOffset }: Pick<TwoTiers, 'segments'
     })
 }
 
-/** The log start offset after retention. Records that are in both tiers are counted once (kafka#22661). */
+/** Returns the log start offset after applying retention. Records in both tiers are counted once (kafka#22661). */
 export function retainedFrom(
   log: TwoTiers,
   bounds: { readonly logStartOffset: Offset; readonly highWatermark: Offset }

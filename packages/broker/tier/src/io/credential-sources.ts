@@ -44,7 +44,7 @@ function credentialsOf(fields: Fields): Credentials {
   if (Number.isNaN(expiresMs)) throw new Error('the expiration time cannot be parsed')
   const word = (name: Parameters<Fields>[0]): string => {
     const value = fields(name)
-    // Reject other characters here, because the error for an invalid HTTP header would leak the value.
+    // Reject invalid characters here, because the error for an invalid HTTP header would leak the value.
     if (typeof value === 'string' && /^[!-~]+$/.test(value)) return value
     throw new Error(`${name} is missing, or contains spaces or invalid characters`)
   }
@@ -76,7 +76,7 @@ async function ofWebIdentity(sources: CredentialSources): Promise<Fields> {
     Version: '2011-06-15',
     RoleArn: required(sources, 'AWS_ROLE_ARN'),
     RoleSessionName: environment['AWS_ROLE_SESSION_NAME'] ?? 'gregor',
-    // Kubernetes replaces the file before its token expires.
+    // Kubernetes replaces the file before the token in it expires.
     WebIdentityToken: await readToken(required(sources, 'AWS_WEB_IDENTITY_TOKEN_FILE'))
   })
   const domain = region.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com'

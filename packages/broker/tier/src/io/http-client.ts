@@ -23,9 +23,12 @@ export interface HttpResponse {
   readonly isOverLimit: boolean
 }
 
-/** The error body limit, the least transfer that counts as progress, and the threshold for `Expect: 100-continue`. */
+/**
+ * This size has three uses: the limit for an error body, the minimum transfer that counts as progress, and the body
+ * size above which a request sends `Expect: 100-continue`.
+ */
 const SMALL_BYTES = 64 * 1024
-/** Bodies are written in pieces of this size. Each piece counts as progress, and TLS keeps a copy of it. */
+/** Bodies are written in pieces of this size, because progress is measured per piece and TLS copies each piece. */
 const PIECE_BYTES = 512 * 1024
 /** Some proxies never send "100 Continue". */
 const CONTINUE_WAIT_MS = 1000
@@ -42,12 +45,16 @@ export class HttpClient {
     this.#timeoutMs = timeoutMs
   }
 
-  /** Stops reading the body before it rejects with a BucketError, the abort reason, or the body's own error. */
+  /**
+   * Rejects with a BucketError, the abort reason or the body's own error, but only after it has stopped reading the
+   * body.
+   */
   async send(request: HttpRequest): Promise<HttpResponse> {
     const { method, url, body, signal } = request
     signal.throwIfAborted()
     const headers = { ...request.headers, ...(body && { 'content-length': String(body.sizeBytes) }) }
-    // A store closes the connection when it rejects a request, and its error is lost if the body is still being sent.
+    // A store closes the connection when it rejects a request. If the body is still being sent, the error response is
+    // lost.
     const asks = (body?.sizeBytes ?? 0) > SMALL_BYTES
     const [client, agent] = url.protocol === 'https:' ? [https, this.#secure] : [http, this.#plain]
     const outgoing = client.request(url, {

@@ -59,7 +59,8 @@ class S3Client implements S3Bucket {
     checksum.writeUInt32BE(body.crc32c >>> 0)
     const headers = { 'x-amz-checksum-crc32c': checksum.toString('base64'), ...(ifAbsent && { 'if-none-match': '*' }) }
     const response = await this.#call({ action: 's3:PutObject', method: 'PUT', key, headers, body, signal })
-    // Local segments are deleted after a put, so a server that returns 200 for everything must not pass for a bucket.
+    // Local segments are deleted after a put, so a server that returns 200 for everything must not be mistaken for a
+    // bucket.
     if (response.headers.etag === undefined) throw unexpectedResponse(this.#address, 's3:PutObject', 'no ETag')
   }
 
@@ -90,7 +91,7 @@ class S3Client implements S3Bucket {
   async list(prefix: string, after?: string): ReturnType<Bucket['list']> {
     const action = 's3:ListBucket'
     let token: string | undefined
-    // A versioned bucket returns empty pages where many objects were deleted.
+    // A versioned bucket returns empty pages for key ranges in which many objects were deleted.
     for (let pages = 0; pages < EMPTY_PAGES_MAX; pages++) {
       const query = { 'continuation-token': token, 'list-type': '2', prefix, 'start-after': after }
       const { body } = await this.#call({ action, method: 'GET', key: '', query, bytesMax: RESPONSE_BYTES_MAX })
@@ -147,7 +148,7 @@ class S3Client implements S3Bucket {
     throw error
   }
 
-  /** The body's checksum is signed instead of the body itself, which would need another pass over the data. */
+  /** Signs the body's checksum instead of the body, because signing the body would take another pass over the data. */
   async #sign({ method, headers = {} }: Call, url: URL): Promise<Record<string, string>> {
     const cache = this.#signingKeys
     if (cache.size > 1) cache.clear()

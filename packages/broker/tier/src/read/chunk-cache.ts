@@ -6,11 +6,11 @@ import type { TierObject } from '../core/object-keys.ts'
 import type { TierPorts } from '../ports.ts'
 import { SpareBuffers } from './spare-buffers.ts'
 
-/** The size fetched per request. With smaller chunks, requests would cost more than the storage (aiven#538). */
+/** The number of bytes fetched per request. With smaller chunks, requests would cost more than storage (aiven#538). */
 export const CHUNK_BYTES = 4 * 1024 * 1024
 /** A batch may span two chunks. With a smaller cache, every fetch would need a request to the bucket. */
 const BYTES_MIN = 2 * CHUNK_BYTES
-/** The maximum number of concurrent requests. Each keeps its chunk in memory until it is written to disk. */
+/** The maximum number of concurrent requests. Each request holds a chunk in memory until the chunk is on disk. */
 const FETCHES_MAX = 8
 /** Prefetches get a lower limit, which leaves request slots for chunks that a reader needs immediately. */
 const AHEAD_FETCHES_MAX = 6
@@ -172,7 +172,7 @@ export class ChunkCache {
     await this.#open.use(path, 'create', (file) => file.write([bytes], 0))
   }
 
-  /** Evicts chunks until the cache fits its limit, or all other chunks if the disk is rejecting writes. */
+  /** Evicts chunks until the cache fits its limit. If the disk is rejecting writes, evicts all other chunks. */
   #evictToFit(): void {
     for (const [name, chunk] of this.#chunks) {
       if (this.#bytes <= this.bytesMax && this.#unwritten <= UNWRITTEN_MAX) return

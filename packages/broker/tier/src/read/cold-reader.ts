@@ -20,20 +20,20 @@ export interface ColdReaderOptions {
   readonly onProblem: (error: Error | undefined) => void
 }
 
-/** How many bytes must be cached before a fetch reads. A larger fetch gets more if more is cached. */
+/** How many bytes must be cached before a fetch can read. A fetch that asks for more gets whatever is cached. */
 const READY_BYTES = 1024 * 1024
-/** How many bytes are prefetched for a sequential reader, and from how many objects at most. */
+/** The prefetch limits for a sequential reader: the number of bytes and the number of objects. */
 const AHEAD = { bytes: 4 * CHUNK_BYTES, objects: 5 }
 /** After a failure, nothing is fetched from the bucket for this long, no matter how many consumers are waiting. */
 const FAILURE_PAUSE_MS = 1000
 /** The minimum interval between bucket listings triggered by missing records. */
 const RELIST_MS = 10_000
 /**
- * For this long, a fetch may read data that was loaded for it even if the data has since been evicted. Otherwise an
- * overloaded cache would serve no fetch at all.
+ * How long a fetch may still read data that was loaded for it, even if the data has since been evicted. Without this
+ * grace period, an overloaded cache would never serve any fetch.
  */
 const LOADED_MS = 5000
-/** The maximum number of readers per partition whose offsets are tracked or being loaded at one time. */
+/** The maximum number of readers per partition for which offsets are tracked or loads are in progress. */
 const READERS_MAX = 64
 
 /** Reads the records of a partition that exist only in the bucket. */
@@ -43,7 +43,7 @@ export class ColdReader implements ColdRecords {
   readonly #nextOffsets = new Set<number>()
   /** Loads in progress, by offset. Fetches poll many times a second, and a hung bucket takes minutes to fail. */
   readonly #loading = new Map<number, Promise<void>>()
-  /** The load time of each offset that has not been read since it was loaded. */
+  /** When each offset was loaded. An entry is removed when its offset is read. */
   readonly #loadedMs = new Map<number, number>()
   #pause: Promise<void> | undefined
   #listedMs = -Infinity
@@ -148,14 +148,19 @@ export class ColdReader implements ColdRecords {
     return this.#pause
   }
 
-  /** Another leader may have deleted a missing object, and a different one may hold its records (redpanda#15422). */
+  /**
+   * An object may be missing because another leader deleted it, and its records may be in a different object
+   * (redpanda#15422).
+   */
   async #rest(listsAgain: boolean): Promise<void> {
     await new Promise<void>((resolve) => void this.#options.services.ports.scheduler.after(FAILURE_PAUSE_MS, resolve))
     if (listsAgain) await this.#list().catch(() => {})
     this.#pause = undefined
   }
 
-  /** On damage, retries once from the bucket, in case only the cached copy is corrupt or the object was repaired. */
+  /**
+   * If the data is damaged, fetches it once more, in case only the cached copy is corrupt or the object was repaired.
+   */
   async #readIntact(from: number, options: Parameters<ColdRecords['read']>[1]): Promise<LogRead> {
     const { catalog, services } = this.#options
     try {
@@ -242,7 +247,7 @@ export class ColdReader implements ColdRecords {
   }
 }
 
-/** Returns the range that must be cached before `offset` is read. It includes the entire batch, however large. */
+/** Returns the range that must be cached before `offset` can be read. The range always covers the entire batch. */
 function readyRange({ object: { recordBytes } }: Link, footer: Footer, offset: number): ObjectRange {
   const position = positionBefore(footer, offset)
   const end = Math.max(position + SEEK_BYTES + READY_BYTES, positionAfter(footer, offset) ?? recordBytes)

@@ -9,7 +9,7 @@ import { DamagedRecordsError, isIntact } from './check-batches.ts'
 export interface OpenObject {
   readonly object: TierObject
   readonly footer: Footer
-  /** Reads from the object's batches. Returns fewer bytes at the end of the last batch. */
+  /** Reads bytes from the object's batches. The result is shorter if it reaches the end of the last batch. */
   readonly read: (position: number, length: number) => Promise<Buffer>
 }
 
@@ -46,9 +46,9 @@ function entryAfter({ index }: Footer, offset: number): number {
 }
 
 /**
- * Reads complete, intact batches, starting with the batch that contains the offset or the next one. `nextOffset` is
- * `upTo` when the object has no more batches. The result stops before a damaged batch, and reading that batch throws a
- * DamagedRecordsError.
+ * Reads complete, intact batches, starting with the first batch that ends at or after the offset. `nextOffset` is
+ * `upTo` when the object has no more batches. The result stops before a damaged batch. A read that starts at the
+ * damaged batch throws a DamagedRecordsError.
  */
 export async function readObject(open: OpenObject, wanted: ObjectRead): Promise<LogRead> {
   const { fromOffset, upTo, maxBytes } = wanted
@@ -58,7 +58,7 @@ export async function readObject(open: OpenObject, wanted: ObjectRead): Promise<
   let bytes = await open.read(position, SEEK_BYTES + maxBytes)
   let at = 0
   let expected = entryBefore(open.footer, fromOffset)?.baseOffset
-  // If compaction left a gap here, the batch may be the first one of the next index entry.
+  // If compaction left a gap here, the wanted batch may be the one at the next index entry.
   for (; position + at < object.recordBytes; at += batchBytesOf(bytes, at)) {
     if (at + BATCH_HEADER_BYTES > bytes.length)
       [position, bytes, at] = [position + at, await open.read(position + at, SEEK_BYTES + maxBytes), 0]
@@ -83,7 +83,7 @@ export async function readObject(open: OpenObject, wanted: ObjectRead): Promise<
 
 /**
  * Whether compaction left a gap before `position`. The checksum does not cover a batch's offset and length, so
- * corruption can look like a gap. With a real gap, all batches from the index entry through the batch after the gap are
+ * corruption can look like a gap. A gap is real if every batch from the index entry to the batch after the gap is
  * intact and in order.
  */
 async function isGap({ object, footer, read }: OpenObject, offset: number, position: number): Promise<boolean> {
@@ -103,7 +103,10 @@ async function isGap({ object, footer, read }: OpenObject, offset: number, posit
   return true
 }
 
-/** The first batch is already checked. A batch after a gap is included only if the next one confirms its offsets. */
+/**
+ * The first batch has already been checked. A batch that follows a gap is included only if the batch after it confirms
+ * its offsets.
+ */
 function wholeBatches(
   bytes: Buffer,
   object: TierObject,

@@ -5,8 +5,8 @@ import { topicNotesPrefix } from '../core/object-keys.ts'
 import { readJson, writeJson } from './notes.ts'
 
 /**
- * An object `topics/ID/history-NUMBER-TERM`. It stores the topic's history up to that term, so the topic can be
- * restored without the cluster metadata.
+ * Describes an object named `topics/ID/history-NUMBER-TERM`. The object stores the topic's history up to that term, so
+ * that the topic can be restored without the cluster metadata.
  */
 interface HistoryNote {
   readonly key: string
@@ -28,7 +28,7 @@ async function listNotes(bucket: Bucket, topicId: TopicId): Promise<HistoryNote[
     .sort((left, right) => right.number - left.number)
 }
 
-/** Writes the note for a term unless it exists, and deletes the notes that it supersedes. */
+/** Writes the note for a term if there is none yet, and deletes the older notes that it supersedes. */
 export async function noteHistory(
   bucket: Bucket,
   topicId: TopicId,
@@ -45,7 +45,7 @@ export async function latestHistory(bucket: Bucket, topicId: TopicId): Promise<T
   let latest: { readonly term: string; readonly history: TopicHistory } | undefined
   for (const { key, term } of await listNotes(bucket, topicId)) {
     const history = await readJson<TopicHistory>(bucket, key, isHistory)
-    // A broker with stale metadata may have written its note after the note for a later term.
+    // A broker with stale metadata may have written a note for an old term after the note for a later term.
     if (history !== undefined && (latest === undefined || latest.term in history.terms)) latest = { term, history }
   }
   return latest?.history

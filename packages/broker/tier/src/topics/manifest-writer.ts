@@ -11,7 +11,7 @@ export class ManifestWriter {
   readonly #ports: TopicPorts
   /** The notes that are known to be in the bucket. */
   readonly #written = new Map<TopicId, string>()
-  /** Undefined if unknown, because a previous controller may have written one. */
+  /** Undefined at first, because a previous controller may have written a heartbeat. */
   #hasWrittenHeartbeat: boolean | undefined
 
   constructor(ports: TopicPorts) {

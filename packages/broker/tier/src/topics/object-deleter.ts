@@ -15,7 +15,7 @@ const DELETIONS_MAX = 8
 export class ObjectDeleter {
   readonly #ports: TopicPorts
   readonly #deletions = new Semaphore(DELETIONS_MAX)
-  /** The monotonic time since which every listing of a topic has been empty. */
+  /** For each topic, the monotonic time since which all its listings have been empty. */
   readonly #emptySinceMs = new Map<TopicId, number>()
 
   constructor(ports: TopicPorts) {
@@ -42,7 +42,8 @@ export class ObjectDeleter {
     const keys = (await Promise.all(lists)).flatMap(({ objects }) => objects.map(({ key }) => key))
     if (keys.length === 0 && state !== 'kept') return this.#foundEmpty(topicId, state).then(() => false)
     this.#emptySinceMs.delete(topicId)
-    // Confirm with the controller after listing, in case this node was deposed and the topic restored with new objects.
+    // Confirm with the controller after listing. This node may no longer be the active controller, and the topic may
+    // have been restored with new objects.
     if ((await controller.client.changeTier({ kind: 'empty', topicId })) !== undefined) return false
     // Delete the topic's note first, because a topic with missing objects must not be restored.
     if (keys.includes(noteKey(topicId))) await prefix.bucket.delete(noteKey(topicId))

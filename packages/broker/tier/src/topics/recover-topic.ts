@@ -16,8 +16,8 @@ import type { RecoveredPartition, RecoveredTopic, RecoveryOptions } from './reco
 import { type PartitionSurvey, surveyTopic } from './survey-topic.ts'
 
 /**
- * Leaders after the last upload had higher epochs. The restored topic must skip them, because clients remember those
- * epochs and late uploads must not be mistaken for new records.
+ * Leaders that were elected after the last upload had higher epochs. The restored topic must skip those epochs, because
+ * clients remember them, and because late uploads must not be mistaken for new records.
  */
 const EPOCH_MARGIN = 1000
 

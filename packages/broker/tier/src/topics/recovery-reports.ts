@@ -31,7 +31,7 @@ export interface RecoveredTopic {
   readonly topicId: string
   /**
    * `exists`: the cluster already has the topic. `deleted`: the topic was deleted and is not restored. In a dry run,
-   * `restored` means that it would be restored.
+   * `restored` means that the topic would be restored.
    */
   readonly outcome: 'restored' | 'exists' | 'deleted' | 'failed'
   /** Sentences that describe what differs from the original topic, or why the restore failed. */
@@ -45,7 +45,7 @@ export interface RestoreReport {
   /** The time of that cluster's last heartbeat, or null if unknown. */
   readonly lastSeenMs: number | null
   readonly topics: readonly RecoveredTopic[]
-  /** The number of that cluster's topics that were not tiered and the first few of their names, or null if unknown. */
+  /** That cluster's non-tiered topics: their count and the first few names. Null if unknown. */
   readonly otherTopics: { readonly count: number; readonly names: readonly string[] } | null
 }
 

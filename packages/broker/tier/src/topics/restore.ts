@@ -15,7 +15,7 @@ class RestoreRefusedError extends Error {
 
 /** A heartbeat older than this means that the cluster is gone, even allowing for clock skew. */
 const LONG_SILENT_MS = 5 * 60_000
-/** A running cluster may miss a heartbeat, because it needs this long to elect a new controller. */
+/** How long a cluster may take to elect a new controller. During that time, it may miss a heartbeat. */
 const FAILOVER_MS = 10_000
 const POLL_INTERVAL_MS = 1000
 
@@ -63,7 +63,7 @@ function checkLocation({ config: { values } }: TopicPorts, from: string): string
   )
 }
 
-/** If several topics have the same name, the one that used the name most recently comes first. */
+/** If several topics have the same name, the topic that had the name most recently comes first. */
 async function readNotes(bucket: Bucket): Promise<{ readonly noted: Noted[]; readonly damaged: RecoveredTopic[] }> {
   const noted: Noted[] = []
   const damaged: RecoveredTopic[] = []
@@ -119,7 +119,7 @@ async function restoreTopic(
   return recoverTopic(ports, { topicId, manifest, kept }, request).catch((error: unknown) => failure(topic, error))
 }
 
-/** Damage fails only the affected topic, but a bucket failure aborts the entire restore. */
+/** Damaged data fails only the affected topic, but a bucket failure aborts the entire restore. */
 function failure({ name, topicId }: Pick<RecoveredTopic, 'name' | 'topicId'>, error: unknown): RecoveredTopic {
   if (!(error instanceof DamagedObjectError)) throw error
   return { name, topicId, outcome: 'failed', remarks: [`In the bucket, ${error.message}.`], partitions: [] }

@@ -9,7 +9,7 @@ import type {
 import { restore } from './restore.ts'
 import { deletedTopics, undelete } from './undelete.ts'
 
-/** Recovers topics from the bucket. Any broker can read the bucket for this, but the controller decides. */
+/** Recovers topics from the bucket. Any broker can read the bucket, but the controller has the final say. */
 export interface TopicRecovery {
   deletedTopics(): DeletedTopic[]
   undelete(topic: DeletedTopic, options: RecoveryOptions): Promise<RecoveredTopic | undefined>

@@ -65,7 +65,7 @@ describe('put', () => {
     await expect(bucket.put('k', digits)).rejects.toThrow('credentials kms:GenerateDataKey and kms:Decrypt')
   })
 
-  test('sends the length, checksum and condition, and signs the last two', async () => {
+  test('sends the length, checksum and condition, and signs the checksum and condition', async () => {
     const store = await mockServer(ok)
     await bucketAt(store).put('a/b', digits, { ifAbsent: true })
     expect(store.seen).toMatchObject([

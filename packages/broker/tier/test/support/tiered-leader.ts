@@ -22,7 +22,7 @@ export interface LeaderOptions {
   readonly cacheDisk?: FileSystem
 }
 
-/** Stores history notes in a separate bucket, so that tests can count and fail only the calls for segments. */
+/** Stores history notes in a separate bucket, so that counted calls and injected failures involve only segments. */
 function withNotesApart(bucket: Bucket): Bucket {
   const notes = new MemoryBucket()
   const of = (key: string): Bucket => (key.includes('/history-') ? notes : bucket)
@@ -34,7 +34,10 @@ function withNotesApart(bucket: Bucket): Bucket {
   }
 }
 
-/** A real log with an in-memory bucket. By default, each `write` batch is a segment and only the last stays local. */
+/**
+ * A real log with an in-memory bucket. By default, each batch from `write` becomes a segment, and only the last segment
+ * stays local.
+ */
 export class TieredLeader {
   readonly time: ManualTime
   readonly bucket: MemoryBucket

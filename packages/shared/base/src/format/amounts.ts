@@ -6,7 +6,7 @@ export function sizeText(bytes: number): string {
   return `${(bytes / 1024 ** power).toFixed(power === 0 ? 0 : 1)} ${binaryUnits[power]}`
 }
 
-/** `1,204` or `0.5`. Large integers keep every digit. Avoids Intl, whose data would stay in a broker's memory. */
+/** `1,204` or `0.5`. Large integers keep every digit. Intl is not used, because its data would stay in memory. */
 export function countText(amount: number | bigint | string): string {
   const rounded = typeof amount === 'number' && !Number.isInteger(amount) ? Number(amount.toFixed(1)) : amount
   return String(rounded).replaceAll(/\B(?=(?:\d{3})+(?:\.|$))/g, ',')

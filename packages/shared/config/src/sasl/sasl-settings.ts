@@ -15,7 +15,7 @@ export interface PasswordMechanism extends AnyMechanism {
   readonly name: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512'
   /** Passwords by user name; empty for SCRAM, whose users are in the cluster's metadata. */
   readonly accounts: ReadonlyMap<string, string>
-  /** The account that Kafka's brokers would use to log in to this listener. */
+  /** The account that Kafka brokers would use to log in to this listener. */
   readonly own: Account | undefined
 }
 
@@ -129,7 +129,9 @@ const tokenHandlers = ['', 'secured.'].map(
   (directory) => `org.apache.kafka.common.security.oauthbearer.${directory}OAuthBearerValidatorCallbackHandler`
 )
 
-/** Rejects a custom class for checking passwords or tokens. Ignoring it could admit users that it would exclude. */
+/**
+ * Rejects a custom class for checking passwords or tokens. Ignoring it could admit users that the class would reject.
+ */
 function refuseHandler(options: {
   readonly config: BrokerConfig
   readonly listener: string

@@ -14,7 +14,7 @@ export interface TokenSettings {
   readonly userClaim: string
   readonly clockSkewSeconds: number
   readonly refreshMs: number
-  /** The initial backoff after loading the keys fails. It doubles up to `retryMsMax`. */
+  /** The initial backoff after a failure to load the keys. It doubles up to `retryMsMax`. */
   readonly retryMs: number
   readonly retryMsMax: number
 }

@@ -4,7 +4,7 @@ import { ProtocolError } from '../wire/protocol-error.ts'
 export const corrupt = (codec: string, what: string, cause?: unknown): ProtocolError =>
   new ProtocolError(ErrorCode.CORRUPT_MESSAGE, `${codec}: ${what}`, cause === undefined ? undefined : { cause })
 
-/** The error for data that would exceed the limit: either a decompression bomb, or the limit is too low. */
+/** The error for data that would exceed the limit. Either the data is a decompression bomb or the limit is too low. */
 export const tooLarge = (codec: string, bytesMax: number): ProtocolError =>
   new ProtocolError(ErrorCode.MESSAGE_TOO_LARGE, `${codec}: more than ${bytesMax} bytes when decompressed`)
 

@@ -1,10 +1,10 @@
 /**
- * Writes LZ4 blocks (https://github.com/lz4/lz4/blob/dev/doc/lz4_Block_format.md) that are smaller than those of the
+ * Writes LZ4 blocks (https://github.com/lz4/lz4/blob/dev/doc/lz4_Block_format.md) with better compression than the
  * library, which has only one level. Like the "high compression" mode that Kafka uses, it compares each position with
- * more earlier positions, doubling their number with each level.
+ * several earlier positions. Each level doubles the number of comparisons.
  */
 const MATCH_BYTES_MIN = 4
-/** The format requires some literals at the end of a block, and a minimum distance from the last match to the end. */
+/** The format requires a block to end with literals, and its last match to be a minimum distance from the end. */
 const LITERALS_AT_END = 5
 const MATCH_START_MARGIN = 12
 const HASH_BITS = 15
@@ -25,7 +25,7 @@ export function lz4SearchBlock(block: Buffer, level: number): Buffer {
       at++
       continue
     }
-    // A longer match that starts one byte later is worth emitting a literal.
+    // If a longer match starts one byte later, emit a literal and use that match instead.
     while (at < lastStart) {
       const next = search.longestAt(at + 1)
       if (next === undefined || next.bytes <= match.bytes) break
@@ -48,7 +48,9 @@ interface Match {
 class MatchSearch {
   readonly #block: Buffer
   readonly #attemptsMax: number
-  /** Hash chains: the last position per hash of four bytes, and each position's predecessor. -1 means none. */
+  /**
+   * Hash chains: the last position for each four-byte hash, and the previous position for each position. -1 means none.
+   */
   readonly #last = new Int32Array(2 ** HASH_BITS).fill(-1)
   readonly #before: Int32Array
   #next = 0
@@ -68,7 +70,7 @@ class MatchSearch {
     let distance = 0
     let place = this.#last[this.#hash(at)]!
     for (let attempts = this.#attemptsMax; place >= 0 && attempts > 0 && bytes < enough; attempts--) {
-      // Only check a position that also matches at the byte just past the best match so far.
+      // Skip a candidate unless it also matches at the byte just past the best match so far.
       if (block[place + bytes] === block[at + bytes]) {
         let same = 0
         while (same < bytesMax && block[place + same] === block[at + same]) same++

@@ -4,8 +4,8 @@ import { lz4SearchBlock } from './lz4-search.ts'
 
 /**
  * Implements the LZ4 frame format (https://github.com/lz4/lz4/blob/dev/doc/lz4_Frame_format.md) on top of the library's
- * block functions, because its frame function has no output limit. Checksums are skipped, because the record batch's
- * CRC covers the same bytes.
+ * block functions, because the library's frame function has no output limit. Checksums are skipped, because the record
+ * batch's CRC covers the same bytes.
  */
 const FRAME_MAGIC = 0x184d2204
 const SKIPPABLE_MAGIC = 0x184d2a50
@@ -18,7 +18,7 @@ const RATIO_MAX = 255
 const FRAME_HEADER = Buffer.from([0x04, 0x22, 0x4d, 0x18, 0x60, 0x40, 0x82])
 const END_MARK = Buffer.alloc(4)
 
-/** As in Kafka, the default level uses the fast algorithm. Other levels search, more thoroughly at higher levels. */
+/** As in Kafka, the default level uses the fast algorithm. Other levels use a search that deepens with the level. */
 const LEVEL_DEFAULT = 9
 
 export function lz4Compress(data: Uint8Array, level = LEVEL_DEFAULT): Buffer {

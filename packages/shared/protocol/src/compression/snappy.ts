@@ -2,9 +2,8 @@ import { compressSync, uncompressSync } from 'snappy'
 import { corrupt, tooLarge } from './faults.ts'
 
 /**
- * The snappy-java framing, which Java producers write: this header, version 1 twice, and then blocks that are each
- * prefixed with an int32 length. Other clients (librdkafka) write a single raw block. We write the framing, which all
- * readers support.
+ * Java producers write snappy-java framing: this header, two version fields (both 1), and then blocks with an int32
+ * length prefix. Other clients (librdkafka) write a single raw block. We write the framing, which all readers support.
  */
 const JAVA_MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00])
 const JAVA_HEADER = Buffer.concat([JAVA_MAGIC, Buffer.from([0, 0, 0, 1, 0, 0, 0, 1])])

@@ -20,7 +20,7 @@ let wasm: ZstdOfWasm | undefined
 let loading: Promise<void> | undefined
 
 /**
- * Loads a zstd implementation on Node versions that have none built in, and resolves immediately on others. A process
+ * Loads a zstd implementation if this Node version has none built in, and otherwise resolves immediately. A process
  * must await this before it handles records.
  */
 export function prepareZstd(): Promise<void> {

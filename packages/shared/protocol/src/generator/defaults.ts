@@ -55,7 +55,7 @@ export function differsFromDefault(plan: MessagePlan, field: PlannedField, varia
   return comparesNull ? `(${variable} === null || ${test})` : test
 }
 
-/** The structs whose defaults the generated code needs: those that a field can default to, and their nested structs. */
+/** Returns the structs whose defaults the generated code needs: those used as a field's default, and their children. */
 export function defaultedStructs(plan: MessagePlan): PlannedStruct[] {
   const found = new Set<PlannedStruct>()
   const visit = (struct: PlannedStruct): void => {

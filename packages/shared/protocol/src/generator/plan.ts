@@ -5,13 +5,13 @@ import { intersect, parseVersions, type VersionRange } from '../schema/versions.
 /** A field whose version ranges are resolved against the versions in which its struct occurs. */
 export interface PlannedField {
   readonly name: string
-  /** The name of the local variable that holds the field. It differs from `name` if that is already taken. */
+  /** The name of the local variable that holds the field. It differs from `name` only to avoid a name clash. */
   readonly variable: string
   /** The field's name in error messages. */
   readonly path: string
   readonly type: FieldType
   readonly options: FieldOptions
-  /** The versions that have the field. Always within the reach of its struct. */
+  /** The versions that have the field. Always a subset of the struct's `reach`. */
   readonly presence: VersionRange
   /** The versions in which the field may be null, or undefined if there are none. */
   readonly nullable: VersionRange | undefined
@@ -126,8 +126,8 @@ function planField(field: Field, path: string, presence: VersionRange, reach: Ve
 }
 
 /**
- * A field is optional for encoders if it is tagged, has its own default, is the throttle time, or is missing from some
- * versions. But a field that the newest version has and older versions may drop is always required.
+ * Encoder input may omit a field that is tagged, has its own default or is the throttle time. It may also omit a field
+ * that is missing from some versions, unless the field is ignorable and exists in the newest version.
  */
 function isOptional(field: Field, presence: VersionRange, reach: VersionRange): boolean {
   const { tag, default: fallback, ignorable } = field.options

@@ -4,7 +4,7 @@ import { ATTRIBUTE, BATCH, BATCH_HEADER_BYTES, BATCH_OVERHEAD_BYTES } from './la
 
 /**
  * These functions read a batch's fields in place. `at` is the start of the batch, and 61 bytes must be available. An
- * int64 beyond 2^53 is rounded, but `validateProduceBatch` keeps such batches out of the log.
+ * int64 beyond 2^53 is rounded, but `validateProduceBatch` keeps batches with such values out of the log.
  */
 export const baseOffsetOf = (buffer: Buffer, at = 0): number => readInt64(buffer, at + BATCH.BASE_OFFSET)
 export const leaderEpochOf = (buffer: Buffer, at = 0): number => buffer.readInt32BE(at + BATCH.LEADER_EPOCH)
@@ -68,7 +68,7 @@ export function readBatchHeader(buffer: Buffer, at = 0): BatchHeader {
   }
 }
 
-/** Whether the header at `at` is present, and its length is valid and fits in the buffer. */
+/** Whether the buffer contains a complete batch with a valid length at `at`. */
 export function hasWholeBatch(buffer: Buffer, at: number): boolean {
   if (buffer.length - at < BATCH_HEADER_BYTES) return false
   const bytes = batchBytesOf(buffer, at)
@@ -87,8 +87,8 @@ export function computeCrc(buffer: Buffer, at = 0): number {
 export const hasValidCrc = (buffer: Buffer, at = 0): boolean => computeCrc(buffer, at) === crcOf(buffer, at)
 
 /**
- * Computes the CRC-32C of consecutive complete batches, where `before` is the checksum of the preceding bytes. For
- * large batches it is derived from their own CRCs, which must be valid, without reading their records.
+ * Computes the CRC-32C of consecutive complete batches. `before` is the checksum of the preceding bytes. For a large
+ * batch, the stored CRC is used instead of reading the records, so that CRC must be valid.
  */
 export function crcOfBatches(batches: Buffer, before = 0): number {
   let crc = before

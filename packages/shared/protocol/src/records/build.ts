@@ -60,7 +60,7 @@ export function buildRecordBatch({ records, ...options }: NewBatch): Buffer {
   })
 }
 
-/** Compresses the records that follow the space reserved for the header, and fills in the header. */
+/** Compresses the records and fills in the header. `plain` starts with the space reserved for the header. */
 export function finishBatch(plain: Buffer, batch: BatchOptions & RecordsSummary): Buffer {
   const { compression = CompressionCodec.NONE } = batch
   if (compression === CompressionCodec.NONE) return putHeader(plain, batch)
@@ -97,7 +97,7 @@ function deltaOf({ offsetDelta, timestamp }: NewRecord, index: number, baseTimes
   return { offset: offsetDelta ?? index, timestamp: timestamp - baseTimestamp }
 }
 
-/** Returns the length of a record, which is written before it. */
+/** Returns the value of a record's length prefix. */
 export function recordBytes({ key, value, headers = [] }: NewRecord, delta: RecordDelta): number {
   let bytes = 1 + varlongBytes(delta.timestamp) + varintBytes(delta.offset) + sizedBytes(key) + sizedBytes(value)
   bytes += varintBytes(headers.length)

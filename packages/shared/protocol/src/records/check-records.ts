@@ -45,7 +45,7 @@ export function checkRecords(
 
 const refuse = (message: string): Result<never, RecordsFault> => err({ code: ErrorCode.INVALID_RECORD, message })
 
-/** Renumbers records that `checkRecords` accepted with the offsets 0, 1, 2 and so on. */
+/** Assigns the offsets 0, 1, 2 and so on to records that `checkRecords` has accepted. */
 export function renumberRecords(records: Buffer, count: number): Buffer {
   const reader = new Reader(records)
   const parts: Buffer[] = []

@@ -1,7 +1,7 @@
-/** The client id prefix of the members that serve HTTP workers. Such a worker outlives its member's session. */
+/** The client id prefix of members that act for HTTP workers. An HTTP worker can outlive its member's session. */
 export const HTTP_MEMBER_CLIENT_PREFIX = 'http-via-broker-'
 
-/** The maximum length of a time header, which is a number of milliseconds or ISO 8601 with a time zone. */
+/** The maximum length of a time header. Its value is either milliseconds or an ISO 8601 time with a time zone. */
 const TIME_BYTES_MAX = 40
 /** Numbers in this range are read as seconds (the years 2001 to 5138). As milliseconds they would predate 1974. */
 const SECONDS = { min: 1e9, max: 1e11 }

@@ -15,7 +15,7 @@ export interface SkimmedRecords {
   readonly records: readonly SkimmedRecord[]
 }
 
-/** Like `recordsOf`, but without decoding the records. Meant for processing millions of them. */
+/** Like `recordsOf`, but does not decode the records. Intended for processing millions of records. */
 export function skimRecords(batch: Buffer, header: BatchHeader, decompressedBytesMax: number): SkimmedRecords {
   const records: SkimmedRecord[] = []
   const bytes = visitRecords(batch, header, decompressedBytesMax, (record) => records.push(record))
@@ -36,9 +36,9 @@ export function visitRecords(
 }
 
 /**
- * Returns a batch with only the selected records, unchanged. The header's offsets, leader epoch and producer fields are
- * preserved. `deleteHorizon` is the time after which compaction may remove the batch or its tombstones, and it replaces
- * the base timestamp (KIP-534).
+ * Returns a batch that contains only the selected records, unchanged. The header's offsets, leader epoch and producer
+ * fields are preserved. `deleteHorizon` is the time after which compaction may remove the batch or its tombstones. It
+ * is stored in place of the base timestamp (KIP-534).
  */
 export function keepRecords(
   batch: Buffer,

@@ -56,7 +56,7 @@ function unpack(packed: Buffer, codec: CompressionCodec, bytesMax: number): Resu
       const message = `The broker does not have enough memory to validate a record batch of more than ${bytesMax} bytes when decompressed (a fraction of gregor.memory.max.bytes); send smaller batches.`
       return err({ code: error.code, message })
     }
-    // A retry would bring the same bytes again, because the CRC shows that they are what the client sent.
+    // Retrying would not help, because the CRC shows that these are the bytes that the client sent.
     return err({ code: ErrorCode.INVALID_RECORD, message: `The records cannot be decompressed (${error.message}).` })
   }
 }

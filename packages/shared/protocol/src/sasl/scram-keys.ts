@@ -22,7 +22,7 @@ export function scramMechanismOf(code: number): ScramMechanism | undefined {
 export const scramIterations = { min: 4096, max: 16_384, default: 4096 } as const
 
 /**
- * What a server stores instead of a password. It can verify the password with these keys, but cannot use them to log in
+ * The keys that a server stores instead of a password. They are enough to verify the password, but not to log in
  * elsewhere (RFC 5802, 3).
  */
 export interface ScramKeys {
@@ -37,7 +37,9 @@ export interface ScramCredential extends ScramKeys {
 
 export const SALT_RANDOM_BYTES = 17
 
-/** Formats a salt as digits and letters, like Kafka's tools, so that a salt does not reveal who generated it. */
+/**
+ * Formats a salt as digits and letters, as Kafka's tools do, so that a salt does not reveal which tool generated it.
+ */
 export function scramSalt(random: Uint8Array): Buffer {
   const number = BigInt(`0x${Buffer.from(random).toString('hex')}`)
   return Buffer.from(BigInt.asUintN(130, number).toString(36))

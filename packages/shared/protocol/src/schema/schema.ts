@@ -30,18 +30,16 @@ export interface FieldOptions {
   readonly nullable?: Versions
   /** The tag number of a tagged field (KIP-482). Absent for an untagged field. */
   readonly tag?: number
-  /** The value in versions without the field. If absent, it is 0, false, '', an empty array or a struct of defaults. */
+  /** The value used in versions that do not have the field. Defaults to 0, false, '', [] or a struct of defaults. */
   readonly default?: number | boolean | string | null
-  /**
-   * If true, the field is silently dropped when encoding a version that does not have it. Otherwise that is an error.
-   */
+  /** If true, encoding silently drops the field in versions that do not have it. If false, encoding fails. */
   readonly ignorable?: boolean
   /** The field keeps its classic encoding even in flexible versions (the client id in the request header, KIP-511). */
   readonly flexible?: 'none'
   /**
-   * Marks an array that is often identical across thousands of elements. If it is the same object as in the previous
-   * element, the encoder copies the bytes instead of encoding it again. If it has the same bytes, the decoder reuses
-   * the previous array.
+   * Marks an array that is often identical across thousands of elements. If the array is the same object as in the
+   * previous element, the encoder copies the bytes instead of encoding them again. If the bytes are the same, the
+   * decoder reuses the previous array.
    */
   readonly repeats?: true
 }

@@ -1,6 +1,6 @@
 /**
- * Limits on what one message can make the decoder allocate, in addition to the rule that no count may exceed what the
- * remaining bytes could hold. Kafka 4.4 has the same two limits per array and per struct.
+ * These limits bound how much memory one message can make the decoder allocate. In addition, no count may exceed what
+ * the remaining bytes could hold. Kafka 4.4 has the same per-array and per-struct limits.
  */
 export const ARRAY_ELEMENTS_MAX = 1_000_000
 

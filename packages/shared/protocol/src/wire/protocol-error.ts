@@ -1,6 +1,8 @@
 import { ErrorCode } from '../errors.ts'
 
-/** Thrown for bytes or values that violate the protocol. `code` is the error to respond with, if that is possible. */
+/**
+ * Thrown for bytes or values that violate the protocol. `code` is the error code to send, if a response is possible.
+ */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError'
   readonly code: ErrorCode

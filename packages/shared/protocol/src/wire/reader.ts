@@ -69,7 +69,7 @@ export class Reader {
     return (buffer[at]! << 24) | (buffer[at + 1]! << 16) | (buffer[at + 2]! << 8) | buffer[at + 3]!
   }
 
-  /** Reads a number that a double represents exactly, or INT64_MAX or INT64_MIN. Other values are rejected. */
+  /** Reads an int64. Rejects values that a double cannot represent exactly, except INT64_MAX and INT64_MIN. */
   int64(): number {
     const upper = this.int32()
     const lower = this.int32() >>> 0

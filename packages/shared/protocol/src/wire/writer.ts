@@ -9,14 +9,14 @@ const REFERENCE_BYTES_MIN = 2048
 const SHORT_STRING = 48
 
 interface Reference {
-  /** The number of the writer's own bytes that precede the records. */
+  /** How many bytes of the writer's own buffer come before the records. */
   readonly position: number
   readonly records: Buffer
 }
 
 /**
- * Encodes one message into a growable buffer. Large records are referenced instead of copied, and `chunks` then returns
- * the small fields interleaved with the records, ready for one vectored write. Referenced buffers must not change until
+ * Encodes one message into a growable buffer. Large records are referenced instead of copied. `chunks` returns the
+ * small fields interleaved with those records, ready for one vectored write. Referenced buffers must not change until
  * they are written.
  */
 export class Writer {
@@ -98,7 +98,7 @@ export class Writer {
     this.put32(value)
   }
 
-  /** Writes a number that a double represents exactly, or INT64_MAX or INT64_MIN. */
+  /** Writes an int64. The value must be exactly representable as a double, or be INT64_MAX or INT64_MIN. */
   int64(value: number): void {
     if (Number.isSafeInteger(value)) {
       const upper = Math.floor(value / TWO_TO_32)
@@ -225,7 +225,7 @@ export class Writer {
     this.buffer.set(value, at)
   }
 
-  /** Copies the encoded bytes of `array` if it is the one last passed to `finishRepeatable`. */
+  /** If `array` was the last one passed to `finishRepeatable`, copies its encoded bytes and returns true. */
   repeat(array: object | null): boolean {
     if (array === null || array !== this.repeatable) return false
     const length = this.repeatableEnd - this.repeatableStart

@@ -34,7 +34,7 @@ describe('message planning', () => {
     expect(() => emitFile(schema)).toThrow(/elements take at least one byte/)
   })
 
-  test("an encoder requires the newest version's fields, except those with a default", () => {
+  test('an encoder requires every field of the newest version that has no default', () => {
     const fields = [
       string('always', '0+'),
       string('newer', '1+', { ignorable: true }),

@@ -10,7 +10,7 @@ import {
 } from '../../src/frames.ts'
 import { loadApis } from '../support/codecs.ts'
 
-/** Frames recorded between kcat, librdkafka, kafkajs and Kafka's Java clients and a Kafka 4.3 broker. */
+/** Frames captured between a Kafka 4.3 broker and four clients: kcat, librdkafka, kafkajs and the Java client. */
 interface Captured {
   readonly client: string
   readonly key: number

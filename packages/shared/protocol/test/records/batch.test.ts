@@ -42,7 +42,7 @@ describe('a batch in a buffer', () => {
     expect(buffer.subarray(second + 16)).toEqual(before.subarray(second + 16))
   })
 
-  test('can get the append time, with an updated CRC', () => {
+  test('can be stamped with the append time, which updates its CRC', () => {
     const buffer = batchAt(0)
     setLogAppendTime(buffer, 0, 1_800_000_000_123)
     expect(maxTimestampOf(buffer)).toBe(1_800_000_000_123)
@@ -50,7 +50,7 @@ describe('a batch in a buffer', () => {
     expect(hasValidCrc(buffer)).toBe(true)
   })
 
-  test('fails its CRC when any byte that it covers changes', () => {
+  test('fails its CRC check if any covered byte changes', () => {
     const buffer = batchAt(0)
     for (let at = 17; at < buffer.length; at++) {
       buffer[at]! ^= 1
@@ -78,7 +78,7 @@ describe('iterating over batches', () => {
   })
 })
 
-test('the checksum of several batches is derived from their own CRCs, regardless of their size', () => {
+test('the checksum of several batches is derived from their stored CRCs, for batches of any size', () => {
   const batchOf = (valueBytes: number): Buffer =>
     buildRecordBatch({ records: [{ key: null, value: Buffer.alloc(valueBytes, valueBytes), timestamp: 0 }] })
   const sizes = [0, 5000, 1, 4027, 4028, 70_000, 1_000_000, 3]

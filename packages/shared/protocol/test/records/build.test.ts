@@ -67,7 +67,7 @@ describe('building a record batch', () => {
     expect(back.map(({ timestamp }) => timestamp)).toEqual([1000, 3000])
   })
 
-  test('gives the LogAppendTime timestamp to all records', () => {
+  test('applies the LogAppendTime timestamp to all records', () => {
     const records = [
       { key: null, value: null, timestamp: 1 },
       { key: null, value: null, timestamp: 2 }

@@ -91,7 +91,7 @@ describe('records', () => {
     expect(prepared(batch, {}).equals(batch)).toBe(true)
   })
 
-  test('records with an empty key, and tombstones, count as having a key', () => {
+  test('tombstones and records with an empty key count as having a key', () => {
     const batch = build({ records: [record(''), record('a', nowMs, { value: null })] })
     expect(prepared(batch, { needsKeys: true }).equals(batch)).toBe(true)
   })

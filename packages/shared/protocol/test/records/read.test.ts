@@ -32,7 +32,7 @@ function readSegment(name: string): KafkaRecord[] {
 describe('batches written by real clients', () => {
   const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 
-  test.each(codecs)('are read from the Java producer with %s', (codec) => {
+  test.each(codecs)('can be read if the Java producer wrote them with %s', (codec) => {
     const records = readSegment(`java-${codec}`)
     expect(records.map(({ offset }) => offset)).toEqual(Array.from({ length: 60 }, (_value, index) => index))
     expect(records[41]).toMatchObject({
@@ -44,7 +44,7 @@ describe('batches written by real clients', () => {
     expect(compressionOf(first!.attributes)).toBe(codecs.indexOf(codec))
   })
 
-  test.each(codecs)('are read from librdkafka with %s', (codec) => {
+  test.each(codecs)('can be read if librdkafka wrote them with %s', (codec) => {
     const records = readSegment(`librdkafka-${codec}`)
     expect(records).toHaveLength(40)
     expect(records[9]).toMatchObject({
@@ -114,7 +114,7 @@ describe('an invalid batch', () => {
     }
   })
 
-  test('yields records or a ProtocolError, whichever bytes are corrupted', () => {
+  test('yields records or a ProtocolError, no matter which bytes are corrupted', () => {
     const batches = Object.values(CompressionCodec).map((compression) =>
       buildRecordBatch({ records: Array.from({ length: 5 }, () => records[0]!), compression })
     )

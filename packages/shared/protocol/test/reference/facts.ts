@@ -5,7 +5,7 @@ import type { ReferenceField, ReferenceMessage } from './reference.ts'
 
 /**
  * The properties of a field that both schemas must agree on. Each side is converted to this form for comparison.
- * Version ranges are clipped to the message's versions, as in '3-7', because anything wider is meaningless.
+ * Version ranges such as '3-7' are clipped to the message's versions, because anything wider is meaningless.
  */
 export interface FieldFacts {
   readonly name: string

@@ -6,8 +6,9 @@ import { ownFacts, referenceFacts } from './facts.ts'
 import { readReference, type ReferenceMessage } from './reference.ts'
 
 /**
- * Compares every schema with Kafka's, which must have been unpacked into the directory in GREGOR_KAFKA_MESSAGES. `npm
- * test -- schemas` runs this. Plain `npm test` does not, because it needs more than Node.
+ * Compares every schema with Kafka's. Kafka's schemas must first be unpacked into the directory named by
+ * GREGOR_KAFKA_MESSAGES. `npm test -- schemas` runs this file. Plain `npm test` skips it, because it needs more than
+ * Node.
  */
 let reference: Map<string, ReferenceMessage>
 
@@ -34,7 +35,7 @@ function expectSame(name: string, own: { versions: string; flexible: string; fie
 
 function stableVersions(message: ReferenceMessage): { min: number; max: number } {
   const { min, max } = parseVersions(message.validVersions as '0')
-  // Only the request specifies this, for both the request and the response.
+  // This flag appears only in the request schema, but it applies to the response too.
   const request = reference.get(message.name.replace(/Response$/, 'Request'))
   return { min, max: request?.latestVersionUnstable ? max - 1 : max }
 }

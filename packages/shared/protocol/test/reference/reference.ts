@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 
-/** A field as defined in the reference, which is JSON with comments, with one file per message. */
+/** A field as defined in Kafka's schemas. Each message has its own file, in JSON with comments. */
 export interface ReferenceField {
   readonly name: string
   readonly type: string
@@ -36,7 +36,7 @@ export function readReference(directory: string): Map<string, ReferenceMessage> 
   return messages
 }
 
-/** Record fields that are tagged in all their versions specify only their tagged versions. */
+/** In record schemas, a field that is always tagged specifies only `taggedVersions` and omits `versions`. */
 function withVersions(_key: string, value: unknown): unknown {
   if (typeof value !== 'object' || value === null || !('taggedVersions' in value) || 'versions' in value) return value
   return { ...value, versions: value.taggedVersions }

@@ -61,7 +61,7 @@ function scalarArbitrary(type: ScalarType): fc.Arbitrary<unknown> {
   }
 }
 
-/** The value that a decoder must return for a field that its version does not have. */
+/** The value that a decoder must return for a field that does not exist in the decoded version. */
 function defaultOf({ type, options }: Field): unknown {
   if (options.default !== undefined) return options.default
   if (type.kind === 'array') return []

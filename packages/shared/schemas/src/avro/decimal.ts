@@ -23,7 +23,7 @@ interface Amount {
 /** Limits the work per number. PostgreSQL has the same maximum precision. */
 const DIGITS_MAX = 1000
 const BYTES_MAX = 512
-/** A JSON parser that uses doubles keeps this many digits. */
+/** The number of digits that survive a JSON parser that uses doubles. */
 const DOUBLE_DIGITS = 15
 
 /** Returns undefined for other types, and for invalid attributes, which the specification says to ignore. */

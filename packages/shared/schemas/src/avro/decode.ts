@@ -10,7 +10,7 @@ import { decimalOf, printDecimal } from './decimal.ts'
 import { plainBranchOf } from './encode.ts'
 import { type AvroType, DEPTH_MAX, nameOf, type UnionType } from './model.ts'
 
-/** Converts bytes directly to Avro's JSON encoding, so that longs keep their precision and maps their order. */
+/** Converts bytes directly to Avro's JSON encoding, which preserves the precision of longs and the order of maps. */
 export function decodeAvro(type: AvroType, bytes: Uint8Array, options: DecodeOptions): string {
   const input = new ByteReader(bytes)
   const text = new Decoder(input, options).value(type, 0)
@@ -37,7 +37,7 @@ class Decoder {
 
   value(type: AvroType, depth: number): string {
     if (depth > DEPTH_MAX) payloadMismatch(`The data is nested deeper than ${DEPTH_MAX} levels.`)
-    // A rough count for numbers and punctuation. Strings are counted by their length.
+    // Estimate the length of numbers and punctuation. Strings are counted separately, by their actual length.
     this.#characters.spend(4)
     const input = this.#input
     switch (type.kind) {

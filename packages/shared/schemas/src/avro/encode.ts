@@ -21,11 +21,14 @@ import { type AvroType, DEPTH_MAX, nameOf, type RecordType, type UnionType } fro
 const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
 const TOO_MANY_STEPS = 'The data is too large once defaults are filled in, or matches too many union branches.'
 
-/** Why a value does not match. It is returned rather than thrown, and formatted lazily, as unions try each branch. */
+/**
+ * Describes why a value does not match. Unions try each branch, so a mismatch is returned rather than thrown, and its
+ * message is formatted lazily.
+ */
 interface Mismatch {
   readonly path: readonly (string | number)[]
   readonly reason: () => string
-  /** Set if the value has the right JSON type, so that this reason is more helpful than a list of expected types. */
+  /** Set if the value has the right JSON type. The reason is then more helpful than a list of expected types. */
   readonly isSpecific?: true
 }
 
@@ -57,7 +60,7 @@ export function fitsAsDefault(type: AvroType, json: Json): boolean {
 class Encoder {
   readonly output = new ByteWriter()
   readonly #budget = new Budget(JSON_LENGTH_MAX, TOO_MANY_STEPS)
-  /** True while encoding a default, which has no union wrappers and may contain keys that are not record fields. */
+  /** True while encoding a default. Defaults have no union wrappers and may contain keys that are not record fields. */
   #inDefault = false
   readonly #isStandardJson: boolean
 
@@ -150,7 +153,7 @@ class Encoder {
     )
   }
 
-  /** Defaults are part of the schema, and are written as Avro's own libraries write them. */
+  /** Defaults are part of the schema, so they are encoded the same way as in Avro's own libraries. */
   #simple(type: AvroType, json: Json): Mismatch | undefined {
     const { kind } = type
     const decimal = this.#inDefault ? undefined : decimalOf(type)

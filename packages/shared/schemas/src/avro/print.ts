@@ -12,7 +12,7 @@ interface Style {
 
 type Entries = (readonly [string, Json | undefined])[]
 
-/** Prints attributes in the same order as Avro's Java library, whose output other registries store. */
+/** Prints attributes in the same order as Avro's Java library, because other registries store that library's output. */
 export function printAvro({ root, imported }: AvroSchema, { normalize = false, resolve = false }: Style): string {
   return printJson(new Printer(resolve ? [] : [...imported], normalize).type(root, ''))
 }

@@ -2,7 +2,7 @@ import type { Json } from '../json/value.ts'
 import type { Comparison, Finding } from '../language.ts'
 import { type Kind, kindOf, kinds, type Shape } from './model.ts'
 
-/** Describes the values that the writer can produce: each of them matches all of these shapes. */
+/** Describes the values that the writer can produce. Every such value matches all the shapes. */
 export interface Written {
   readonly shapes: readonly Shape[]
   /** Empty if the writer allows no value. */

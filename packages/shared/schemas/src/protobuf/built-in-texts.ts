@@ -10,7 +10,10 @@ const uses = (name: string): string => `import "google/protobuf/${name}.proto";`
 const meta = (options: string, name: string): string =>
   `extend google.protobuf.${options}Options { Meta ${name}_meta = 1088; }`
 
-/** Imports that need no reference, besides Protobuf's own. All are proto3, and a file's directory is its package. */
+/**
+ * Files that can be imported without a reference, in addition to Protobuf's own. All are proto3, and each file's
+ * directory is its package name.
+ */
 export const builtInTexts = new Map(
   Object.entries({
     'confluent/meta.proto':

@@ -83,7 +83,7 @@ export function decodeDescriptor(bytes: Uint8Array): FileDescriptor {
   const type = fileType()
   try {
     const file = type.toObject(type.decode(bytes), { arrays: true }) as FileDescriptor
-    // Many ordinary words are valid base64 that decodes to unknown fields only.
+    // Many ordinary words are valid base64, but they decode to nothing except unknown fields.
     if (file.name !== undefined || file.messageType.length + file.enumType.length > 0) return file
   } catch {
     // The decoder's error mentions byte offsets, which would confuse users who meant to send text.

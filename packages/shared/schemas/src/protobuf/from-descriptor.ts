@@ -161,8 +161,8 @@ function withGroups<Owner extends ProtoFile | Message>(scope: Owner): Owner {
 }
 
 /**
- * Converts map entry messages to `map<…>` fields. An entry that precedes another message is kept as a message, because
- * the client that sent the descriptor counts it in the message indexes of its records.
+ * Converts map entry messages to `map<…>` fields. An entry message that precedes another message is kept, because the
+ * client that sent the descriptor counts the entry when it computes message indexes.
  */
 function withMaps(message: Message, scope: string): Message {
   const fieldsByType = new Map(message.fields.map((field) => [field.type, field]))

@@ -11,13 +11,14 @@ import { hasOwnForm, keyOf, type Members, UNKNOWN_KEY } from './json-form.ts'
 const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
 
 /**
- * Signals that a well-known type is given as plain fields. `messageToJson` prints all well-known types that way if one
- * has no JSON form.
+ * Signals that a well-known type is given as plain fields. `messageToJson` prints all well-known types as plain fields
+ * if any of them has no JSON form.
  */
 class ShowsFields extends Error {}
 
 /**
- * Builds the object for protobufjs to encode. Its own conversion would round numbers and drop -0 and unknown fields.
+ * Builds the object for protobufjs to encode. The library's own conversion would round numbers, and drop -0 and unknown
+ * fields.
  */
 export function messageFromJson(type: Type, json: Json): object {
   try {

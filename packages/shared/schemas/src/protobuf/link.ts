@@ -41,7 +41,7 @@ class Linker {
     if (text.trim() === '') invalid('The schema is empty.')
     if (!BASE64.test(text.trim())) return this.#withImports(parseProto(text))
     const descriptor = decodeDescriptor(Buffer.from(text, 'base64'))
-    // A file can define its own custom options, so a first pass without options finds their types.
+    // A file can define its own custom options, so a first pass ignores options and finds only the types.
     const outline = this.#withImports(fromDescriptor(descriptor, new Symbols([])))
     const file = fromDescriptor(descriptor, new Symbols([...this.imported, outline]))
     // The schema is stored as text, but a descriptor can contain names that are not valid in text.

@@ -28,7 +28,10 @@ export function withAbsoluteNames({ file, symbols }: ProtoSchema): ProtoFile {
   return copy
 }
 
-/** Sorts order-independent declarations in place. Messages stay in order, as records refer to them by index. */
+/**
+ * Sorts declarations in place if their order does not matter. Messages are not sorted, because records refer to them by
+ * index.
+ */
 export function sortDeclarations(file: ProtoFile): void {
   file.imports = sortedBy([...new Map(file.imports.map((one) => [one.path, one])).values()], ({ path }) => path)
   for (const service of file.services) [service, ...service.methods].forEach(sortOptions)

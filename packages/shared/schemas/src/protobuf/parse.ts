@@ -53,7 +53,7 @@ function headerLine(tokens: Tokens, file: ProtoFile): void {
   tokens.expect(';')
 }
 
-/** Parses the next declaration if it is one that both files and messages can contain. */
+/** Parses the next declaration if its kind is allowed in both files and messages. */
 function takeDeclaration(tokens: Tokens, scope: Scope): boolean {
   if (tokens.take('message')) scope.messages.push(message(tokens, tokens.name()))
   else if (tokens.take('enum')) scope.enums.push(enumeration(tokens))
@@ -71,7 +71,7 @@ function message(tokens: Tokens, name: string): Message {
     if (tokens.take('oneof')) oneof(tokens, parsed)
     else if (tokens.take('extensions')) {
       tokens.list(() => parsed.extensionRanges.push(range(tokens, FIELD_NUMBER_MAX)))
-      // Only protoc uses these options, and it also omits them from descriptors.
+      // Discard these options. Only protoc uses them, and even protoc omits them from descriptors.
       bracketOptions(tokens)
       tokens.expect(';')
     } else parsed.fields.push(field(tokens))

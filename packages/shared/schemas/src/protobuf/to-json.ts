@@ -8,7 +8,7 @@ import { hasOwnForm, isWellKnown, keyOf, type Members, UNKNOWN_KEY } from './jso
 /** Thrown for a value without a JSON form, such as an `Any` of unknown type or an out-of-range timestamp. */
 class NoJsonForm extends Error {}
 
-/** Prints Protobuf's JSON mapping. If one well-known type has no JSON form, all are printed as plain fields. */
+/** Prints Protobuf's JSON mapping. If any well-known type has no JSON form, all of them are printed as plain fields. */
 export function messageToJson(type: Type, message: Message): string {
   try {
     return new Printer(false).message(type, message)
@@ -49,7 +49,7 @@ class Printer {
     return `{${entries.join()}}`
   }
 
-  /** Default values are printed so that readers do not treat them as unknown, unless absence is meaningful. */
+  /** Prints the default of an unset field, so that it is not mistaken for unknown. Skips fields that track presence. */
   #zero(field: Field): string | undefined {
     if (field.declaringField || isWellKnown(field.parent as Type)) return undefined
     if (field.map) return '{}'

@@ -37,7 +37,7 @@ describe('Avro payloads', () => {
     expect(valueOf(codec.decode(valueOf(codec.encode(text))))).toBe(text)
   })
 
-  test('accept unwrapped unions and fill in defaults', () => {
+  test('may contain unwrapped unions and omit fields with defaults', () => {
     const payload = valueOf(order.encode('{"tags":["a"],"id":1}'))
     expect(valueOf(order.decode(payload))).toBe('{"id":1,"tags":{"array":["a"]}}')
     expect(valueOf(order.decode(payload, { unions: 'plain' }))).toBe('{"id":1,"tags":["a"]}')
@@ -49,7 +49,7 @@ describe('Avro payloads', () => {
     ['{"id":9223372036854775808}', 'The value at /id must be of type long, but is 9223372036854775808.'],
     ['{"id":1,"tags":["a",2]}', 'The value at /tags/1 must be of type string, but is 2.'],
     ['{"id":1,"tag":[]}', 'The value at /tag is not a field of Order, which has id, tags.']
-  ])('reject the value %s with an explanation', (text, message) => {
+  ])('are rejected with an explanation for the value %s', (text, message) => {
     expect(faultOf(order.encode(text))).toEqual({ kind: 'payload', message })
   })
 

@@ -24,7 +24,7 @@ describe('Avro schemas', () => {
     expect(new Set(schemas.map((schema) => factsOf(avro(schema)).fingerprint)).size).toBe(3)
   })
 
-  test('keep referenced types as names unless they are resolved', () => {
+  test('refer to referenced types by name unless the references are resolved', () => {
     const item = record([], { name: 'Item' })
     const [referring, whole] = [avro(field('Item'), { item }), avro(field(item))]
     expect(factsOf(referring)).toMatchObject({ text: referring.text, resolvedFingerprint: factsOf(whole).fingerprint })
@@ -52,7 +52,7 @@ describe('Avro schemas', () => {
     ['Put the type of the default first', field(['string', 'null'], { default: null })],
     ['does not match its type Order', field('Order', { default: {} })],
     ['not one of its symbols', { type: 'enum', name: 'E', symbols: ['A'], default: 'B' }]
-  ])('are rejected at registration but not when already stored, with the error "%s"', (reason, schema) => {
+  ])('are rejected at registration with the error "%s", but accepted if already stored', (reason, schema) => {
     expect(refusalOf(avro(schema))).toContain(reason)
     expect(JSON.parse(factsOf(avro(schema), { stored: true }).text)).toEqual(schema)
   })

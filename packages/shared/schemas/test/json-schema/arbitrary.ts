@@ -27,7 +27,9 @@ const limits = [
 ]
 const some = (keywords: Record<string, fc.Arbitrary<unknown>>) => fc.record(keywords, { requiredKeys: [] })
 
-/** Draft 7 schemas without `oneOf` and `default`, for which the check is deliberately lenient. */
+/**
+ * Generates draft 7 schemas. They omit `oneOf` and `default`, because the check is deliberately lenient about those.
+ */
 export function schemas(depth = 2): fc.Arbitrary<unknown> {
   const simple = fc.oneof(
     fc.record({ type: fc.subarray(types, { minLength: 1, maxLength: 3 }) }),

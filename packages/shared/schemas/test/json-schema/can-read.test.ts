@@ -79,7 +79,7 @@ describe('JSON Schema compatibility', () => {
     expect(directions(json(old), json(candidate))).toBe(expected)
   })
 
-  test.each([open, closed])('LENIENT allows adding and removing only optional properties: %p', (model) => {
+  test.each([open, closed])('LENIENT allows adding and removing a property only if it is optional: %p', (model) => {
     const lenient = (old: object, candidate: object) => directions(json(old), json(candidate), 'LENIENT')
     expect(lenient(model({ a }), model({ b }))).toBe('yes / yes')
     expect(lenient(nullable(model({ a })), nullable(model({ b })))).toBe('yes / yes')

@@ -30,7 +30,7 @@ describe('JSON Schemas', () => {
     ['#/$defs/a/minLength must be a non-negative integer', { $defs: { a: { minLength: -1 } } }],
     ['cannot be resolved', { $ref: '#/definitions/a' }],
     ['Remote schemas are not fetched', { $ref: 'https://a.invalid/a.json' }]
-  ])('are rejected at registration but not when already stored, with the error "%s"', (reason, schema) => {
+  ])('are rejected at registration with the error "%s", but accepted if already stored', (reason, schema) => {
     expect(refusalOf(json(schema))).toContain(reason)
     expect(factsOf(json(schema), { stored: true }).text).toBe(JSON.stringify(schema))
   })

@@ -12,7 +12,7 @@ describe('Protobuf schemas', () => {
     expect(Object.fromEntries(facts.messageNames)).toEqual({ 0: 'p.A', '0.0': 'p.A.B', 1: 'p.C' })
   })
 
-  test('the order of fields, options and imports is significant unless they are normalized', () => {
+  test('the order of fields, options and imports is significant unless the schema is normalized', () => {
     const header = [
       'import "google/type/date.proto";',
       'import "google/type/money.proto";',

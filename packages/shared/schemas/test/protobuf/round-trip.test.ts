@@ -46,7 +46,7 @@ const scalars = fc.oneof(
   scalar('E', 0, fc.integer({ min: -1, max: 3 }), 'int32')
 )
 
-/** The declaration of a field and its bytes. A field without a declaration is unknown. */
+/** Writes a field's bytes and returns its declaration. A field without a declaration is an unknown field. */
 type Field = (writer: Writer, number: number) => string
 
 const fields: fc.Arbitrary<Field> = fc.oneof(

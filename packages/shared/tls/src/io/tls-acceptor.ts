@@ -5,7 +5,7 @@ import { subjectName } from '../subject-name.ts'
 import type { TlsParameters } from '../tls-parameters.ts'
 import { badCertificate, tlsRefusal, type TlsRefusal } from '../tls-refusal.ts'
 
-/** Timeout for a client's first bytes, and separately for the handshake. */
+/** The timeout for a client's first bytes. The handshake then gets the same amount of time. */
 const HANDSHAKE_MS = 30_000
 
 const TLS_HANDSHAKE = 0x16
@@ -32,7 +32,8 @@ export class TlsAcceptor {
       ...(protocols !== undefined && { ALPNProtocols: protocols }),
       handshakeTimeout: HANDSHAKE_MS,
       requestCert: clientAuth !== 'none',
-      // TLS itself alerts a client that has no certificate. A client with an invalid one is always rejected.
+      // If a certificate is required, TLS itself sends an alert to a client without one. A client with an invalid
+      // certificate is always rejected.
       rejectUnauthorized: clientAuth === 'required'
     })
     allowPartialChains(this.#server, tls.parameters)
@@ -47,7 +48,10 @@ export class TlsAcceptor {
     })
   }
 
-  /** Waits for the client's first bytes. `clearText` explains the rejection of a plaintext client. */
+  /**
+   * Waits for the client's first bytes. If the client sends plaintext, `clearText` provides the reason for rejecting
+   * it.
+   */
   accept(socket: Socket, outcome: TlsOutcome, clearText: (first: Buffer) => TlsRefusal): void {
     this.#watch(socket)
     const giveUp = (): void => void socket.destroy()
@@ -122,7 +126,7 @@ interface ServerInternals {
   readonly _sharedCreds: { readonly context: { setAllowPartialTrustChain(): void } }
 }
 
-/** Node's server does not pass this option on to its context, unlike `connect` and `createSecureContext`. */
+/** Unlike `connect` and `createSecureContext`, Node's TLS server does not pass this option on to its secure context. */
 function allowPartialChains(server: Server, { allowPartialTrustChain }: TlsParameters): void {
   const { _sharedCreds: credentials } = server as unknown as ServerInternals
   if (allowPartialTrustChain === true) credentials.context.setAllowPartialTrustChain()

@@ -2,8 +2,9 @@ import { INT64_MAX } from '../../wire/int64.ts'
 import { api, array, int16, int32, int64, int8, nested, records, string, struct, uuid } from '../schema.ts'
 
 /**
- * Reads record batches. Version 7 adds sessions (KIP-227), 11 follower fetching (KIP-392), 13 topic ids (KIP-516), 16
- * leader hints (KIP-951), and 18 the fetcher's high watermark (KIP-1166).
+ * Reads record batches. Version 7 adds sessions (KIP-227), version 11 adds follower fetching (KIP-392), version 13 adds
+ * topic ids (KIP-516), version 16 adds leader hints (KIP-951), and version 18 adds the fetcher's high watermark
+ * (KIP-1166).
  */
 export const fetch = api({
   key: 1,

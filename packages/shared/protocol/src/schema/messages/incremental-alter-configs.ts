@@ -1,6 +1,6 @@
 import { api, array, bool, int16, int32, int8, string, struct } from '../schema.ts'
 
-/** Sets, deletes, appends to and subtracts from configurations (KIP-339). */
+/** Changes configs with set, delete, append and subtract operations (KIP-339). */
 export const incrementalAlterConfigs = api({
   key: 44,
   name: 'IncrementalAlterConfigs',

@@ -1,7 +1,7 @@
 import { api, array, int16, int32, int64, nested, records, string, struct, uuid } from '../schema.ts'
 
 /**
- * Appends record batches to partitions. From version 12 on a transactional batch also adds its partition to the
+ * Appends record batches to partitions. In version 12 and later, a transactional batch also adds its partition to the
  * transaction (KIP-890). Version 13 identifies topics only by id (KIP-516).
  */
 export const produce = api({

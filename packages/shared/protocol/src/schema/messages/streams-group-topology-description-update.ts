@@ -24,7 +24,7 @@ const topologyDescription = struct('TopologyDescription', [
   array('globalStores', '0+', topologyDescriptionGlobalStore)
 ])
 
-/** Stores the description of the topology of a Kafka Streams group (KIP-1331). */
+/** Stores the topology description of a Kafka Streams group (KIP-1331). */
 export const streamsGroupTopologyDescriptionUpdate = api({
   key: 93,
   name: 'StreamsGroupTopologyDescriptionUpdate',
