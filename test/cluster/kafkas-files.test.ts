@@ -3,8 +3,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
-import { portProblem } from '@gregor/server'
-import { freePorts } from '../support/ports.ts'
+import { freePorts, freePortWithPeerPort } from '../support/ports.ts'
 import { type Program, startProgram } from '../support/program.ts'
 import { run, runOk, type RunResult } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
@@ -110,18 +109,10 @@ async function passRecord(bootstrap: string, replicas: number): Promise<void> {
   expect((await runOk(gregor, ['consume', 'greetings'], options)).stdout).toContain('hello')
 }
 
-/** Returns a free port P for which P + 10000 is also free. */
-async function portForBroker(): Promise<number> {
-  for (;;) {
-    const [port] = (await freePorts(1)) as [number]
-    if ((await portProblem('localhost', port + 10_000)) === undefined) return port
-  }
-}
-
 describe("the config files in Kafka's distribution", () => {
   test('controller.properties and broker.properties start a controller and two brokers', async () => {
     const [controller] = (await freePorts(1)) as [number]
-    const clients = [await portForBroker(), await portForBroker()]
+    const clients = [await freePortWithPeerPort(), await freePortWithPeerPort()]
     const files = await Promise.all(
       clients.map((port, index) => fileFor(index + 2, brokerFile, { 9092: port, 9093: controller }))
     )

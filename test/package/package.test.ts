@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { http } from '../support/http.ts'
 import { kafkaClient } from '../support/kafka.ts'
-import { freePortRange, freePorts } from '../support/ports.ts'
+import { freePortRange, freePortWithPeerPort } from '../support/ports.ts'
 import { runOk } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
@@ -151,7 +151,7 @@ describe('an embedded broker', () => {
     'serves clients and leaks no resources on Node %s',
     async (version) => {
       const node = version === '' ? process.execPath : await installNode(version)
-      const [port] = await freePorts(1)
+      const port = await freePortWithPeerPort()
       const args = ['application.mjs', join(directory, `node-${version}`), `${port}`]
       const { stdout } = await runOk(node, args, { cwd: application })
       expect(JSON.parse(stdout)).toEqual({ read: 'hello', left: [] })

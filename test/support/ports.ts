@@ -27,9 +27,9 @@ afterAll(() => {
   for (const server of held) server.close()
 })
 
-async function claimBlock(): Promise<Block> {
+async function claimBlock(end = highest): Promise<Block> {
   for (let tries = 0; tries < triesMax; tries++) {
-    const first = lowest + blockSize * Math.floor((Math.random() * (highest - lowest)) / blockSize)
+    const first = lowest + blockSize * Math.floor((Math.random() * (end - lowest)) / blockSize)
     const server = createServer().listen(first, '127.0.0.1').unref()
     try {
       await once(server, 'listening')
@@ -39,7 +39,7 @@ async function claimBlock(): Promise<Block> {
     held.push(server)
     return { next: first + 1, end: first + blockSize }
   }
-  throw new Error(`all blocks of ports between ${lowest} and ${highest} are taken`)
+  throw new Error(`all blocks of ports between ${lowest} and ${end} are taken`)
 }
 
 async function areFree(first: number, count: number): Promise<boolean> {
@@ -76,5 +76,18 @@ export async function freePortsOfHost(count: number): Promise<number> {
   for (;;) {
     const { next } = await claimBlock()
     if (await areFree(next, count)) return next
+  }
+}
+
+/** By default, a broker listens for other nodes on its client port plus this offset. */
+const PEER_PORT_OFFSET = 10_000
+/** On Linux, an outgoing connection can take any port from this one upward at any time. */
+const FIRST_EPHEMERAL_PORT = 32_768
+
+/** Returns a client port for a broker that derives its inter-node port from it. Both ports are free. */
+export async function freePortWithPeerPort(): Promise<number> {
+  for (;;) {
+    const { next } = await claimBlock(FIRST_EPHEMERAL_PORT - PEER_PORT_OFFSET - blockSize)
+    if ((await areFree(next, 1)) && (await areFree(next + PEER_PORT_OFFSET, 1))) return next
   }
 }

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals'
 import { portProblem } from '@gregor/server'
 import { portStep } from '../../packages/apps/server/src/host/port-step.ts'
-import { freePortRange, freePorts, freePortsOfHost } from '../support/ports.ts'
+import { freePortRange, freePorts, freePortsOfHost, freePortWithPeerPort } from '../support/ports.ts'
 
 test('never returns a port twice, and uses only blocks that no other test file can take', async () => {
   const [singles, first] = await Promise.all([freePorts(150), freePortRange(3)])
@@ -16,4 +16,8 @@ test('never returns a port twice, and uses only blocks that no other test file c
 test('the processes of a host get consecutive ports', async () => {
   const listeners = await Promise.all(Array.from({ length: 12 }, () => freePortsOfHost(3)))
   expect(portStep([listeners])).toBe(1)
+})
+
+test('a derived inter-node port lies below the ephemeral ports', async () => {
+  for (let count = 0; count < 5; count++) expect((await freePortWithPeerPort()) + 10_000).toBeLessThan(32_768)
 })
