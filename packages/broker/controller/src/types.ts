@@ -12,13 +12,16 @@ import type { Api } from '@gregor/protocol'
 import type { RaftStatus } from 'raft-ts'
 import type { BalanceReport } from './balance/report.ts'
 
-/** A replica for the ISR, with the incarnation that the leader has heard from (KIP-903). */
+/** A proposed ISR member, with the broker incarnation that the leader has heard from (KIP-903). */
 export interface IsrMember {
   readonly brokerId: BrokerId
   readonly brokerEpoch: BrokerEpoch
 }
 
-/** A leader's request to change the ISR, conditional on the partition state that it last saw. */
+/**
+ * A leader's request to change the ISR. It only applies if the partition is still in the state that the leader last
+ * saw.
+ */
 export interface IsrChange {
   readonly topicId: TopicId
   readonly partition: PartitionIndex
@@ -52,13 +55,13 @@ export interface IsrChangeOutcome {
 export type TierChange = { readonly topicId: TopicId } & (
   | {
       /**
-       * `empty` is rejected unless the previously listed objects may be deleted. `swept` reports an empty listing, and
-       * `forget` reports another empty listing much later.
+       * `empty` is rejected unless the previously listed objects may be deleted. `swept` reports that a listing found
+       * no objects. `forget` reports that a much later listing found none either.
        */
       readonly kind: 'empty' | 'swept' | 'forget'
     }
   | {
-      /** Adopts a topic that a lost cluster had deleted, as if it had been deleted now. */
+      /** Adopts a topic that was deleted in a lost cluster, and treats it as if it had just been deleted. */
       readonly kind: 'keep'
       readonly manifest: TopicManifest
     }
@@ -93,9 +96,9 @@ export class ControllerUnavailableError extends Error {
 }
 
 /**
- * Sends a broker's requests to the active controller. The client keeps looking for the controller, including across
- * failovers, and rejects with a ControllerUnavailableError at the deadline. If the controller rejects a request, the
- * client rejects with a ProtocolError.
+ * Sends a broker's requests to the active controller. The client keeps looking for the controller, even across
+ * failovers. A call rejects with a ControllerUnavailableError at its deadline, or with a ProtocolError if the
+ * controller rejects the request.
  */
 export interface ControllerClient {
   /** Forwards a client's admin request. Topics created by an earlier attempt are reported as created. */
@@ -105,7 +108,7 @@ export interface ControllerClient {
     request: RequestInput,
     options: ForwardOptions
   ): Promise<Response>
-  /** Results in the order of the changes. The default timeout is `request.timeout.ms`. */
+  /** Returns the results in the order of the changes. The default timeout is `request.timeout.ms`. */
   alterPartition(
     changes: readonly IsrChange[],
     options?: { readonly timeoutMs: number }
@@ -115,8 +118,8 @@ export interface ControllerClient {
   /** Resolves with the controller's reason for rejecting the change, or with undefined on success. */
   changeTier(change: TierChange): Promise<string | undefined>
   /**
-   * Reports that the connection to `peer` broke. Resolves with whether the controller found the peer alive, or with
-   * false if no controller responds. Never rejects.
+   * Reports that the connection to `peer` broke. Resolves with true if the controller found the peer alive. Resolves
+   * with false if the peer is not alive or no controller responds. Never rejects.
    */
   reportPeerDown(peer: BrokerId): Promise<boolean>
 }
@@ -130,7 +133,9 @@ export interface BrokerLifecycle {
   /** -1 until registered. */
   readonly brokerEpoch: BrokerEpoch
   readonly fenced: boolean
-  /** The monotonic time since which this broker has been awaiting a response from the controller, if it has been. */
+  /**
+   * The monotonic time at which this broker began waiting for a controller response, or undefined if it is not waiting.
+   */
   readonly unansweredSinceMs: number | undefined
   /** Called when the node's `appliedIndex` has advanced, since the controller may be waiting for that. */
   applied(): void
@@ -156,7 +161,7 @@ export interface ControllerNode {
   readonly leaderId: BrokerId
   /** The state of this member of the quorum; undefined until it has loaded its log. */
   readonly quorumStatus: RaftStatus | undefined
-  /** Why the quorum cannot elect a leader without operator action, with advice. Undefined if no reason is known. */
+  /** Why the quorum cannot elect a leader without operator action, and what to do. Undefined if no reason is known. */
   readonly whyQuorumIsLost: string | undefined
   /** Reports the balancer's state and next moves. Returns undefined unless this node is the active controller. */
   balance(): Promise<BalanceReport> | undefined

@@ -8,12 +8,14 @@ export interface Feature {
   readonly minLevel: number
   readonly maxLevel: number
   /**
-   * The level of the first release, which never changes. It applies until another level is set, so a newer version
-   * never enables anything that older nodes do not support. It is also the maximum level of nodes that do not report
-   * their features.
+   * The feature's level in the first release. This value never changes. It applies until another level is set, so a
+   * newer version never enables anything that older nodes do not support. It is also the maximum level of nodes that do
+   * not report their features.
    */
   readonly firstLevel: number
-  /** The initial level of a new cluster, if it is higher than `firstLevel` and the initial voters support it. */
+  /**
+   * The initial level in a new cluster, if higher than `firstLevel`. It only applies if the initial voters support it.
+   */
   readonly foundingLevel?: number
   /** The level cannot be changed, because other state would have to change with it. */
   readonly fixed?: true
@@ -29,8 +31,8 @@ export const features: readonly Feature[] = [
   /** Eligible leader replicas, KIP-966. */
   { name: 'eligible.leader.replicas.version', minLevel: 0, maxLevel: 1, firstLevel: 1, fixed: true },
   /**
-   * At level 1, groups, transactional ids and share state are in the same partitions of the internal topics as in Kafka. The
-   * level can change only while none of these topics exists.
+   * At level 1, groups, transactional ids and share state map to the same internal topic partitions as in Kafka. The
+   * level can only change before any of these topics exists.
    */
   {
     name: 'gregor.coordinator.version',
@@ -105,8 +107,8 @@ export const supportedFeatures: string = features
   .join()
 
 /**
- * Returns the levels of a feature supported by a node that announced `supported`. The first release announced nothing,
- * and no version announces a feature that it does not know.
+ * Returns the levels of a feature that a node supports, given its announcement `supported`. The first release announced
+ * nothing, and no version announces a feature that it does not know.
  */
 export function levelsOf(supported: string | undefined, { name, minLevel: least, firstLevel }: Feature): LevelRange {
   const told = supported?.split(',').find((entry) => entry.startsWith(`${name}=`))
@@ -125,7 +127,7 @@ export function finalizedLevel(image: Pick<MetadataImage, 'configOverrides'>, { 
   return Number(image.configOverrides(RESOURCE_TYPE, name).get(key) ?? firstLevel)
 }
 
-/** Returns a feature, as `name level`, that a later version has raised to a level that this one does not support. */
+/** Finds a feature whose level is too high for this version because a later version raised it. Returns `name level`. */
 export function unsupportedFeature(image: ConfigurationsImage): string | undefined {
   for (const feature of features) {
     const level = finalizedLevel(image, feature)

@@ -3,9 +3,8 @@ import type { ConfigurationsImage } from '@gregor/config'
 import type { ConfigRecord } from './records.ts'
 
 /**
- * Manual placements are stored as configs of a resource type that Kafka does not have, so that earlier versions
- * preserve them. The resource name is the topic id, the key is the first and last partition, and the value is the
- * expiry time.
+ * Manual placements are stored as configs of a non-Kafka resource type, so that earlier versions preserve them. The
+ * resource name is the topic id, the key is a partition range, and the value is the expiry time.
  */
 const RESOURCE_TYPE = 1_006
 

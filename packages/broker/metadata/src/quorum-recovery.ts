@@ -3,9 +3,9 @@ import type { ConfigurationsImage } from '@gregor/config'
 import type { ConfigRecord } from './records.ts'
 
 /**
- * The last `gregor recover-quorum` is stored as configs of a resource type that earlier versions preserve without
- * reading. One key holds the index of the recovered snapshot, one key exists until the replicas have been compared, and
- * the remaining keys are broker ids.
+ * The state of the last `gregor recover-quorum` is stored as configs of a resource type that earlier versions preserve
+ * without reading. One key holds the index of the recovered snapshot. A second key exists only until the replicas have
+ * been compared. The remaining keys are broker ids.
  */
 export const RECOVERY_RESOURCE_TYPE = 1_020
 const keys = { index: 'index', comparing: 'comparing' } as const

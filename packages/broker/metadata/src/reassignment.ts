@@ -11,7 +11,10 @@ export interface Reassignment {
   readonly target: readonly BrokerId[]
 }
 
-/** Starts or changes a reassignment, or ends it if undefined. Accompanied by the partition's own record. */
+/**
+ * Starts or changes a reassignment, or ends it if the reassignment is undefined. It is written together with the
+ * partition's own record.
+ */
 export interface ReassignmentRecord {
   readonly type: 'reassignment'
   readonly topicId: TopicId

@@ -128,7 +128,7 @@ function partitionFromWire(record: WirePartition): PartitionRecord {
 
 const nobody: readonly BrokerId[] = []
 
-/** Copies the array, because it is long-lived and an array filled with push has capacity for 17 elements. */
+/** Copies the array to trim it. The array is long-lived, and one filled with `push` reserves space for 17 elements. */
 function brokersFromWire(brokers: readonly number[]): readonly BrokerId[] {
   return brokers.length === 0 ? nobody : (brokers.slice() as BrokerId[])
 }

@@ -3,7 +3,7 @@ import type { Acl } from './acls/acl.ts'
 import type { ReassignmentRecord } from './reassignment.ts'
 import type { BrokerRegistration, QuorumMember } from './types.ts'
 
-/** One change of the cluster's metadata: MetadataRecord of `proto/metadata.proto` with branded ids. */
+/** One change to the cluster's metadata. This is the MetadataRecord of `proto/metadata.proto`, with branded ids. */
 export type MetadataRecord =
   | ClusterRecord
   | RegisterBrokerRecord

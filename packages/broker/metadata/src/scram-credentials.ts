@@ -15,9 +15,9 @@ const secretKey = 'secret'
 
 interface StoredScramCredential extends ScramCredential {
   /**
-   * Chosen when the credential is created, and kept when its password changes. This lets a broker that applies many
-   * records at once detect that a user was removed and added again. Absent in credentials from earlier versions, Kafka
-   * and the config file.
+   * Chosen when the credential is created, and kept when the password changes. With this id, a broker can detect that a
+   * user was removed and added again, even if it applies both records at once. Absent in credentials from earlier
+   * versions, Kafka and the config file.
    */
   readonly accountId?: string | undefined
 }

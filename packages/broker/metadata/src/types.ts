@@ -30,8 +30,8 @@ export interface BrokerRegistration {
 
 /**
  * A node with a copy of the metadata log. As in Kafka (KIP-853), a voter is identified by node id and directory,
- * because the same node with another directory has lost its votes and acknowledged entries. Raft's membership
- * determines which nodes currently vote.
+ * because a node that changes its directory loses its votes and acknowledged entries. Raft's membership determines
+ * which nodes currently vote.
  */
 export interface QuorumMember {
   readonly nodeId: BrokerId

@@ -31,7 +31,7 @@ const created: MetadataRecord[] = [
   }
 ]
 
-test('a reassignment lists its adding and removing replicas, with the target replicas first', () => {
+test('a reassignment lists the replicas being added and removed, and puts the target replicas first', () => {
   expect(addingReplicas(reassignment)).toEqual([3])
   expect(removingReplicas(reassignment)).toEqual([2])
   expect(replicasWhileMoving(reassignment)).toEqual([3, 1, 0, 2])

@@ -1,6 +1,6 @@
 // A target for protobufjs-cli's pbjs that generates typed TypeScript on top of src/wire instead of the default
-// JavaScript classes. It produces plain readonly objects with a stable shape, numbers for 64-bit integers, Buffer views
-// for bytes, and sizes computed before writing, in a third of the code size.
+// JavaScript classes. The generated code uses plain readonly objects with a stable shape, numbers for 64-bit integers
+// and Buffer views for bytes. It computes sizes before writing, and is a third as large as the default output.
 'use strict'
 
 const scalars = {

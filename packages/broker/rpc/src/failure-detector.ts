@@ -8,19 +8,19 @@ const DOUBLING_DELAY_MS = 25
 const DELAYS_AVERAGED = 20
 /** Upper limit of the timeout multiplier. */
 const SLOWNESS_MAX = 10
-/** The longest gap is remembered for between one and two times this duration. */
+/** The longest gap is remembered for at least this long, and at most twice as long. */
 const MEMORY_MS = 30_000
 /** A longer silence means that the process was stopped, and says nothing about how slow the peer is. */
 const GAP_MS_MAX = 10_000
-/** A gap of this length is treated as an outage, unless it starts within this time after another gap. */
+/** A gap of this length is treated as an outage, unless less than this time has passed since the previous gap. */
 const OUTAGE_MS = 3_000
 
 /**
  * Estimates how slow each peer is, so that a slow peer is not mistaken for a dead one. Liveness timeouts are multiplied
- * by `slowness`. The estimate is based on the gaps between heartbeats, including silences after which a peer was
- * wrongly declared dead, and on the delay of this process's timers. Late timers mean that this machine is busy, and
- * messages from peers may be waiting to be read. A single gap or late timer at most doubles the timeouts, so that an
- * outage does not slow down the next failover.
+ * by `slowness`. The estimate has two inputs. One is the gaps between heartbeats, including silences after which a peer
+ * was wrongly declared dead. The other is the delay of this process's timers: late timers mean that this machine is
+ * busy, and messages from peers may be waiting to be read. A single gap or late timer at most doubles the timeouts, so
+ * that an outage does not slow down the next failover.
  */
 export class FailureDetector {
   readonly #peers = new Map<BrokerId, Peer>()
@@ -108,7 +108,7 @@ function unknownPeer(): Peer {
   }
 }
 
-/** The longest gap in the last one to two `MEMORY_MS`. Each gap is capped at twice the previous longest. */
+/** Tracks the longest gap over a window of one to two `MEMORY_MS`. A new gap can at most double the result. */
 class LongestGap {
   #sinceMs = -Infinity
   #now = 0

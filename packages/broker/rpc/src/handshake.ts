@@ -42,8 +42,9 @@ function parseNodeId(text: string | undefined): number | undefined {
 }
 
 /**
- * Decides whether `self` accepts the caller. Nodes of different clusters must never exchange a message, because one could
- * overwrite the other's logs. An unknown cluster id is accepted, because a new node learns the id from the quorum.
+ * Decides whether `self` accepts the caller. Nodes of different clusters must never exchange a message, because one
+ * could overwrite the other's logs. A node that does not know its cluster id yet is accepted, because a new node learns
+ * the id from the quorum.
  */
 export function checkGreeting(greeting: Greeting | undefined, self: LocalIdentity): Result<PeerIdentity, string> {
   if (greeting === undefined)

@@ -10,12 +10,12 @@ export interface PeerLimits {
   /** A connection is probed after being idle for this long. */
   readonly keepaliveTimeMs: number
   /**
-   * A connection is dropped if the probe gets no response for this long, as after a power failure or a cut cable. A
-   * broken connection is taken as a sign that the peer has died, so this is longer than a busy machine needs to
-   * respond.
+   * A connection is dropped if the probe gets no response for this long, for example after a power failure or a cut
+   * cable. The timeout is longer than a busy machine needs to respond, because a broken connection is taken as a sign
+   * that the peer has died.
    */
   readonly keepaliveTimeoutMs: number
-  /** How long a side that closes gracefully waits for the other. */
+  /** How long a graceful close waits for the other side to close too. */
   readonly closeTimeoutMs: number
   /** Maximum number of concurrent streams and calls per connection. Further ones are queued at the caller. */
   readonly streamsPerConnectionMax: number

@@ -5,9 +5,12 @@ import { type Certificates, isForHost, type ListenerTls, printable } from '@greg
 export interface PeerSecurity {
   /** The certificates of the inter-node listener. */
   readonly tls: ListenerTls
-  /** The principals of other nodes, besides this node's own. If undefined, any trusted certificate is accepted. */
+  /**
+   * The principals accepted as nodes, in addition to this node's own. If undefined, any trusted certificate is
+   * accepted.
+   */
   readonly nodes: ReadonlySet<string> | undefined
-  /** Whether a certificate must match the host name at which its node is reached. */
+  /** Whether a node's certificate must match the host name that was used to reach the node. */
   readonly checksHost: boolean
   /** Whether unauthenticated plaintext connections are accepted, for use while a cluster migrates to TLS. */
   readonly allowsPlaintext: boolean
@@ -24,7 +27,7 @@ export function whyNotANode({ tls, nodes }: PeerSecurity, user: string): string 
   return `presented the certificate of User:${printable(user)}, which is not a node of this cluster: if it should be, add that name to super.users`
 }
 
-/** Returns the reason for rejecting the node that this node has connected to, or undefined if it is accepted. */
+/** Checks the node at the other end of an outgoing connection. Returns the reason for rejecting it, if any. */
 export function whyHostMismatch(
   security: PeerSecurity,
   certificate: X509Certificate,

@@ -19,7 +19,7 @@ import type {
 import type { PeerIdentity, PeerStream } from './peer-stream.ts'
 import type { RaftMessage, SnapshotChunk, SnapshotMessage } from 'raft-ts'
 
-/** A chunk of a snapshot, with sender, receiver and term of the snapshot message. */
+/** A chunk of a snapshot, with the sender, receiver and term of the snapshot message. */
 export interface SnapshotChunkMessage {
   readonly type: 'snapshotChunk'
   readonly from: number
@@ -68,7 +68,10 @@ export interface PeerConnection {
   relay(): PeerStream<RelayRequestInput, RelayResponse>
   /** Rejects with a PeerError. After 'deadline' and 'broken', the request may still have taken effect. */
   call(request: CallRequestInput, options: { readonly deadlineMs: number }): Promise<CallResponse>
-  /** Checks that the process is alive and returns its incarnation id. Uses a new connection, in case one is broken. */
+  /**
+   * Checks that the process is alive and returns its incarnation id. Uses a new connection, in case the existing ones
+   * are broken.
+   */
   ping(options: { readonly deadlineMs: number }): Promise<PingResponse>
   /** Ends the connection's streams gracefully and rejects its pending calls. */
   close(): void

@@ -51,7 +51,7 @@ describe('the liveness timeout of a peer', () => {
     expect(slowness).toEqual([2, 4, 8, 2_900 / 300])
   })
 
-  test('doubles only once for outages between which the peer was on time', () => {
+  test('doubles only once across several outages if the peer was on time between them', () => {
     const detector = new FailureDetector()
     for (const nowMs of [10_000, 25_000, 40_000]) detector.heard(peer, { gapMs: 9_000, nowMs })
     expect(detector.slowness(peer, 40_000)).toBe(2)

@@ -101,7 +101,7 @@ test('unknown fields are skipped', () => {
   expect(controller.PingResponse.decode(newer)).toEqual({ nodeId: 7, incarnationId: '' })
 })
 
-test('records are a view on the received message', () => {
+test('records are decoded as a view of the received message', () => {
   const received = replication.LeaderMessage.encode({ push: [{ records: Buffer.from('batch') }] })
   const records = replication.LeaderMessage.decode(received).push[0]!.records!
   expect(records.buffer).toBe(received.buffer)
@@ -113,6 +113,6 @@ test('the last of two oneof members wins', () => {
   expect(replication.Push.decode(both)).toMatchObject({ resetTo: undefined, errorCode: 6 })
 })
 
-test('a nested message that claims more bytes than there are is an error', () => {
+test('decoding fails if a nested message is longer than the remaining bytes', () => {
   expect(() => replication.LeaderMessage.decode(Buffer.from([0x0a, 0xff, 0xff, 0x03, 0x08]))).toThrow(RangeError)
 })

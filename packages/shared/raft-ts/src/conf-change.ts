@@ -36,8 +36,8 @@ function isStep(value: unknown): boolean {
 }
 
 /**
- * Returns the membership after `change` (Raft §6, thesis §4.3), or the reason why it cannot be applied to `conf`. A
- * direct change may affect only one voter, so that every majority before it overlaps every majority after it.
+ * Returns the membership after `change` (Raft §6, thesis §4.3), or the reason why the change cannot be applied to
+ * `conf`. A direct change may affect only one voter, so that every old majority overlaps every new majority.
  */
 export function changedConf(conf: ConfState, change: ConfChange): ConfState | string {
   if (change.steps.length === 0) return isJoint(conf) ? leftJoint(conf) : 'there is no joint configuration to leave'

@@ -10,8 +10,8 @@ import { askToCampaign, endTransfer } from './transfer.ts'
 import { type ConfChange, type ConfState, type Entry, type NodeId, noNode, type SnapshotMeta } from './types.ts'
 
 /**
- * Returns the membership after a committed change. An invalid change can never have been proposed, so it means that the
- * log belongs to another group.
+ * Returns the membership after a committed change. No leader proposes an invalid change, so an invalid one means that
+ * the log belongs to another group.
  */
 export function confAfter(conf: ConfState, { index, data }: Pick<Entry, 'index' | 'data'>): ConfState {
   return applied(conf, { index, change: decodeConfChange(data) })

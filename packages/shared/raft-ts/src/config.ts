@@ -13,8 +13,8 @@ export interface RaftConfig {
   /** The last index that the state machine had durably applied before a restart. Defaults to the snapshot's index. */
   readonly applied?: number
   /**
-   * A follower campaigns if it hears from no leader for a random time between one and two times this many ticks.
-   * Default 10.
+   * The election timeout in ticks. A follower campaigns after hearing from no leader for a random time between this
+   * value and twice this value. Default 10.
    */
   readonly electionTicks?: number
   /** Number of ticks between heartbeats. Must be less than electionTicks. Default 1. */
@@ -42,7 +42,7 @@ export interface RaftConfig {
   readonly uncommittedBytesMax?: number
   /** Maximum size of one proposed entry. Default 8 MiB. */
   readonly entryBytesMax?: number
-  /** Maximum committed bytes handed out but not yet reported by `applied`. Default 16 MiB. */
+  /** Maximum bytes of committed entries that have been handed out but not yet reported by `applied`. Default 16 MiB. */
   readonly applyingBytesMax?: number
   /** Maximum number of reads waiting for confirmation. Default 10,000. */
   readonly pendingReadsMax?: number

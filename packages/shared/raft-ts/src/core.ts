@@ -25,7 +25,8 @@ export interface LeaderState {
   /** Index of the empty entry that opened the term. */
   readonly termStart: number
   /**
-   * No membership change is accepted until this index is applied, because it or an earlier entry may be a change (R9).
+   * No membership change is accepted until this index is applied, because the log may have a pending change up to this
+   * index (R9).
    */
   pendingConfIndex: number
   /** Proposals that are not committed yet. */
@@ -43,7 +44,7 @@ type WithoutSender<Message> = Message extends RaftMessage
   ? Omit<Message, 'from' | 'term'> & { readonly term?: number }
   : never
 
-/** A message as the core creates it. The sender, and the term if omitted, are added when it is sent. */
+/** A message as the core creates it. `send` adds the sender, and also the term if it is missing. */
 export type Outgoing = WithoutSender<RaftMessage>
 
 /** The state of one member, as plain data that the other modules in this directory operate on. */
@@ -55,7 +56,7 @@ export interface Core {
   voting: boolean
   term: number
   vote: NodeId
-  /** Term and vote as the driver last acknowledged them. */
+  /** The term and vote that the driver last acknowledged as durable. */
   durableVote: { readonly term: number; readonly vote: NodeId }
   leaderId: NodeId
   state: RoleState
@@ -65,14 +66,17 @@ export interface Core {
   appliedConf: ConfState
   /** Membership changes handed out to be applied, in order. */
   readonly confChanges: { readonly index: number; readonly change: ConfChange }[]
-  /** The term in which the leader asked this member to campaign, if membership changes must be applied first. */
+  /**
+   * The term in which the leader asked this member to campaign. Set if the campaign must wait for membership changes to
+   * be applied.
+   */
   askedToCampaignIn: number
   /** Ticks since a leader was last heard from or a campaign started. On a leader, ticks since the last quorum check. */
   electionElapsed: number
   heartbeatElapsed: number
   /** Randomized on each role change, from electionTicks to 2 * electionTicks - 1 (Raft §5.2). */
   electionTimeout: number
-  /** Multiplies the timeouts for a silent leader and a silent quorum (`RaftNode.setPatience`). */
+  /** The factor that extends the timeouts for a silent leader and a silent quorum (`RaftNode.setPatience`). */
   patience: number
   /** Reads forwarded to the leader, keyed by the token in the message, with the caller's context and the ticks left. */
   readonly forwardedReads: Map<number, { readonly context: number; ticksLeft: number }>
@@ -92,8 +96,8 @@ export function send(core: Core, outgoing: Outgoing): void {
 }
 
 /**
- * No message may reveal a term or vote (R6), or acknowledge an entry (R7), that a crash could undo. A preVote makes no
- * commitment.
+ * A message must not reveal a term or vote that a crash could undo (R6), or acknowledge an entry that a crash could
+ * lose (R7). A preVote makes no commitment.
  */
 function mayLeaveNow(core: Core, message: RaftMessage): boolean {
   if (message.type === 'preVote') return true

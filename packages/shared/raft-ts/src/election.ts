@@ -35,8 +35,8 @@ function startPreVote(core: Core): void {
 }
 
 /**
- * Starts a new term and requests votes. `transfer` means that the leader requested the election, so voters grant votes
- * even if they still hear from it.
+ * Starts a new term and requests votes. `transfer` means that the leader requested the election, so voters grant their
+ * votes even if they still hear from that leader.
  */
 function startElection(core: Core, { transfer }: { readonly transfer: boolean }): void {
   becomeCandidate(core)
@@ -55,8 +55,8 @@ function otherVoters(core: Core): readonly NodeId[] {
 /**
  * Votes for the first candidate in a term (Raft §5.2) whose log is at least as up to date as this member's (§5.4.1). A
  * learner also votes when asked, because it may have become a voter without knowing yet. A member that lost its disk
- * refuses, because it may already have voted in this term and had a longer log. The message's term equals this member's
- * term or, for a preVote, may be higher.
+ * refuses, because it may already have voted in this term, and its log may have been longer. The message's term equals
+ * this member's term or, for a preVote, may be higher.
  */
 export function handleVoteRequest(core: Core, message: PreVoteMessage | VoteMessage): void {
   const { from, term, lastIndex, lastTerm } = message
@@ -96,7 +96,9 @@ export function handleVoteResponse(core: Core, message: VoteResponseMessage): vo
   countVote(core, message.from, message.granted)
 }
 
-/** Any member's report of a committed entry can be trusted, and a log with that entry has all earlier ones too. */
+/**
+ * Any member can be trusted when it reports an entry as committed. A log that has this entry has all earlier ones too.
+ */
 function learnCommit(core: Core, { commit = 0, commitTerm = 0 }: PreVoteResponseMessage | VoteResponseMessage): void {
   if (commit > 0 && core.log.matches({ index: commit, term: commitTerm })) core.log.commitTo(commit)
 }
@@ -116,9 +118,9 @@ function countVote(core: Core, from: NodeId, granted: boolean): void {
 }
 
 /**
- * Handles a leadership transfer by campaigning immediately, without a pre-vote, which the leader's followers would
- * reject. If membership changes are waiting to be applied, because the leader removed itself, the campaign starts once
- * they are.
+ * Handles a leadership transfer by campaigning immediately. The pre-vote is skipped, because the leader's followers
+ * would reject it. Membership changes may still be unapplied, for example if the leader removed itself. The campaign
+ * then starts once they are applied.
  */
 export function handleTimeoutNow(core: Core, { from, term }: TimeoutNowMessage): void {
   if (core.state.role !== 'follower' || from !== core.leaderId || !core.voting) return

@@ -2,7 +2,7 @@ import { type Core, send } from './core.ts'
 import type { AppendMessage, HeartbeatMessage, SnapshotMessage } from './message.ts'
 import type { NodeId } from './types.ts'
 
-/** Appends the entries after the common prefix (Raft §5.3), or responds with a hint where the logs may match. */
+/** Appends the entries after the common prefix (Raft §5.3), or responds with a hint about where the logs may match. */
 export function handleAppend(core: Core, message: AppendMessage): void {
   const { log } = core
   const { from, prevIndex, prevTerm, entries } = message
@@ -34,9 +34,9 @@ function refuse(core: Core, to: NodeId, { index, term }: { readonly index: numbe
 }
 
 /**
- * The leader knows that this log matches up to `commit`. If the log is shorter, entries were lost since then, and the
- * follower reports that. An older disk may also have come back with entries that were never committed, so the follower
- * only accepts the commit index once its log ends with an entry from this leader.
+ * The leader believes that this log matches up to `commit`. If the log is shorter, entries have been lost, and the
+ * follower reports the loss. The follower may also have restarted with an older disk whose entries were never
+ * committed. It therefore only accepts the commit index once its log ends with an entry from this leader.
  */
 export function handleHeartbeat(core: Core, message: HeartbeatMessage): void {
   const { from, commit, context } = message

@@ -26,8 +26,9 @@ export function stepLeader(core: Core, leader: LeaderState, message: RaftMessage
       progress.heard()
       handleHeartbeatResponse(core, leader, { message, progress })
       return
-    // Ignore responses to a finished election, and messages that only a second leader of this term could send. There is
-    // no second leader (R1) unless a member lost its vote with its disk, and then this leader's quorum prevails.
+    // Ignore responses to a finished election, and messages that only a second leader of this term could send. A second
+    // leader (R1) is only possible if a member forgot its vote when it lost its disk. In that case, this leader's
+    // quorum prevails.
     case 'preVote':
     case 'preVoteResponse':
     case 'vote':
@@ -54,8 +55,8 @@ function handleAppendResponse(
 }
 
 /**
- * The logs diverge before the rejected index. The leader skips the entries that cannot match, which are all those with
- * a term above the hint's (the optimization at the end of Raft §5.3).
+ * The logs diverge before the rejected index. Entries with a higher term than the hint cannot match, so the leader
+ * skips them (the optimization at the end of Raft §5.3).
  */
 function handleRejection(
   core: Core,
@@ -64,8 +65,8 @@ function handleRejection(
   const { hintIndex, hintTerm } = message
   const hint = hintTerm > 0 ? core.log.lastOfTerm({ index: hintIndex, term: hintTerm }).index : hintIndex
   const isNews = progress.rejected(message.index, hint)
-  // This is most likely a stale response. However, a member that lost its log rejects what it acknowledged before, and
-  // another append will reveal that.
+  // This is most likely a stale response. But the member may also have lost its log, and so reject entries that it
+  // acknowledged before. Another append will show which is the case.
   if (isNews || progress.state === 'replicate') sendAppend(core, message.from, progress)
 }
 
@@ -83,7 +84,10 @@ function handleAcceptance(
   continueTransfer(core, leader, from)
 }
 
-/** The member matches up to its match index, so replication can resume, even after a snapshot from elsewhere. */
+/**
+ * The member's log matches up to its match index, so replication can resume. That holds even if its snapshot came from
+ * another source.
+ */
 function settle(core: Core, progress: Progress): void {
   if (progress.state === 'replicate') progress.freeInflight()
   else if (progress.state === 'probe' || progress.match + 1 >= core.log.firstIndex()) progress.becomeReplicate()

@@ -11,19 +11,20 @@ export interface InitialState {
 
 /**
  * The core's synchronous view of the durable log, maintained by the driver. It contains at least everything that
- * `persisted` has acknowledged, and may also contain later Readies. Invariant: firstIndex() <= lastIndex() + 1.
+ * `persisted` has acknowledged, and may also contain the writes of later Readies. Invariant: firstIndex() <=
+ * lastIndex() + 1.
  */
 export interface LogStorage {
   initialState(): InitialState
-  /** The first index that entries() can return, which follows the snapshot. It is 1 in a new log. */
+  /** The first index that entries() can return: the one after the snapshot, or 1 in a new log. */
   firstIndex(): number
   /** The last index; firstIndex() - 1 in an empty log. */
   lastIndex(): number
   /** The term at `index`, which may be firstIndex() - 1. Undefined if the entry is compacted or does not exist. */
   term(index: number): number | undefined
   /**
-   * Returns the entries from `from` up to but excluding `to`, limited to `bytesMax` in `totalBytes` but always at least
-   * one. The caller stays within firstIndex() .. lastIndex() + 1.
+   * Returns the entries from `from` up to but excluding `to`. Their `totalBytes` is limited to `bytesMax`, but at least
+   * one entry is always returned. The caller stays within firstIndex() .. lastIndex() + 1.
    */
   entries(from: number, to: number, bytesMax: number): readonly Entry[]
   /** Returns the latest snapshot, or undefined if none is ready, in which case the core retries later. */

@@ -8,14 +8,14 @@ import { type ConfState, type Entry, type HardState, noNode, type Snapshot } fro
 export interface MemoryLogOptions {
   /**
    * The initial membership of the group, which must be the same on all initial members. Omit it on a member that will
-   * be added later. It is treated as an empty snapshot at index 1 and term 1, so that later members receive it, and
-   * entries start at index 2. It is needed at every start until there is a real snapshot.
+   * be added later. The membership is stored as an empty snapshot at index 1 and term 1, so that members added later
+   * receive it. Entries therefore start at index 2. Pass it at every start until there is a real snapshot.
    */
   readonly confState?: ConfState | undefined
   readonly hardState?: HardState | undefined
   /** Replaces the log up to and including the snapshot's index. */
   readonly snapshot?: Snapshot | undefined
-  /** Contiguous entries. They may start before the snapshot's index, as `compact` with `keepEntries` leaves them. */
+  /** Contiguous entries. They may start before the snapshot's index if `compact` was called with `keepEntries`. */
   readonly entries?: readonly Entry[] | undefined
 }
 
@@ -141,8 +141,8 @@ function firstSnapshot(confState: ConfState): Snapshot {
 
 function startBefore(entries: readonly Entry[], snapshot: Snapshot): { readonly index: number; readonly term: number } {
   const first = entries[0]
-  // The first kept entry serves as the predecessor, because the term of the entry before it is lost unless that entry
-  // is the snapshot's.
+  // The term of the entry before the first kept one is unknown, unless that entry is the snapshot's last. The first
+  // kept entry then serves as the predecessor instead.
   if (first === undefined || first.index > snapshot.index) return { index: snapshot.index, term: snapshot.term }
   return { index: first.index, term: first.term }
 }

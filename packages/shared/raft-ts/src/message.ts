@@ -3,7 +3,9 @@ import type { Entry, NodeId, Snapshot } from './types.ts'
 interface Envelope {
   readonly from: NodeId
   readonly to: NodeId
-  /** The sender's term. In a preVote or a response that grants one, the term in which the candidate would campaign. */
+  /**
+   * The sender's term. A preVote and a response that grants it carry the term in which the candidate would campaign.
+   */
   readonly term: number
 }
 
@@ -19,8 +21,9 @@ export interface PreVoteMessage extends Envelope {
 
 /**
  * The voter's commit position. A candidate that has this exact entry may commit it too. Without the hint, a candidate
- * that only missed the commit notification could be unable to win, because a leader that demoted itself with that entry
- * no longer considers itself a voter and rejects a shorter log than its own. Absent or 0 means no hint.
+ * that only missed the commit notification might never win. This happens if the entry demoted the leader: the old
+ * leader no longer considers itself a voter, but still rejects candidates whose logs are shorter than its own. Absent
+ * or 0 means no hint.
  */
 interface CommitHint {
   readonly commit?: number
@@ -56,9 +59,9 @@ export interface AppendMessage extends Envelope {
 }
 
 /**
- * If accepted, the log durably matches the leader's up to `index`. If rejected, `index` is the rejected prevIndex, and
- * the leader may skip to `hintIndex`, the largest index in this log whose term (`hintTerm`) is at most the rejected
- * prevTerm.
+ * If the append was accepted, the sender's log durably matches the leader's up to `index`. If it was rejected, `index`
+ * is the rejected prevIndex, and the leader may skip to `hintIndex`. That is the largest index in the sender's log
+ * whose term (`hintTerm`) is at most the rejected prevTerm.
  */
 export interface AppendResponseMessage extends Envelope {
   readonly type: 'appendResponse'

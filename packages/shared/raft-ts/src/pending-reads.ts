@@ -1,6 +1,6 @@
 import type { NodeId } from './types.ts'
 
-/** A read that waits for confirmation that this member was still the leader when it arrived (thesis §6.4). */
+/** A read that waits for confirmation that this member was still the leader when the read arrived (thesis §6.4). */
 export interface PendingRead {
   readonly from: NodeId
   readonly context: number
@@ -32,7 +32,7 @@ export class PendingReads {
     return (this.queue.at(-1)?.round ?? 0) > this.round
   }
 
-  /** Removes and returns the reads of rounds up to `round` whose index is at most `committed`. */
+  /** Removes and returns the reads whose round is at most `round` and whose index is at most `committed`. */
   take(confirmed: { readonly round: number; readonly committed: number }): readonly PendingRead[] {
     const end = this.queue.findIndex((read) => read.round > confirmed.round || read.index > confirmed.committed)
     return this.queue.splice(0, end === -1 ? this.queue.length : end)

@@ -134,8 +134,8 @@ export class Progress {
   }
 
   /**
-   * A member that rejects what it once acknowledged has lost part or all of its log. Committed entries stay committed,
-   * but the member does not count towards a quorum until it acknowledges again (compare KAFKA-12181).
+   * A member that rejects entries it once acknowledged has lost part or all of its log. Committed entries stay
+   * committed, but the member does not count towards a quorum until it acknowledges again (compare KAFKA-12181).
    */
   private lostItsLog(hint: number): boolean {
     this.match = 0

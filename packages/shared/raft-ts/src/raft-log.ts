@@ -72,12 +72,12 @@ export class RaftLog {
     return last.term > lastTerm || (last.term === lastTerm && last.index >= this.lastIndex())
   }
 
-  /** Returns as many entries starting at `from` as fit, and at least one if any exists. */
+  /** Returns as many entries as fit into `bytesMax`, starting at `from`. Returns at least one if any exists. */
   from(from: number, bytesMax: number): readonly Entry[] {
     return this.slice(from, this.lastIndex() + 1, bytesMax)
   }
 
-  /** Returns the entries `from` .. `to` - 1, limited to `bytesMax` but at least one. */
+  /** Returns the entries `from` .. `to` - 1, limited to `bytesMax`. Always returns at least one entry. */
   slice(from: number, to: number, bytesMax: number): readonly Entry[] {
     if (from >= to) return []
     const { offset } = this.unstable
@@ -113,8 +113,8 @@ export class RaftLog {
   }
 
   /**
-   * Returns the largest position up to `index` whose term is at most `term`. That is the last position at which a log
-   * that has `term` at `index` can match this log. For index 0 it is (0, 0).
+   * Returns the largest position up to `index` whose term is at most `term`. If another log has `term` at `index`, it
+   * cannot match this log beyond that position. For index 0, the result is (0, 0).
    */
   lastOfTerm({ index, term }: Position): Position {
     for (let at = Math.min(index, this.lastIndex()); at > 0; at -= 1) {
@@ -164,7 +164,10 @@ export class RaftLog {
     return this.handedOut < this.applicableTo() && this.applying.bytes < bytesMax
   }
 
-  /** Returns the next committed, locally durable entries (B5), if fewer than `bytesMax` are being applied. */
+  /**
+   * Returns the next entries that are committed and locally durable (B5), unless `bytesMax` bytes are already being
+   * applied.
+   */
   handOut(bytesMax: number): readonly Entry[] {
     if (!this.hasCommitted(bytesMax)) return []
     const entries = this.slice(this.handedOut + 1, this.applicableTo() + 1, bytesMax - this.applying.bytes)

@@ -86,18 +86,18 @@ export class RaftNode {
   }
 
   /**
-   * Sets whether this member grants votes and campaigns. Everything else is unaffected. For a member that was added
-   * again after losing its disk (`RaftConfig.voting`), call this with true once the change that added it is applied. A
-   * leader or candidate that stops voting becomes a follower.
+   * Sets whether this member grants votes and campaigns. Everything else is unaffected. If a member was added again
+   * after losing its disk (`RaftConfig.voting`), enable voting once it has applied the change that added it. A leader
+   * or candidate that stops voting becomes a follower.
    */
   setVoting(voting: boolean): void {
     setVoting(this.core, voting)
   }
 
   /**
-   * Extends by `factor` (at least 1) how long a follower tolerates a silent leader, and a leader a silent quorum. Use
-   * this if the driver sees heartbeats arrive late because the machine or network is slow. The factor may change at any
-   * time.
+   * Multiplies two timeouts by `factor` (at least 1): how long a follower tolerates a silent leader, and how long a
+   * leader tolerates a silent quorum. Use this if the driver sees heartbeats arrive late because the machine or network
+   * is slow. The factor may change at any time.
    */
   setPatience(factor: number): void {
     invariant(factor >= 1, 'the election timeout factor must be at least 1', { factor })
@@ -131,8 +131,8 @@ export class RaftNode {
     if (progress?.state !== 'snapshot') return
     if (!ok) progress.pendingSnapshot = 0
     progress.becomeProbe()
-    // If it was delivered, the member responds once the snapshot is installed. If it failed, the next heartbeat
-    // response triggers a retry.
+    // If the snapshot was delivered, the member responds after installing it. Otherwise, the next heartbeat response
+    // triggers a retry.
     progress.paused = true
   }
 
@@ -176,7 +176,7 @@ export class RaftNode {
     campaignIfAsked(this.core)
   }
 
-  /** Returns the membership as of the applied index, which belongs in a snapshot taken at that index. */
+  /** Returns the membership as of the applied index. Store it in a snapshot that is taken at that index. */
   confState(): ConfState {
     return this.core.appliedConf
   }

@@ -6,9 +6,9 @@ import { type DropReason, type NodeId, noNode } from './types.ts'
 
 /**
  * Starts a linearizable read without writing to the log (thesis §6.4). The leader records its commit index, confirms
- * its leadership with a quorum, and responds. The read index is at least that of the first entry of its term, because
- * everything that earlier leaders committed precedes that entry, even if this leader does not know yet that it is
- * committed.
+ * its leadership with a quorum, and responds. The read index is never below the first entry of the leader's term.
+ * Everything that earlier leaders committed precedes that entry, even if this leader's commit index does not show it
+ * yet.
  */
 export function startRead(core: Core, request: { readonly context: number }): DropReason | undefined {
   if (core.state.role === 'leader')
@@ -32,7 +32,9 @@ function startLeaderRead(
   return undefined
 }
 
-/** Handles a member's read request. If too many reads are pending, it is dropped and the member times out. */
+/**
+ * Handles a member's read request. If too many reads are pending, the request is dropped and times out on the member.
+ */
 export function handleReadIndex(core: Core, leader: LeaderState, message: ReadIndexMessage): void {
   startLeaderRead(core, leader, message)
 }

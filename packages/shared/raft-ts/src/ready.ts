@@ -31,7 +31,7 @@ export interface Ready {
   readonly snapshot: Snapshot | undefined
   /** Messages that depend only on state that is already durable. */
   readonly messages: readonly RaftMessage[]
-  /** Messages that vouch for a vote, entry or term that this Ready or an earlier one makes durable. */
+  /** Messages that must wait until this Ready or an earlier one has made a vote, entry or term durable. */
   readonly messagesAfterPersist: readonly RaftMessage[]
   /** Entries that are committed, and durable on this member. */
   readonly committedEntries: readonly Entry[]

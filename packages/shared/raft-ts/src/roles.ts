@@ -66,7 +66,8 @@ export function becomeLeader(core: Core): void {
     role: 'leader',
     progress: new Map(membersOf(core.conf).map((id) => [id, new Progress(termStart, core.config)])),
     termStart,
-    // Earlier changes may be anywhere in the log, and the term's first entry must commit before its first change.
+    // The log may have pending changes at any index, and the term's first entry must commit before a new change is
+    // proposed.
     pendingConfIndex: termStart,
     uncommitted: new SizedQueue(),
     reads: new PendingReads(),

@@ -13,7 +13,9 @@ export function totalBytes(entries: readonly { readonly data: Uint8Array }[]): n
   return bytes
 }
 
-/** Returns `entries[from]` .. `entries[to - 1]` up to `bytesMax`, but at least one, without scanning further. */
+/**
+ * Returns `entries[from]` .. `entries[to - 1]`, and stops scanning at `bytesMax`. Always returns at least one entry.
+ */
 export function sliceWithin<Item extends { readonly data: Uint8Array }>(
   entries: readonly Item[],
   { from, to, bytesMax }: { readonly from: number; readonly to: number; readonly bytesMax: number }

@@ -47,10 +47,10 @@ export function startCore(config: ResolvedConfig, { log: storage, applied }: Raf
 }
 
 /**
- * Returns the initial commit and applied indexes. Anything in a snapshot or already applied is committed. So is every
- * membership change that is followed by another, because a leader only proposes the second once the first is committed
- * and applied (R9). This keeps a member that lost its commit index from campaigning with a membership that is two
- * changes old.
+ * Returns the initial commit and applied indexes. Anything in a snapshot or already applied is committed. A membership
+ * change is also committed if another change follows it, because a leader only proposes a change once the previous one
+ * is committed and applied (R9). This keeps a member that lost its commit index from campaigning with a membership that
+ * is two changes old.
  */
 function startIndexes(
   storage: LogStorage,

@@ -55,8 +55,9 @@ function enterNewerTerm(core: Core, message: RaftMessage): boolean {
 }
 
 /**
- * Responds to a sender with an older term. If it were ignored, a deposed leader would never learn of the new term, and
- * a member whose term has run ahead would never get a leader. A response with the newer term fixes both.
+ * Responds to a sender with an older term. If such messages were ignored, a deposed leader would never learn of the new
+ * term, and a member whose term has run ahead would never get a leader. A response with the newer term solves both
+ * problems.
  */
 function respondToOlderTerm(core: Core, message: RaftMessage): void {
   const to = message.from
@@ -94,7 +95,7 @@ function stepFollower(core: Core, message: RaftMessage): void {
     case 'readIndexResponse':
       handleReadIndexResponse(core, message)
       return
-    // These messages are for a leader, which this member no longer is. Election messages are handled earlier.
+    // These messages are meant for a leader, and this member is no longer one. Election messages are handled earlier.
     case 'appendResponse':
     case 'heartbeatResponse':
     case 'readIndex':

@@ -5,8 +5,8 @@ export type NodeId = number
 export const noNode = -1
 
 /**
- * What an entry is for: `normal` carries a proposal's bytes, `config` an encoded ConfChange, `empty` is what a new leader
- * appends so that it can commit entries of earlier terms (Raft §5.4.2).
+ * The kind of an entry. `normal` carries a proposal's bytes, and `config` carries an encoded ConfChange. A new leader
+ * appends an `empty` entry so that it can commit entries of earlier terms (Raft §5.4.2).
  */
 export type EntryKind = 'normal' | 'config' | 'empty'
 
@@ -89,8 +89,8 @@ export interface SoftState {
 }
 
 /**
- * The result of `readIndex(context)`. Once the state machine has applied `index`, reading it is linearizable, as of a
- * moment after the request (Raft thesis §6.4).
+ * The result of `readIndex(context)`. Once the state machine has applied `index`, reads from it are linearizable: they
+ * reflect the state at some moment after the request (Raft thesis §6.4).
  */
 export interface ReadState {
   readonly context: number

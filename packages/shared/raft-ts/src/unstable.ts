@@ -3,7 +3,8 @@ import { Writes } from './writes.ts'
 import type { Entry, NodeId, Snapshot } from './types.ts'
 
 /**
- * The tail of the log that is not durable yet, whether it is being written or has not been handed to the driver.
+ * The tail of the log that is not durable yet. Its entries are either being written or have not been handed to the
+ * driver.
  *
  * Invariants: entries[i].index = offset + i. Without a snapshot, everything below `offset` is durable. With a snapshot,
  * offset >= snapshot.index + 1, and the snapshot covers everything below `offset`.
@@ -12,7 +13,7 @@ export class Unstable {
   offset: number
   entries: Entry[] = []
   snapshot: Snapshot | undefined = undefined
-  /** The last index of this log that acknowledged writes cover. */
+  /** The last index of this log that is covered by acknowledged writes. */
   durable: number
   private snapshotTaken = false
   private takenTo: number
@@ -104,8 +105,8 @@ export class Unstable {
         this.durable = installed.index
         this.snapshot = undefined
       }
-      // While a snapshot is pending, the entries after it do not follow anything durable, but the snapshot's own write
-      // completes first.
+      // Entries after a pending snapshot have no durable predecessor yet. That is safe, because the snapshot's own
+      // write completes first.
       if (write.stableTo > 0) this.durable = Math.max(this.durable, write.stableTo)
       hardState = write.hardState ?? hardState
     }

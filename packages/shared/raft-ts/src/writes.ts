@@ -13,9 +13,9 @@ export interface Write {
  * The writes that the driver has started but not acknowledged, in order.
  *
  * Entries may be overwritten while their write is in progress, and may even come back with the same index and term if a
- * leader of a later term restores them. The acknowledgement of the first write must not count for the last one.
- * Overwriting therefore removes entries from the pending writes, and only what remains of a write when it is
- * acknowledged becomes durable.
+ * leader of a later term restores them. Acknowledging the first write must not mark the restored entries as durable.
+ * Overwriting therefore removes entries from the pending writes. When a write is acknowledged, only its remaining
+ * entries become durable.
  */
 export class Writes {
   private pending: Write[] = []

@@ -32,7 +32,7 @@ describe('a leadership transfer', () => {
     expect(member.node.status().role).toBe('follower')
   })
 
-  test('blocks membership changes until it is aborted', () => {
+  test('blocks membership changes until the transfer is aborted', () => {
     const member = leader({ config: { checkQuorum: false } })
     member.node.transferLeadership(2)
     expect(member.node.proposeConfChange(addLearner(4))).toMatchObject({ ok: false, reason: 'transferring' })
@@ -52,7 +52,7 @@ describe('a leadership transfer', () => {
     expect(member.node.propose([new Uint8Array(1)])).toMatchObject({ ok: true, firstIndex: 4 })
   })
 
-  test('makes the target campaign only after it has applied its committed changes', () => {
+  test('makes the target apply its committed changes before it campaigns', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ entries: [config(2, 2, addLearner(4))], commit: 2 }))
     member.take()
@@ -84,7 +84,7 @@ describe('a member with unapplied committed changes', () => {
 describe('an incoming snapshot', () => {
   const snapshot = { index: 9, term: 3, confState: votersOnly([1, 2, 5]), data: new Uint8Array(0) }
 
-  test('does not change the membership at each applied index if it arrives while entries are being applied', () => {
+  test('does not affect the membership reported for entries that are still being applied', () => {
     const member = new LoneMember()
     const entries = [config(2, 2, addLearner(4)), entry(3, 2), config(4, 2, addLearner(6))]
     member.node.step(appendFrom2({ entries, commit: 4 }))
@@ -115,7 +115,7 @@ describe('an incoming snapshot', () => {
     expect(member.node.status()).toMatchObject({ durableIndex: 9, appliedIndex: 9 })
   })
 
-  test('is ignored if a later one supersedes it before it is written', () => {
+  test('is ignored if a later snapshot arrives before it is written', () => {
     const member = new LoneMember()
     member.node.step({ type: 'snapshot', from: 2, to: 1, term: 3, snapshot })
     member.take()
@@ -154,7 +154,7 @@ describe('a read on a follower', () => {
 })
 
 describe('a Ready', () => {
-  test('must be synced for a vote, a term or an entry, not for a commit index', () => {
+  test('must be synced if it changes the vote, term or entries, but not if it only changes the commit index', () => {
     const member = new LoneMember()
     member.node.step({ type: 'vote', from: 2, to: 1, term: 2, lastIndex: 1, lastTerm: 1, transfer: false })
     expect(member.take()).toMatchObject({ mustSync: true, hardState: { term: 2, vote: 2 }, entries: [] })
@@ -243,7 +243,7 @@ describe('a joint configuration', () => {
     expect(member.node.confState()).toEqual(votersOnly([1, 2, 3]))
   })
 
-  test('is not left during a leadership transfer, but afterwards', () => {
+  test('is left only after a leadership transfer has ended', () => {
     const member = new LoneMember({ confState: joint })
     member.lead([2, 3, 4, 5])
     member.node.transferLeadership(2)
@@ -325,7 +325,7 @@ describe('a dropped request', () => {
 })
 
 describe('size limits', () => {
-  test('B11 an oversized entry rejects the entire proposal, while many small entries are accepted and sent in batches', () => {
+  test('B11 one oversized entry fails the entire proposal, while many small entries are accepted and sent in batches', () => {
     const member = leader({ config: { entryBytesMax: 50, uncommittedBytesMax: 100, appendBytesMax: 70 } })
     expect(member.node.propose([new Uint8Array(5), new Uint8Array(51)])).toMatchObject({ reason: 'entryTooLarge' })
     expect(member.node.status().lastIndex).toBe(2)

@@ -6,7 +6,7 @@ const confState = votersOnly([1])
 const snapshotAt = (index: number, term: number): Snapshot => ({ index, term, confState, data: new Uint8Array(3) })
 
 describe('a MemoryLog', () => {
-  test('starts after the membership in a new group, which counts as a snapshot at index 1', () => {
+  test('stores the membership of a new group as a snapshot at index 1, and starts its entries after that', () => {
     const log = new MemoryLog({ confState })
     expect(log.initialState()).toEqual({ hardState: { term: 1, vote: -1, commit: 1 }, confState, confStateIndex: 1 })
     expect([log.firstIndex(), log.lastIndex(), log.term(1), log.term(2)]).toEqual([2, 1, 1, undefined])

@@ -36,7 +36,7 @@ const message = fc
       .map(([head, body]) => ({ type, ...head, ...body }) as RaftMessage)
   )
 
-test('a member keeps working whatever messages other members send', () => {
+test('a member keeps working no matter what messages other members send', () => {
   fc.assert(
     fc.property(fc.boolean(), fc.array(message, { maxLength: 12 }), (leads, messages) => {
       const member = new LoneMember({ terms: [1, 1, 2], term: 2, commit: 2 })

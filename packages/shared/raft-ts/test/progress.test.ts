@@ -62,13 +62,13 @@ describe('Progress', () => {
     expect([progress.state, progress.next]).toEqual(['probe', 10])
   })
 
-  test('B6 starts over with a member that rejects what it had acknowledged', () => {
+  test('B6 resets the progress of a member that rejects entries it had acknowledged', () => {
     const progress = replicating({ match: 9, sent: 9 })
     expect(progress.rejected(9, 2)).toBe(true)
     expect([progress.state, progress.match, progress.next]).toEqual(['probe', 0, 3])
   })
 
-  test('sends each commit index once, as far as the member can use it', () => {
+  test('sends each commit index only once, and only if the member can use it', () => {
     const progress = replicating({ match: 4, sent: 6 })
     expect(progress.canSendCommit(5)).toBe(true)
     progress.sent({ count: 0, bytes: 0, commit: 5 })

@@ -23,7 +23,7 @@ describe('a quorum', () => {
     )
   })
 
-  test('is won when a majority of each half grants its vote, and lost when that becomes impossible', () => {
+  test('wins a vote with a majority of each half, and loses it once such majorities are impossible', () => {
     const votes = fc.array(fc.option(fc.boolean()), { minLength: 9, maxLength: 9 })
     fc.assert(
       fc.property(conf, votes, (members, answers) => {

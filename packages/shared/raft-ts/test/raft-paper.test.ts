@@ -103,7 +103,7 @@ describe('§5.2 leader election', () => {
     expect(member.node.status().role).toBe('leader')
   })
 
-  test('only the first candidate in a term gets the vote, also when it repeats its request', () => {
+  test('only the first candidate in a term gets the vote, and gets it again if it repeats its request', () => {
     const member = new LoneMember()
     const ask = (from: number): readonly RaftMessage[] => {
       member.node.step({ type: 'vote', from, to: 1, term: 2, lastIndex: 1, lastTerm: 1, transfer: false })
@@ -136,7 +136,7 @@ describe('§5.2 leader election', () => {
 })
 
 describe('§5.3 log replication', () => {
-  test('a leader appends a proposal to its log and sends it to all', () => {
+  test('a leader appends a proposal to its log and sends it to all followers', () => {
     const member = new LoneMember()
     member.lead()
     for (const id of [2, 3]) member.accept(id, 2)
@@ -156,16 +156,19 @@ describe('§5.3 log replication', () => {
     { voters: [1, 2, 3], from: [2], commits: true },
     { voters: [1, 2, 3, 4, 5], from: [2], commits: false },
     { voters: [1, 2, 3, 4, 5], from: [2, 4], commits: true }
-  ])('with voters $voters, an entry on the leader and on $from is committed: $commits', ({ voters, from, commits }) => {
-    const member = new LoneMember({ voters })
-    member.lead(voters.filter((id) => id !== 1))
-    member.node.propose([encode('a')])
-    member.sync()
-    for (const id of from) member.accept(id, 3)
-    expect(member.node.status().commitIndex).toBe(commits ? 3 : 1)
-    member.sync()
-    expect(member.appliedEntries.length).toBe(commits ? 2 : 0)
-  })
+  ])(
+    'with voters $voters, whether an entry stored on the leader and on $from is committed: $commits',
+    ({ voters, from, commits }) => {
+      const member = new LoneMember({ voters })
+      member.lead(voters.filter((id) => id !== 1))
+      member.node.propose([encode('a')])
+      member.sync()
+      for (const id of from) member.accept(id, 3)
+      expect(member.node.status().commitIndex).toBe(commits ? 3 : 1)
+      member.sync()
+      expect(member.appliedEntries.length).toBe(commits ? 2 : 0)
+    }
+  )
 
   test('committing an entry of its own term lets a leader commit all earlier entries', () => {
     const member = new LoneMember({ term: 3, terms: [2, 3] })
@@ -197,7 +200,7 @@ describe('§5.3 log replication', () => {
     { terms: [2, 4], prevIndex: 3, prevTerm: 3, hintIndex: 2, hintTerm: 2, why: 'terms differ' },
     { terms: [2, 4, 4, 4], prevIndex: 5, prevTerm: 3, hintIndex: 2, hintTerm: 2, why: 'a whole term differs' }
   ])(
-    'a follower rejects an append if $why, and hints where the logs may match',
+    'a follower rejects an append if $why, and hints at where the logs may match',
     ({ terms, prevIndex, prevTerm, hintIndex, hintTerm }) => {
       const member = new LoneMember({ term: 4, terms })
       member.node.step(appendFrom2({ term: 5, prevIndex, prevTerm }))
@@ -229,7 +232,7 @@ describe('§5.3 log replication', () => {
     { name: 'd', terms: [1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7] },
     { name: 'e', terms: [1, 1, 4, 4, 4, 4] },
     { name: 'f', terms: [1, 1, 2, 2, 2, 3, 3, 3, 3, 3] }
-  ])('the leader of figure 7 makes the log of follower $name equal to its own', ({ terms }) => {
+  ])('the leader in figure 7 brings the log of follower $name in line with its own', ({ terms }) => {
     const leader = new LoneMember({ voters: [1, 2, 3], term: 7, terms: leaderTerms })
     const follower = new LoneMember({ voters: [1, 2, 3], term: 7, terms })
     let toFollower = ofType(leader.lead([3]), 'append').filter(({ to }) => to === 2)
@@ -252,14 +255,17 @@ describe('§5.4 safety', () => {
     { terms: [2, 2], lastIndex: 2, lastTerm: 3, granted: true },
     { terms: [2, 2], lastIndex: 2, lastTerm: 2, granted: false },
     { terms: [3], lastIndex: 9, lastTerm: 2, granted: false }
-  ])('§5.4.1 with log $terms, a candidate whose log ends at $lastIndex/$lastTerm gets the vote: $granted', (row) => {
-    const member = new LoneMember({ term: 3, terms: row.terms })
-    const { lastIndex, lastTerm } = row
-    member.node.step({ type: 'vote', from: 2, to: 1, term: 4, lastIndex, lastTerm, transfer: false })
-    expect(member.sync()).toMatchObject([{ type: 'voteResponse', term: 4, granted: row.granted }])
-  })
+  ])(
+    '§5.4.1 whether a member with log $terms votes for a candidate whose log ends at $lastIndex/$lastTerm: $granted',
+    (row) => {
+      const member = new LoneMember({ term: 3, terms: row.terms })
+      const { lastIndex, lastTerm } = row
+      member.node.step({ type: 'vote', from: 2, to: 1, term: 4, lastIndex, lastTerm, transfer: false })
+      expect(member.sync()).toMatchObject([{ type: 'voteResponse', term: 4, granted: row.granted }])
+    }
+  )
 
-  test('B2, §5.4.2 an entry of an earlier term is never committed by counting replicas, only with an entry of the current term', () => {
+  test('B2, §5.4.2 an entry of an earlier term is committed only along with an entry of the current term, never by counting replicas', () => {
     const member = new LoneMember({ term: 3, terms: [2, 3] })
     member.lead()
     member.accept(2, 2)
@@ -325,7 +331,7 @@ describe('§7 snapshots', () => {
     expect(member.node.confState().voters).toEqual([1, 2, 4])
   })
 
-  test('a follower accepts entries after a snapshot before it is durable, but only applies them afterwards', () => {
+  test('a follower accepts the entries after a snapshot right away, but applies them only once the snapshot is durable', () => {
     const member = new LoneMember()
     member.node.step({ type: 'snapshot', from: 2, to: 1, term: 4, snapshot })
     member.take()

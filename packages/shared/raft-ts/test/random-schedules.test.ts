@@ -196,7 +196,7 @@ function holds({ members, events, seen }: Schedules): fc.IProperty<[SimClusterOp
   })
 }
 
-describe('under any schedule of faults R1-R11 hold after each event, and the group recovers', () => {
+describe('under any fault schedule, R1-R11 hold after each event and the group recovers', () => {
   const numRuns = Number(process.env['RAFT_RUNS'] ?? 100)
   const seed = Number(process.env['RAFT_SEED'] ?? 20_261_121)
   const options = { numRuns, seed, includeErrorInReport: true }

@@ -3,7 +3,7 @@ import { expect, jest, test } from '@jest/globals'
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')
 
-test('the README example runs, and matches the one tested here', async () => {
+test('the README example runs, and matches the copy in the tests', async () => {
   const log = jest.spyOn(console, 'log').mockImplementation(() => undefined)
   await import('./example/replicated-map.ts')
   expect(log.mock.calls.flat()).toEqual([true, 'blue', 'blue', 'blue'])
@@ -11,7 +11,7 @@ test('the README example runs, and matches the one tested here', async () => {
   expect(read('../README.md')).toContain(read('./example/replicated-map.ts'))
 })
 
-test.each(['disk.ts', 'replica.ts'])('%s of the example on level and TCP matches the README', (name) => {
+test.each(['disk.ts', 'replica.ts'])('%s in the LevelDB and TCP example matches the README', (name) => {
   expect(read('../README.md')).toContain(`\`\`\`ts\n${read(`../examples/replicated-map/${name}`)}\`\`\`\n`)
 })
 

@@ -11,7 +11,7 @@ import {
 import { appendFrom2, entriesOf, entry, LoneMember } from './support/lone-member.ts'
 
 describe('bugs found in other implementations', () => {
-  test('B4 acknowledging a write whose entries were overwritten and restored does not make the restored entries durable', () => {
+  test('B4 if entries are overwritten and then restored, acknowledging their first write does not make them durable', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ from: 2, term: 2, entries: entriesOf([2]) }))
     member.take()
@@ -42,7 +42,7 @@ describe('bugs found in other implementations', () => {
     expect(ready.messagesAfterPersist).toMatchObject([{ type: 'appendResponse', term: 4, index: 2 }])
   })
 
-  test('B4 acknowledging a write whose entries a snapshot replaced does not make later entries durable', () => {
+  test("B4 if a snapshot replaces a write's entries, acknowledging that write does not make later entries durable", () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ term: 2, entries: entriesOf([2, 2, 2, 2]) }))
     member.take()
@@ -102,7 +102,7 @@ describe('bugs found in other implementations', () => {
   })
 
   test.each([true, false])(
-    'B6 a leader starts over with a member that rejects what it had acknowledged (paused: %s)',
+    'B6 a leader resets the progress of a member that rejects entries it had acknowledged (paused: %s)',
     (paused) => {
       const leader = new LoneMember({ terms: [1, 1, 1], commit: 4, config: { inflightMessagesMax: 1 } })
       leader.lead()

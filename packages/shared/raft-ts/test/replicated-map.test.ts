@@ -17,7 +17,7 @@ async function freePorts(count: number): Promise<readonly number[]> {
   return ports
 }
 
-describe('the example of a replicated map on level and TCP', () => {
+describe('the replicated map example on LevelDB and TCP', () => {
   let directory: string
   let addresses: readonly string[]
   const members = new Map<number, ExampleMember>()
@@ -72,7 +72,7 @@ describe('the example of a replicated map on level and TCP', () => {
     expect(await everywhere('all')).toEqual([content, content, content])
   })
 
-  test('keeps its values after all members are killed, whether they are in a snapshot or in the log', async () => {
+  test('keeps the values in its snapshot and in its log after all members are killed', async () => {
     for (const id of ids) start(id)
     const before = await leader()
     const sets = Array.from({ length: 1500 }, (_, count) => before.ask(`set key${count % 7} ${count}`))

@@ -3,13 +3,13 @@ import { describe, expect, test } from '@jest/globals'
 import { Scenario } from './support/scenario.ts'
 
 /**
- * Each file under scenarios/ contains comments, commands, and below `----` the expected output of each command.
+ * Each file under scenarios/ contains comments and commands. The expected output of each command follows a `----` line.
  * REWRITE=1 records the actual output instead, so review the diff before you accept it.
  */
 const directory = new URL('scenarios/', import.meta.url)
 const separator = '----'
 
-/** Runs a scenario; returns its text with what the commands printed this time. */
+/** Runs a scenario, and returns its text with the actual output of each command. */
 function replay(text: string): string {
   const scenario = new Scenario()
   return text

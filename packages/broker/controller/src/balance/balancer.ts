@@ -37,7 +37,7 @@ export interface BalancerOptions {
   readonly logger: Logger
 }
 
-/** How often brokers report their log dirs, and how old a report may be when moves are planned. */
+/** The interval between log dir reports, which is also the maximum age of a report that is used for planning. */
 const REPORT_INTERVAL_MS = 300_000
 const REPORT_AGE_MAX_MS = 60_000
 const ROUND_INTERVAL_MS = 10_000
@@ -46,7 +46,7 @@ const FOLLOW_UP_DELAY_MS = 200
 const MOVES_PER_PLAN = 100
 /** Kept small, because each leader change makes clients look up the new leader. */
 const LEADERS_PER_PLAN = 5
-/** Leader changes per request for a leaving broker, which gives them all up right away, as in a shutdown. */
+/** Leader changes per request for a leaving broker. As in a shutdown, it gives up all leaderships right away. */
 const LEADERS_AWAY_PER_PLAN = 1_000
 /** Planning for many partitions runs in time slices of this length. */
 const SLICE_MS = 3
@@ -114,7 +114,8 @@ export class Balancer {
       if (state !== 'leaving') continue
       for (const replica of await this.#runInSlices(unplaceable(cluster, broker))) {
         const { partition, reason } = replica
-        // The replica will eventually move to a worse rack or host, and may be absent only because the plan is full.
+        // The replica will eventually move to a worse rack or host. Its move may be missing only because the plan is
+        // full.
         const mayFollow = (reason.kind === 'racks' || reason.kind === 'hosts') && moves.length === MOVES_PER_PLAN
         if (mayFollow || planned.has(keyOf(partition))) continue
         stuck.push({

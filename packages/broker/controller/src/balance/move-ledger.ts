@@ -17,7 +17,10 @@ export const keyOf = ({
 export class MoveLedger {
   readonly #own = new Map<PartitionKey, Copy>()
 
-  /** Adopts the moves of earlier balancers, which move manually placed replicas only off draining or dead brokers. */
+  /**
+   * Adopts the moves of earlier balancers. A balancer moves a manually placed replica only if its broker is draining or
+   * dead.
+   */
   constructor(image: MetadataImage, wallMs: number) {
     const mayLeave = (id: BrokerId): boolean => isDraining(image, id) || image.brokers.get(id)?.fenced !== false
     for (const [topicId, moving] of image.reassignments) {

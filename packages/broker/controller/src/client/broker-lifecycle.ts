@@ -31,7 +31,7 @@ export interface BrokerLifecycleOptions {
   /** Whether the broker is too low on disk space to accept produced records. */
   readonly lacksRoom: () => boolean
   readonly isCordoned: () => boolean
-  /** Returns the broker's log end offsets if, as of this applied index, the controller is waiting for them. */
+  /** Returns the broker's log end offsets if the controller is waiting for them at this applied index. */
   readonly awaitedLogEnds?: (appliedIndex: number) => LogEndsInput | undefined
   readonly leader: LeaderTracker
   readonly linkTo: (controller: BrokerId) => ControllerLink | undefined
@@ -45,7 +45,7 @@ type Session = PeerStream<BrokerMessageInput, ControllerMessage>
 
 /** Backoff between attempts to reach a controller while none is known. It doubles up to the maximum. */
 const retryMs = { least: 20, most: 500 }
-/** Errors that are unlikely to clear soon, and the backoff after them. */
+/** Errors that are unlikely to clear soon, and the backoff to use after such an error. */
 const permanentRejections: ReadonlySet<number> = new Set([
   ErrorCode.DUPLICATE_BROKER_REGISTRATION,
   ErrorCode.INVALID_REGISTRATION,

@@ -9,11 +9,11 @@ export interface Skew {
 }
 
 /**
- * Compares the clock of this host with that of the active controller, using the time in its heartbeat responses. The controller
- * read its clock between request and response, so the uncertainty is half of the round trip.
+ * Compares this host's clock with the time in the active controller's heartbeat responses. The controller read its
+ * clock between request and response, so the uncertainty is half of the round trip.
  */
 export class ClockSkew {
-  /** When the heartbeat whose response is expected next was sent, or undefined if unknown. */
+  /** The send time of the heartbeat whose response is expected next, or undefined if unknown. */
   #requestedMs: number | undefined
   #loggedMs: number | undefined
 
@@ -42,7 +42,7 @@ export class ClockSkew {
     return { aheadMs: Math.round(aheadMs), uncertainMs: Math.round(uncertainMs) }
   }
 
-  /** Called when the session has ended, so that no response is expected. */
+  /** Called when the session has ended and no more responses are expected. */
   forget(): void {
     this.#requestedMs = undefined
   }

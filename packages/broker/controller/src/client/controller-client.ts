@@ -49,7 +49,7 @@ export interface ControllerClientOptions {
 /** Backoff between attempts while no leader is known. */
 const RETRY_MS = 25
 
-/** The maximum message size between brokers, minus the request overhead. */
+/** The maximum size of an inter-broker message, minus the request overhead. */
 const forwardBytesMax = defaultPeerLimits.messageBytesMax - 64 * 1024
 
 export function createControllerClient(options: ControllerClientOptions): ControllerClient {
@@ -131,7 +131,7 @@ class RetryingControllerClient implements ControllerClient {
     )
   }
 
-  /** Sends a request to the active controller until it responds. Retries only after NOT_CONTROLLER. */
+  /** Sends a request to the active controller, and waits for the response. Retries only after NOT_CONTROLLER. */
   async #request(request: () => CallRequestInput, requestOptions: RequestOptions): Promise<CallResponse> {
     const { what, timeoutMs, onResent, abortReason } = requestOptions
     const { clock, leader } = this.#options

@@ -13,11 +13,11 @@ export interface BrokerSession {
   readonly openedMs: number
   heardMs: number
   appliedIndex: number
-  /** A fenced broker is unfenced once it has applied this index, which covers all decisions made in its absence. */
+  /** A fenced broker is unfenced once it has applied this index, and thus all decisions made while it was down. */
   catchUpIndex: number
   /** True if the broker is too low on disk space to accept produced records. */
   lacksRoom: boolean
-  /** True if all its log dirs are cordoned, so that the broker gets only explicitly assigned replicas (KIP-1066). */
+  /** True if all of the broker's log dirs are cordoned. It then gets only explicitly assigned replicas (KIP-1066). */
   cordoned: boolean
   /** Reported only after a recovery of the quorum. */
   logEnds?: ReportedLogEnds

@@ -16,13 +16,16 @@ import { electMissingLeaders, repairPartitions } from './repair.ts'
 import type { ControllerState, OperationContext } from './state.ts'
 import { beginTerm } from './tier/tier-changes.ts'
 
-/** A longer gap between ticks means that this process was paused, so missed heartbeats must not fence brokers. */
+/**
+ * A longer gap between ticks means that this process was paused. Brokers must not be fenced for heartbeats missed
+ * during the pause.
+ */
 const TICK_GAP_MAX_MS = 1_000
 
 /**
  * The decision logic of the active controller. It has its own image, which runs ahead of the committed metadata:
- * `decide` runs an operation, and `proposed` replays its records once they have been appended to the log. Each
- * leadership gets a new instance.
+ * `decide` runs an operation, and `proposed` replays the operation's records once they have been appended to the log.
+ * Each term as leader gets a new instance.
  */
 export class ControllerCore {
   readonly state: ControllerState
@@ -36,7 +39,7 @@ export class ControllerCore {
   #movesDue = true
 
   /**
-   * The core takes ownership of `image`, which must include everything up to the first entry of this leadership.
+   * The core takes ownership of `image`, which must include everything up to the first entry of this term.
    * `memberFeatures` may change later.
    */
   constructor(
@@ -75,8 +78,8 @@ export class ControllerCore {
   }
 
   /**
-   * The first operation of a new active controller. It creates the cluster id with the initial features and users,
-   * records the initial voters, and completes any changes that the previous controller left unfinished.
+   * The first operation of a new active controller. It creates the cluster id along with the initial features and
+   * users, and records the initial voters. It also completes any changes that the previous controller left unfinished.
    */
   activate(
     clusterId: string,
@@ -92,7 +95,7 @@ export class ControllerCore {
       if (state.image.quorumMembers.size === 0) {
         for (const member of firstVoters) records.push({ type: 'quorumMember', member })
       }
-      // Avoid `push(...records)`, because there may be more records than a call accepts arguments.
+      // Avoid `push(...records)`, because the number of records may exceed the argument limit.
       return { records: [...records, ...repairPartitions(state)], response: undefined }
     }
   }

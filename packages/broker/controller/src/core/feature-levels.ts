@@ -42,8 +42,8 @@ export function foundingLevels(
 }
 
 /**
- * Raises a feature to the level that a request needs, unless it is already that high. The controller only does so on
- * first use, so that the cluster can be downgraded to the previous version until then.
+ * Raises a feature to the level that a request needs, unless the level is already high enough. Levels are raised only
+ * on first use. Until then, the cluster can be downgraded to the previous version.
  */
 export function raiseFeature(
   state: ControllerState,

@@ -2,15 +2,18 @@ import { type BrokerEpoch, type BrokerId, NO_BROKER, type TopicId } from '@grego
 import type { BrokerRegistration, ConfigRecord, MetadataStore, PartitionImage } from '@gregor/metadata'
 
 /**
- * A broker that registers with another storage id has either lost its disk or was started without its volume. For the
- * second case, the metadata records which leaderless partitions were waiting for the former storage. This is stored as
- * configs of a resource type that earlier versions preserve without reading, with one resource per broker, storage and
- * topic.
+ * A broker that registers with a different storage id has either lost its disk or was started without its volume. In
+ * case the volume returns, the metadata records which leaderless partitions were waiting for it. These records are
+ * stored as configs of a resource type that earlier versions preserve without reading. There is one resource per
+ * broker, storage and topic.
  */
 const RESOURCE_TYPE = 1_021
 const key = 'partitions'
 
-/** A replica on the former storage. It is valid while the leader epoch is unchanged, since no broker has led. */
+/**
+ * A replica on the former storage. It stays valid until the leader epoch changes, because no other broker has led the
+ * partition before then.
+ */
 interface FormerReplica {
   readonly leaderEpoch: number
   /** True if the replica was an eligible leader (KIP-966), and false if it was the last known leader. */
@@ -42,8 +45,8 @@ export function rememberStorage(image: MetadataStore, former: BrokerRegistration
 }
 
 /**
- * Returns what was recorded about the storage with which a broker registers. `forget` removes that record, and any
- * other records of this broker that no partition is waiting for.
+ * Returns what was recorded about the storage that a registering broker uses. `forget` removes that record. It also
+ * removes the broker's other records if no partition is waiting for their storage.
  */
 export function recallStorage(
   image: MetadataStore,

@@ -6,7 +6,7 @@ import { changePartition } from './partition-change.ts'
 import { canLead, type ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
-/** The last run in Apache Kafka of a broker whose directories were imported by `gregor migrate`. */
+/** How a broker last ran in Apache Kafka, before `gregor migrate` imported its directories. */
 export interface KafkaRun {
   /** The incarnation id in the imported metadata (`kafkaIncarnationId`). */
   readonly incarnationId: string
@@ -15,9 +15,9 @@ export interface KafkaRun {
 }
 
 /**
- * The imported metadata says which replicas are complete, but that only applies to the directories that a broker last
- * used in Kafka. Without this check, an empty directory, a backup or another cluster's directory could be elected in
- * their place.
+ * The imported metadata says which replicas are complete, but that is only true of the directories that a broker last
+ * used in Kafka. Without this check, a replica could be elected from an empty directory, a backup or another cluster's
+ * directory.
  */
 export function wrongDirectories(awaited: BrokerRegistration, run: KafkaRun | undefined): Refusal | undefined {
   if (run?.incarnationId === awaited.incarnationId) return undefined
@@ -49,7 +49,7 @@ export function giveWay(state: ControllerState, killed: BrokerId): PartitionReco
   })
 }
 
-/** If all brokers were killed, the last leader becomes the only eligible replica, in any registration order. */
+/** If all brokers were killed, the last leader becomes the only eligible replica, whichever broker registers first. */
 function behindOthers(
   { elr, lastKnownElr }: PartitionImage,
   killed: BrokerId

@@ -7,8 +7,8 @@ import { partitionRules, type TopicRules } from './topic-rules.ts'
 
 /**
  * Elects another in-sync replica, because the current leader is too low on disk space to accept produced records.
- * Returns ELIGIBLE_LEADERS_NOT_AVAILABLE if no other broker has space, since the leadership would otherwise keep moving
- * without helping.
+ * Returns ELIGIBLE_LEADERS_NOT_AVAILABLE if no other broker has space. Otherwise the leadership would keep moving
+ * between full brokers.
  */
 export function handOver(
   state: ControllerState,

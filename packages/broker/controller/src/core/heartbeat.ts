@@ -48,7 +48,7 @@ export function heartbeat(
   session.lacksRoom = request.lacksRoom
   session.cordoned = request.cordoned
   if (broker.fenced && !request.wantShutdown && isComparingReplicas(state.image)) {
-    // Earlier versions report no log ends.
+    // Earlier versions do not report log end offsets.
     const logs =
       request.logEnds?.logs ??
       (session.logEnds === undefined && appliedIndex >= Math.max(brokerEpoch, recoveryIndex(state.image))

@@ -24,8 +24,8 @@ export interface Move {
 
 /**
  * Returns the records that start a reassignment, or complete it if the ISR allows (KIP-455). A removed replica deletes
- * its log, so removing one always starts a new leader epoch. Otherwise the leader could readmit it based on stale
- * progress.
+ * its log, so removing one always starts a new leader epoch. Otherwise the leader could readmit the replica based on
+ * stale progress.
  */
 export function movePartition(state: ControllerState, move: Move): readonly MetadataRecord[] {
   const { partition, reassignment, rules } = move
@@ -54,9 +54,9 @@ function isSameMove(left: Reassignment | undefined, right: Reassignment | undefi
 }
 
 /**
- * A reassignment completes once all new replicas are in sync and the remaining replicas are sufficient: at least one
- * must be in sync, and as many as writes need, which Kafka does not check. When the replication factor is lowered, all
- * remaining replicas must be in sync.
+ * A reassignment completes once all new replicas are in sync and enough of the target replicas are in sync. That means
+ * at least one, and at least as many as writes need (Kafka does not check the latter). When the replication factor is
+ * lowered, all target replicas must be in sync.
  */
 function mayComplete({ reassignment, isr, rules }: Move): boolean {
   const { original, target } = reassignment
@@ -69,8 +69,8 @@ function mayComplete({ reassignment, isr, rules }: Move): boolean {
 }
 
 /**
- * Completes any reassignments that are ready after a config change or controller failover, as many as fit into one
- * metadata log entry. Otherwise reassignments complete on an ISR change.
+ * Completes the reassignments that are ready after a config change or controller failover, up to the size limit of one
+ * metadata log entry. Normally, an ISR change completes a reassignment.
  */
 export function completeMoves(state: ControllerState): MetadataRecord[] {
   const rules = topicRules(state.image, state.config)

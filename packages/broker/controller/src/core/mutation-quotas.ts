@@ -10,7 +10,7 @@ import {
 } from '@gregor/metadata'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
 
-/** The APIs that are subject to the quota, each with the first version that can reject a topic because of it. */
+/** The APIs that the quota applies to, each with the first version in which the quota can reject a topic. */
 const strictVersions: ReadonlyMap<number, number> = new Map([
   [ApiKey.CreateTopics, 6],
   [ApiKey.DeleteTopics, 5],
@@ -107,8 +107,8 @@ export class MutationAllowance {
   }
 
   /**
-   * Charges a change to the quota, and rejects it if the quota was already exceeded. Old clients do not know that
-   * error, so their changes are applied and they are throttled afterwards.
+   * Charges a change to the quota, or rejects the change if the quota was already exceeded. Old clients do not know
+   * that error, so they get their changes applied and are throttled afterwards.
    */
   take(change: Change): { readonly code: number; readonly message: string } | undefined {
     const waitMs = Math.min(Math.ceil(this.#take(change)), WAIT_MS_MAX)

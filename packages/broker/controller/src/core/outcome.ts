@@ -29,7 +29,7 @@ export const SLICE_RECORDS_MAX = 50
  */
 export const ENTRY_RECORDS_MAX = REQUEST_RECORDS_MAX + SLICE_RECORDS_MAX
 
-/** Returns the index of the last entry for `records` if the first entry is at `context.index`. */
+/** Returns the index of the last log entry that `records` will occupy, starting at `context.index`. */
 export function lastIndexOf(records: readonly MetadataRecord[], context: { readonly index: number }): number {
   return context.index + Math.max(Math.ceil(records.length / ENTRY_RECORDS_MAX), 1) - 1
 }

@@ -31,8 +31,8 @@ type Membership = Pick<PartitionImage, 'isr' | 'elr' | 'lastKnownElr'>
 
 /**
  * Returns the record that changes a partition and elects a leader if possible, or undefined if nothing changes. The
- * leader is chosen from the ISR, then from the eligible leader replicas (KIP-966), then it is the last known leader,
- * and finally any replica if unclean elections are allowed.
+ * leader candidates are, in order: the ISR, the eligible leader replicas (KIP-966), the last known leader, and any
+ * replica if unclean elections are allowed.
  */
 export function changePartition(
   partition: PartitionImage,

@@ -6,7 +6,7 @@ import { changePartition } from './partition-change.ts'
 import { canLead, canTakeOver, type ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
-/** Delay after a broker last rejoined an ISR, so that its leaderships move together. */
+/** How long to wait after a broker last rejoined an ISR, so that its leaderships all move back together. */
 const PREFERRED_RETURN_DELAY_MS = 1_000
 
 type RebalanceConfig = Pick<BrokerConfigValues, 'leader.imbalance.check.interval.seconds'>
@@ -18,7 +18,7 @@ const checkIntervalMs = (config: RebalanceConfig): number => config['leader.imba
  * rejoins the ISR, and periodically for all partitions.
  */
 export class PreferredLeaders {
-  /** Brokers that have rejoined an ISR as the preferred leader, and when to move their leaderships back. */
+  /** Preferred leaders that have rejoined an ISR, each with the time at which its leaderships move back. */
   readonly #returning = new Map<BrokerId, number>()
   #checkAllAtMs: number
 

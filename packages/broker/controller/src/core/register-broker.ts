@@ -29,7 +29,7 @@ export interface RegisterRequest {
   readonly previousBrokerEpoch: BrokerEpoch
   /** The id of the broker's data directory, or empty if unknown. A changed id means that the old data is lost. */
   readonly storageId: string
-  /** The features that the broker supports. Empty means the features of the first release. */
+  /** The features that the broker supports. An empty string stands for the features of the first release. */
   readonly features: string
   /** Set if the broker's directories were migrated from Apache Kafka. */
   readonly kafkaRun?: KafkaRun | undefined
@@ -103,8 +103,8 @@ function registrationOf(request: RegisterRequest, epoch: BrokerEpoch): BrokerReg
 }
 
 /**
- * A broker with a new data directory has lost its logs, and after an unclean shutdown it has lost its unflushed
- * records. In both cases it is no longer eligible to lead until it is in sync again. Topics that flush before
+ * A broker with a new data directory has lost its logs. A broker that shut down uncleanly has lost its unflushed
+ * records. In both cases the broker is not eligible to lead until it is in sync again. Topics that flush before
  * acknowledging lose nothing in an unclean shutdown. A broker that returns with an earlier directory becomes eligible
  * again for partitions that have had no leader since it left.
  */

@@ -6,7 +6,7 @@ import type { BrokerSessions } from './broker-sessions.ts'
 import { isDraining } from './draining.ts'
 import type { MutationAllowance } from './mutation-quotas.ts'
 
-/** The state for operations. They read it and return records; only replay changes the image. */
+/** The state that operations read. Operations only return records, and the image changes when those are replayed. */
 export interface ControllerState {
   /** Includes changes that are proposed but not committed yet. */
   readonly image: MetadataStore

@@ -17,7 +17,7 @@ export interface TopicRules {
   readonly flushBeforeAck: boolean
 }
 
-/** Returns the sources of the values that a topic does not override. */
+/** Returns the config sources that a topic falls back to when it has no override. */
 export function defaultSources(image: MetadataImage, config: BrokerConfig): BrokerConfigSources {
   return brokerConfigSources(image, config.values['node.id'] as BrokerId, config)
 }
@@ -29,8 +29,8 @@ const ruleKeys = [
 ] as const satisfies readonly TopicKeyName[]
 
 /**
- * Resolves topic configs, once for all topics with the same overrides, since a broker being fenced may have thousands
- * of topics. Use each instance for a single operation, because configs may change afterwards.
+ * Resolves topic configs once per distinct set of overrides, because fencing a broker may affect thousands of topics.
+ * Use each instance for a single operation, because configs may change afterwards.
  */
 export function topicRules(image: MetadataImage, config: BrokerConfig): (topic: string) => TopicRules {
   const sources = defaultSources(image, config)
@@ -69,7 +69,7 @@ export function partitionRules(
 
 /**
  * The order in which brokers migrate from Apache Kafka must not determine which records are kept. Only a migrated
- * partition has both lists, until it gets its first leader (`from-kafka.ts`).
+ * partition has both `elr` and `lastKnownElr`, and only until it gets its first leader (`from-kafka.ts`).
  */
 export function allowsUnclean({ elr, lastKnownElr }: PartitionImage, { unclean }: TopicRules): boolean {
   return unclean && (elr.length === 0 || lastKnownElr.length === 0)

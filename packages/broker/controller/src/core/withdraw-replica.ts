@@ -8,8 +8,8 @@ import { partitionRules, type TopicRules } from './topic-rules.ts'
 /**
  * Removes a replica with a damaged log from the ISR, the eligible leader replicas and the leadership. The record always
  * starts a new leader epoch, because the replica is about to be emptied and the leader must not readmit it based on its
- * earlier progress. Returns ELIGIBLE_LEADERS_NOT_AVAILABLE if it is the last replica that may be complete, in which
- * case nothing changes and the partition waits for it.
+ * earlier progress. If no other replica can be complete, returns ELIGIBLE_LEADERS_NOT_AVAILABLE. In that case nothing
+ * changes, and the partition waits for the damaged replica.
  */
 export function withdrawReplica(
   state: ControllerState,

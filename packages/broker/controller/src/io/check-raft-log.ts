@@ -12,7 +12,7 @@ export function checkIntact(seal: Seal | undefined, sum: number, end: LogEnd): v
   )
 }
 
-/** Checks that a stored term has its vote, and that the entries and the snapshot are contiguous. */
+/** Checks that the vote was stored along with the term, and that the entries and the snapshot are contiguous. */
 export function checkContiguous({ hardState, snapshot, entries }: StoredRaft): void {
   const first = entries[0]
   if (hardState === undefined && (first !== undefined || snapshot !== undefined)) {

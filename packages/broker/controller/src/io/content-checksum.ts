@@ -4,8 +4,8 @@ import { crc32 } from 'node:zlib'
 const HEAD_BYTES = 64
 
 /**
- * A checksum over all keys and values of the metadata log. Each write stores the new sum, which no longer matches if an
- * earlier write is lost or undone.
+ * A checksum over all keys and values of the metadata log. Each write stores the new sum. If an earlier write is lost
+ * or undone, the stored sum no longer matches the content.
  */
 export class ContentChecksum {
   readonly #named = new Map<string, number>()

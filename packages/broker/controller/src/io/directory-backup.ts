@@ -1,7 +1,7 @@
 import * as fs from 'node:fs/promises'
 import { join } from 'node:path'
 
-/** A backup of a directory's files, kept while a database that is opened there writes new ones. */
+/** A backup of a database directory. It preserves the old files while the open database writes new ones. */
 export interface DirectoryBackup {
   /** Restores the directory; the database must be closed. */
   restore(): Promise<void>
@@ -16,7 +16,7 @@ export interface DirectoryBackup {
 export async function backUpDirectory(directory: string): Promise<DirectoryBackup> {
   const kept = `${directory}.before`
   const opened = `${directory}.opened`
-  // The process died while it restored the directory.
+  // The process died while it was restoring the directory.
   if (!(await exists(directory)) && (await exists(kept))) await fs.rename(kept, directory)
   await remove(kept)
   await remove(opened)

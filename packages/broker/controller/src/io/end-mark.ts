@@ -8,11 +8,11 @@ import { transientErrorCode } from '@gregor/base'
 export interface LogEnd {
   /** Sequence number of the last synced write. */
   readonly sequence: number
-  /** The last entry at that time, or 0 if there is none. */
+  /** The index of the last entry at the time of that write, or 0 if there was none. */
   readonly index: number
 }
 
-/** The file has two lines of this length that are written alternately, so that one is always complete. */
+/** The file has two lines of this length. They are written alternately, so that one is always complete. */
 const LINE_BYTES = 64
 /** Maximum time before the mark is synced. Until then it survives a process crash but not a power failure. */
 const SYNC_AFTER_MS = 1_000
@@ -21,9 +21,9 @@ const SYNC_AFTER_MS = 1_000
 const WRITE_INTERVAL_MS = 5
 
 /**
- * Records in a separate file how far the metadata log is durable, because LevelDB treats a damaged end of its log as
- * never written. The mark is written after each synced write, without delaying it. It therefore never overstates the
- * log, and a log that ends before its mark has lost data.
+ * Records in a separate file how much of the metadata log is durable. This is needed because LevelDB treats a damaged
+ * log tail as if it had never been written. The mark is updated after each synced write, and does not delay that write.
+ * The mark is therefore never ahead of the log, and a log that ends before its mark has lost data.
  */
 export class EndMark {
   readonly #file: FileHandle

@@ -39,7 +39,7 @@ export interface LevelRaftStorageOptions {
    * its votes and acknowledgements, and must not rejoin as if nothing had happened.
    */
   readonly expectExisting: boolean
-  /** False if the last writer may have been a version without seals and end marks. Both are then ignored. */
+  /** False if the log may last have been written by a version without seals and end marks. Both are then ignored. */
   readonly sealed: boolean
 }
 
@@ -69,8 +69,8 @@ const nothing: StoredRaft = { origin: undefined, hardState: undefined, snapshot:
 const SHORTAGE_MS_MAX = 10_000
 
 /**
- * Stores Raft state in LevelDB, and syncs each write that has to be durable. With `retry`, a write waits for a while
- * during a resource shortage of the process or its disk.
+ * Stores Raft state in LevelDB, and syncs each write that has to be durable. With `retry`, a write is retried for a
+ * while if the process or its disk runs out of resources.
  */
 export function createLevelRaftStorage(
   options: LevelRaftStorageOptions,
@@ -191,9 +191,9 @@ class LevelRaftStorage implements RaftStorage {
   }
 
   /**
-   * After an incomplete write, LevelDB appends after the partial record, and a later startup would treat what follows
-   * as damaged. Reopening the database drops the partial record. The content must then match the state either before or
-   * after the write.
+   * After an incomplete write, LevelDB keeps appending behind the partial record. The next startup would treat
+   * everything after that record as damaged. Reopening the database drops the partial record. The content must then
+   * match the state either before or after the write.
    */
   async #reopen(): Promise<void> {
     const { directory } = this.#options
@@ -229,7 +229,7 @@ class LevelRaftStorage implements RaftStorage {
     }
   }
 
-  /** The old directory is kept, because the disk errors may be spurious and no other node may have its content. */
+  /** The old directory is kept, because the disk errors may be spurious and it may hold the only copy. */
   async #startEmpty(): Promise<void> {
     const { directory } = this.#options
     const aside = `${directory}.${Date.now()}-damaged`

@@ -33,12 +33,12 @@ export type RunResult<Response> =
 const TICK_MS = 200
 
 /**
- * Maximum number of slices of a long request that may be uncommitted at a time. With only one, thousands of partitions
- * would need as many round trips and syncs, and would stay out of sync that much longer after a restart.
+ * Maximum number of slices of a long request that may be uncommitted at a time. With a limit of one, every slice would
+ * need its own round trip and sync. Thousands of partitions would then stay out of sync much longer after a restart.
  */
 const SLICES_AHEAD_MAX = 100
 
-/** One leadership of the quorum. It runs operations in order, and responds once they are committed. */
+/** One term as the quorum leader. It runs operations in order, and responds once they are committed. */
 export class ActiveController {
   readonly core: ControllerCore
   readonly #options: ActiveControllerOptions

@@ -9,8 +9,8 @@ const GONE_CACHE_MS = 500
 
 /**
  * 'gone': the process has exited or was replaced by another incarnation. 'silent': no response in time, because of the
- * network or a pause. 'late': no response in time, but the node still responds to the quorum, or this node hears from
- * no other node either.
+ * network or a pause. 'late': no response in time, but either the probed node still responds to the quorum, or this
+ * node hears from no other node at all.
  */
 export type ProbeResult = 'alive' | 'gone' | 'silent' | 'late'
 
@@ -21,7 +21,7 @@ export interface BrokerProberPorts {
   readonly logger: Logger
 }
 
-/** Checks whether a broker's process is alive after another node has lost its connection to it. */
+/** Checks whether a broker's process is alive after another node has lost contact with that broker. */
 export class BrokerProber {
   readonly #ports: BrokerProberPorts
   readonly #running = new Map<BrokerId, Promise<ProbeResult>>()

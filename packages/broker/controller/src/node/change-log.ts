@@ -1,7 +1,7 @@
 import { NO_BROKER, type Logger } from '@gregor/base'
 import type { MetadataDelta, MetadataImage, PartitionImage } from '@gregor/metadata'
 
-/** If a batch has more changes of one kind than this, they are summarized in one line. */
+/** If a batch has more than this many changes of one kind, they are summarized in one line. */
 const LINES_MAX = 20
 
 /** Logs one line for each leader change, ISR change and fenced broker. */

@@ -82,15 +82,18 @@ export interface ControllerNodeOptions {
   /** A UUID for this start of the process, which is also sent to peers. */
   readonly incarnationId: string
   /**
-   * The `directory.id` of the metadata log directory, which together with the node id identifies this quorum member
-   * (KIP-853). It must be durable before `start`, or be a new id if the metadata log was lost.
+   * The `directory.id` of the metadata log directory. Together with the node id, it identifies this quorum member
+   * (KIP-853). It must be durable before `start`. If the metadata log was lost, it must be a new id instead.
    */
   readonly directoryId: string
   /** `controller.quorum.voters`: the initial voters of the quorum, or the nodes to contact to discover it. */
   readonly voters: readonly PeerAddress[]
   /** `controller.quorum.bootstrap.servers`: used to discover the quorum if `voters` lists no other node. */
   readonly bootstrapServers?: readonly { readonly host: string; readonly port: number }[]
-  /** True for the controller role, which may bootstrap a quorum via the bootstrap servers and fill a vacancy. */
+  /**
+   * True if this node has the controller role. It may then fill a vacancy, or bootstrap a quorum via the bootstrap
+   * servers.
+   */
   readonly mayBootstrap?: boolean
   readonly config: BrokerConfig
   /** The cluster id, if the data directory has one. Otherwise the first active controller creates it. */
@@ -103,9 +106,15 @@ export interface ControllerNodeOptions {
   readonly broker: () => BrokerDescription
   /** If false, this node is only a controller and registers no broker. Defaults to true. */
   readonly registers?: boolean
-  /** Called after a metadata log loss, once other nodes know this one by `directoryId`. Must persist that id. */
+  /**
+   * Called after the metadata log was lost, once the other nodes know this node by `directoryId`. The callback must
+   * persist that id.
+   */
   readonly onReadmitted?: () => Promise<void>
-  /** Called once the directory has a metadata log, so that its loss can be detected. Awaited before joining. */
+  /**
+   * Called once the directory has a metadata log, so that a later loss of the log can be detected. The node joins only
+   * after the promise resolves.
+   */
   readonly onMember?: () => Promise<void>
   /** Returns the metadata index up to which the broker has set up its partitions. Defaults to the applied index. */
   readonly appliedIndex?: () => number
@@ -125,7 +134,7 @@ export interface ControllerNodeOptions {
   readonly peers: Peers
   /** Estimates how slow the other nodes are, and adapts timeouts accordingly. */
   readonly detector: FailureDetector
-  /** Handlers are registered on this server immediately. The caller must have it listening before `start`. */
+  /** Handlers are registered on this server immediately. The server must be listening before `start` is called. */
   readonly server: PeerServer
   readonly clock: Clock
   readonly scheduler: Scheduler

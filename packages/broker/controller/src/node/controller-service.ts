@@ -33,7 +33,7 @@ export interface ControllerServiceOptions {
   readonly logger: Logger
 }
 
-/** How long a response waits for the brokers that must have applied the change. */
+/** How long a response waits for the affected brokers to apply the change. */
 const SERVED_WAIT_MS = 1_000
 
 export class ControllerService {
@@ -76,8 +76,8 @@ export class ControllerService {
 
   /**
    * Probes all brokers that are considered alive. A new active controller has not heard from any of them yet, and the
-   * previous controller's broker is probably dead. Slow brokers keep their session timeout, except for that broker,
-   * which was already too slow for the quorum.
+   * previous controller's broker is probably dead. Slow brokers still get their full session timeout. The previous
+   * controller's broker does not, because it was already too slow for the quorum.
    */
   probeAllBrokers(active: ActiveController, predecessor: BrokerId): void {
     for (const broker of active.core.state.image.brokers.values()) {
@@ -87,7 +87,10 @@ export class ControllerService {
     }
   }
 
-  /** Probes an incarnation that a new one wants to replace. Returns the result, or why it could not be fenced. */
+  /**
+   * Probes an incarnation that is about to be replaced, and fences it if it is gone. Returns a Refusal if fencing
+   * fails.
+   */
   fenceIfGone(active: ActiveController, registration: BrokerRegistration): Promise<'alive' | 'fenced' | Refusal> {
     return this.#fenceIf(active, registration, (result) => result !== 'alive')
   }

@@ -86,7 +86,10 @@ function voterKey(voterId: number, directoryId: string): VoterKey | undefined {
   return voterId < 0 || directoryId === ZERO_TOPIC_ID ? undefined : { nodeId: BrokerId(voterId), directoryId }
 }
 
-/** Returns the response for the client. After NOT_CONTROLLER, the broker retries with the next controller instead. */
+/**
+ * Returns the response for the client. NOT_CONTROLLER goes to the broker instead, which retries with the next
+ * controller.
+ */
 function outcome(
   refused: Refusal | undefined
 ): Refusal | { readonly errorCode: number; readonly errorMessage: string | null } {

@@ -27,10 +27,13 @@ export interface QuorumChangesOptions {
   readonly logger: Logger
 }
 
-/** How long a membership change may wait for another one, or for its commit. */
+/** How long a membership change may wait for an earlier change to finish, or for its own commit. */
 const CHANGE_WAIT_MS = 10_000
 const POLL_INTERVAL_MS = 20
-/** Ping timeout for a member with another directory. A slow member gets more time while the new node waits. */
+/**
+ * Timeout for pinging a member that has a different directory than the joining node. A slow member gets more time, and
+ * the joining node waits.
+ */
 const pingMs = { usual: 1_500, most: 8_000 }
 
 /** Changes the quorum membership, one change at a time. Each step waits for the previous step to commit. */
@@ -79,7 +82,9 @@ export class QuorumChanges {
     })
   }
 
-  /** A leader cannot remove itself without losing the response, so it hands over and its successor gets the retry. */
+  /**
+   * A leader that removed itself would lose the response. It hands over instead, and its successor handles the retry.
+   */
   async #handOver(): Promise<Refusal> {
     const { clock, raft } = this.#options
     const deadlineMs = clock.monotonicMs() + CHANGE_WAIT_MS
@@ -96,7 +101,7 @@ export class QuorumChanges {
     return notController()
   }
 
-  /** Resolves with whether the node becomes a voter within `timeoutMs`. */
+  /** Resolves with true if the node becomes a voter within `timeoutMs`. */
   async votes(nodeId: BrokerId, timeoutMs: number): Promise<boolean> {
     const { clock } = this.#options
     const deadlineMs = clock.monotonicMs() + timeoutMs
@@ -197,7 +202,9 @@ export class QuorumChanges {
     return result === undefined || result.ok ? undefined : result.refusal
   }
 
-  /** Returns undefined on timeout, because nothing commits without a majority and other changes are waiting. */
+  /**
+   * Returns undefined on timeout. Without a majority, the work would never commit and would block the other changes.
+   */
   async #within<Value>(work: Promise<Value>): Promise<Value | undefined> {
     let cancel = (): void => {}
     const late = new Promise<undefined>((resolve) => {

@@ -54,7 +54,7 @@ export function describeQuorum(
   }
 }
 
-/** Clients can read a broker's configs, but a controller-only node has no other way to advertise its admin server. */
+/** Clients find a broker's admin server in its configs. A controller-only node can only advertise it here. */
 function adminListener(
   { image, status, adminPort = 0 }: QuorumSituation,
   host: string

@@ -44,7 +44,7 @@ export function keepRaftMetrics(metrics: Metrics, clock: Clock, status: () => Ra
   })
 }
 
-/** Updates the lag of each member behind the leader. Removed members are set to 0. */
+/** Updates how far each member lags behind the leader. The lag of a removed member is set to 0. */
 function memberGauges(metrics: Metrics): (status: RaftStatus) => void {
   const seen = new Set<number>()
   return ({ members, lastIndex, id: self }) => {

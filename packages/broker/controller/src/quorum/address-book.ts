@@ -18,7 +18,7 @@ export class AddressBook {
   /** Connections to the bootstrap servers, whose node ids are unknown. */
   readonly bootstrapConnections: readonly PeerConnection[]
   readonly #pool: PeerPool
-  /** Addresses learned from nodes, outside of the metadata. */
+  /** Addresses that were learned directly from other nodes rather than from the metadata. */
   readonly #told = new Map<BrokerId, PeerAddress>()
 
   constructor(options: AddressBookOptions) {

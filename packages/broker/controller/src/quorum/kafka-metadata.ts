@@ -18,7 +18,10 @@ export type FirstMetadata =
   | { readonly type: 'wait'; readonly why: string }
   | { readonly type: 'imported'; readonly records: Uint8Array; readonly from: BrokerId }
 
-/** Fetches the initial voters' newest copy of Kafka's metadata. Throws if the local directories contradict it. */
+/**
+ * Fetches the newest copy of Kafka's metadata from the initial voters. Throws if the local directories contradict that
+ * copy.
+ */
 export async function fetchFirstMetadata(
   self: { readonly nodeId: BrokerId; readonly takenOver?: TakenOver | undefined },
   firstVoters: readonly QuorumMember[],
@@ -39,7 +42,7 @@ export async function fetchFirstMetadata(
   return { type: 'imported', records, from }
 }
 
-/** Whether the metadata and this node's directories disagree about the last run of its broker. */
+/** Whether the metadata and this node's directories disagree about the broker's last run in Kafka. */
 function contradicts(records: Uint8Array, nodeId: BrokerId, run: KafkaRun | undefined): boolean {
   if (run === undefined) return false
   return !decodeMetadataBatch(records).some(

@@ -14,12 +14,12 @@ export interface MembersTransportOptions {
   readonly logger: Logger
   /** Called when a member has connected to send messages. */
   readonly onGreeted: (member: PeerIdentity) => void
-  /** Called before a connection sends its first messages to a node. */
+  /** Called before the first messages are sent over a new connection to a node. */
   readonly onConnected: (connection: PeerConnection) => void
 }
 
 interface MemberLink {
-  /** Undefined for a node that has connected and whose address is unknown. */
+  /** Undefined if the node has connected to this one but its address is unknown. */
   readonly connection: PeerConnection | undefined
   readonly transport: RaftTransport
   readonly accept: Accept

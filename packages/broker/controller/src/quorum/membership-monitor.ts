@@ -30,14 +30,14 @@ const leaderCheck = { everyMs: 1_000, looks: 3 }
 /** While there is no leader, a warning is logged once per this many rounds, which is about once a minute. */
 const ROUNDS_PER_WARNING = 20
 
-/** Ensures that this node votes when it may, that its address is known, and that it has a leader. */
+/** Ensures that this node votes once it is allowed to, that the others know its address, and that it has a leader. */
 export class MembershipMonitor {
   readonly #options: MembershipMonitorOptions
   #askingToVote = false
   #leaderless = 0
   #leaderlessRounds = 0
   #whyLost: string | undefined
-  /** The index by which, according to another node, this directory was replaced or the quorum was recovered. */
+  /** According to another node, this directory was replaced or the quorum was recovered at or before this index. */
   #replacedAt = 0
   #stopped = false
   #timer: Timer | undefined
@@ -82,10 +82,10 @@ export class MembershipMonitor {
   }
 
   /**
-   * Called after changes were applied. Once they include the record of this directory, a majority has removed the
-   * earlier directory's vote, and this node has everything that directory may have acknowledged, so it may vote. It
-   * starts voting before it knows that it is a voter again, because the other members may already count on it and be
-   * unable to elect a leader without it.
+   * Called after changes were applied. This node may vote once it has applied the record of this directory. By then, a
+   * majority has removed the earlier directory's vote, and this node has everything that the earlier directory may have
+   * acknowledged. The node starts voting before it knows that it is a voter again, because the other members may
+   * already need its vote to elect a leader.
    */
   applied(): void {
     this.#suspendWhileReplaced()
@@ -95,8 +95,8 @@ export class MembershipMonitor {
   }
 
   /**
-   * A directory that returns after the node has run with another one does not know the votes and acknowledgements made
-   * in between.
+   * If the node has run with another directory in the meantime, this directory lacks the votes and acknowledgements
+   * from that period.
    */
   #suspendWhileReplaced(): void {
     const { raft, image, nodeId } = this.#options
@@ -142,10 +142,10 @@ export class MembershipMonitor {
   }
 
   /**
-   * Rejoins the quorum if necessary. A member that was removed while it was down does not know that, and receives
-   * nothing. A member may also have a leader but no record, because a leader died between the two steps, or it may have
-   * a new address. An unnecessary request is harmless. A directory that was replaced by another directory of the same
-   * node only asks once a leader sends it the log.
+   * Rejoins the quorum if necessary. A member that was removed while it was down is unaware of its removal, and
+   * receives nothing. A member may also have a leader but no record, because a leader died between the two steps. Or
+   * the member may have a new address. An unnecessary request is harmless. If this directory was replaced by another
+   * one of the same node, it asks to rejoin only once a leader sends it the log.
    */
   async #check(): Promise<void> {
     const { raft, quorumClient, nodeId, directoryId } = this.#options
@@ -168,7 +168,7 @@ export class MembershipMonitor {
     for (const id of quorumClient.likelyControllers) await quorumClient.requestJoin(id, { caughtUp: false })
   }
 
-  /** Determines whether the quorum can never elect a leader, and if so logs what to do. */
+  /** Checks whether the quorum is permanently unable to elect a leader, and if so logs what to do. */
   #examine(states: ReadonlyMap<BrokerId, QuorumState>): void {
     const { raft, image, logger } = this.#options
     if (raft.leaderId !== noNode) return

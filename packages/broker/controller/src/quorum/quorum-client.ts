@@ -57,7 +57,7 @@ export class QuorumClient {
     return this.#heard
   }
 
-  /** The nodes at the bootstrap servers, provided that all of them responded to `queryFounders`. */
+  /** The nodes at the bootstrap server addresses, once all of them have responded to `queryFounders`. */
   get founders(): readonly QuorumMember[] {
     return this.#founders
   }
@@ -102,7 +102,10 @@ export class QuorumClient {
     for (const founder of this.#founders) this.#options.book.learn(founder)
   }
 
-  /** The nodes that responded recently, leader first, because a request to a dead node blocks until its deadline. */
+  /**
+   * The nodes that responded recently, leader first. Others are left out, because a request to a dead node blocks until
+   * its deadline.
+   */
   get likelyControllers(): readonly BrokerId[] {
     return [...this.#heard.keys()].toSorted(
       (left, right) => Number(right === this.#leader) - Number(left === this.#leader)
@@ -187,7 +190,10 @@ export class QuorumClient {
     }
   }
 
-  /** Logs a wrong cluster, wrong node or duplicate node id. These errors persist, and only the peer detects them. */
+  /**
+   * Logs a rejection for a wrong cluster, a wrong node or a duplicate node id. These errors persist, and only the peer
+   * detects them.
+   */
   #logRefusal(place: object, message: string): void {
     if (this.#told.has(message) || this.#told.size >= REFUSALS_MAX) return
     this.#told.add(message)

@@ -56,7 +56,7 @@ export interface QuorumMembershipOptions {
   readonly book: AddressBook
   /** Called after the metadata log was lost, once the other nodes know this node by a new directory id. */
   readonly onReadmitted: () => Promise<void>
-  /** Called once the directory has a metadata log. Raft starts after this has been recorded. */
+  /** Called once the directory has a metadata log. Raft starts only after the callback has recorded that fact. */
   readonly onMember: () => Promise<void>
   readonly onFeatures: (nodeId: BrokerId, features: string) => void
   readonly onFailure: (error: Error) => void
@@ -214,7 +214,10 @@ export class QuorumMembership {
     }
   }
 
-  /** Starts as an initial voter, with Kafka's metadata if migrated. Returns false if the voters must be requeried. */
+  /**
+   * Starts this node as an initial voter, using Kafka's metadata after a migration. Returns false if the voters must be
+   * queried again.
+   */
   async #found(firstVoters: readonly QuorumMember[], round: number): Promise<boolean> {
     const { logger } = this.#options
     const first = await fetchFirstMetadata(this.#options, firstVoters, this.#quorumClient)
@@ -258,15 +261,15 @@ export class QuorumMembership {
     logger.warn({ missing: addresses.map(placeOf) }, `${what}; missing: ${names.join('; ')}${this.#remedy}`)
   }
 
-  /** Advice for when the metadata log was lost, possibly on other nodes too. It is appended to a log message. */
+  /** Advice to append to a log message when this node, and possibly others, has lost the metadata log. */
   get #remedy(): string {
     if (this.#lost === undefined) return ''
     return `. If most voters have lost their metadata logs, ${recoveryAdvice}. If no voter has one, stop this node and ${this.#lost.remedy}`
   }
 
   /**
-   * Warns if the directory may be from another cluster, which it would rejoin, because the voters come from its
-   * metadata rather than from the config.
+   * Warns if the directory may belong to another cluster. The node would rejoin that cluster, because it takes the
+   * voters from its metadata rather than from the config.
    */
   #logForeignQuorum({ firstVoters, contacts }: QuorumOrigin): void {
     const { logger, raft, voters, nodeId } = this.#options
@@ -281,7 +284,9 @@ export class QuorumMembership {
     )
   }
 
-  /** Persists the member's origin, and then starts it. It casts no votes and acknowledges nothing before that. */
+  /**
+   * Persists the member's origin, and then starts the member. Until then, it neither votes nor acknowledges anything.
+   */
   async #become(
     how: { readonly firstVoters: readonly QuorumMember[]; readonly joining: boolean },
     hardState?: HardState,
@@ -313,8 +318,7 @@ export class QuorumMembership {
   }
 
   /**
-   * Joins with an empty log. It continues from the leader's term, regardless of how this node voted with another
-   * directory.
+   * Joins with an empty log. The node starts from the leader's term, regardless of how it voted with another directory.
    */
   async #join(): Promise<void> {
     const { logger, nodeId, directoryId } = this.#options
@@ -323,7 +327,10 @@ export class QuorumMembership {
     if (term !== undefined) await this.#become({ firstVoters: [], joining: true }, { term, vote: noNode, commit: 0 })
   }
 
-  /** Retries until the active controller admits this node. Returns its term, or undefined if this node is stopping. */
+  /**
+   * Retries until the active controller admits this node. Returns the controller's term, or undefined if this node is
+   * stopping.
+   */
   async #requestJoin(): Promise<number | undefined> {
     const { book, logger } = this.#options
     for (let round = 0; !this.#stopped; round++) {

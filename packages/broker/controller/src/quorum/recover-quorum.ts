@@ -17,7 +17,7 @@ import { AddressBook, type AddressBookOptions } from './address-book.ts'
 import { QuorumClient } from './quorum-client.ts'
 
 export interface RecoveryOptions extends Omit<AddressBookOptions, 'image' | 'peers'> {
-  /** The metadata log of this node, which is not running. */
+  /** The stored metadata log of this node. The node is not running. */
   readonly stored: StoredRaft
   readonly address: { readonly host: string; readonly port: number }
   readonly createPeers: (clusterId: string) => AddressBookOptions['peers']
@@ -40,7 +40,7 @@ export interface RecoveryPlan {
   /** The newest copy of the metadata, which the quorum continues with. */
   readonly source: { readonly nodeId: BrokerId; readonly term: number; readonly index: number; readonly topics: number }
   readonly nodes: readonly ExaminedNode[]
-  /** True if the voters that may still have their logs form a majority, so that starting them may be enough. */
+  /** True if the voters that may still have their logs form a majority. Starting them may then be enough. */
   readonly mayBeNeedless: boolean
   readonly partitionsAtRisk: readonly PartitionAtRisk[]
   /** The recovery itself: one atomic write to this node's metadata log. */
@@ -50,7 +50,7 @@ export interface RecoveryPlan {
 /** Several rounds are needed: each round tries one address per node, and responses may reveal more nodes. */
 const ROUNDS = 3
 
-/** Plans to make this node the only voter, without changing anything. The error says why that is impossible. */
+/** Plans a recovery that makes this node the only voter. Changes nothing. On failure, returns the reason. */
 export async function planRecovery(options: RecoveryOptions): Promise<Result<RecoveryPlan, string>> {
   const { nodeId, stored, address, logger } = options
   const { origin } = stored

@@ -2,10 +2,10 @@ import type { Random, Scheduler, Timer } from '@gregor/base'
 import { noNode, type NodeId } from 'raft-ts'
 
 /**
- * In the first attempt, the voters campaign in turn, starting with the one after the lost leader, so that they rarely
- * compete: after 8 to 20 ms, plus 40 ms for each position. Later attempts use a random delay of 20 to 180 ms that
- * doubles each time. This gives slow disks and links the time they need, and keeps members from aborting their own
- * campaigns.
+ * In the first attempt, the voters campaign in turn so that they rarely compete, starting with the voter after the lost
+ * leader. Each waits 8 to 20 ms, plus 40 ms for each voter ahead of it. Later attempts use a random delay of 20 to 180
+ * ms that doubles each time. This gives slow disks and links the time they need, and keeps members from aborting their
+ * own campaigns.
  */
 const ATTEMPTS_MAX = 5
 const firstMs = { least: 8, turn: 40, spread: 12 }
@@ -22,7 +22,7 @@ export interface FastCampaignsOptions {
   readonly random: Random
 }
 
-/** One member's attempts to replace a probably dead leader before the election timeout expires. */
+/** One member's attempts to replace a leader that is probably dead, without waiting for the election timeout. */
 export class FastCampaigns {
   readonly #options: FastCampaignsOptions
   #next: Timer | undefined
@@ -44,7 +44,7 @@ export class FastCampaigns {
     if (this.#next === undefined || this.#attempts > 0) this.#schedule(0)
   }
 
-  /** Backs off after voting for another member, since a competing campaign would only delay its election. */
+  /** Backs off after voting for another member, since a competing campaign would only delay that member's election. */
   deferToCandidate(): void {
     if (this.#next !== undefined) this.#schedule(Math.max(this.#attempts, ATTEMPTS_AFTER_VOTE))
   }

@@ -130,8 +130,8 @@ class OutgoingLink {
   }
 
   /**
-   * The core only sends another snapshot after abandoning the previous one, for example as a new leader, so only the
-   * result of the latest snapshot is reported.
+   * The core only sends another snapshot after abandoning the previous one, for example when it becomes leader again.
+   * Only the result of the latest snapshot is therefore reported.
    */
   #sendSnapshot(message: SnapshotMessage): void {
     this.#snapshot?.abandon()

@@ -7,7 +7,7 @@ interface Waiting {
   readonly resolve: (outcome: ProposalOutcome) => void
 }
 
-/** Proposals of this leadership that are not committed yet, ordered by index. */
+/** The uncommitted proposals of this leader's term, ordered by index. */
 export class Proposals {
   #waiting: Waiting[] = []
 

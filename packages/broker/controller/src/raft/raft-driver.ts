@@ -85,13 +85,13 @@ export interface RaftDriverOptions {
 }
 
 /**
- * Maximum number of entries kept before a snapshot, so that a slightly lagging member needs no snapshot. Their size is
- * also capped at the snapshot interval.
+ * Maximum number of entries that are kept from before a snapshot, so that a slightly lagging member can catch up from
+ * the log. Their total size is also capped at the snapshot interval.
  */
 const ENTRIES_KEPT_MAX = 1_000
 /**
- * Committed bytes applied per event-loop iteration, which is a few hundred records but at least one entry. A member
- * that is thousands of topics behind can then still respond to other nodes in between.
+ * Committed bytes to apply per event-loop iteration. That is a few hundred records, and at least one entry is always
+ * applied. A member that is thousands of topics behind can then still respond to other nodes in between.
  */
 const APPLYING_BYTES_MAX = 2 * 1024
 /** A leader that has missed this many heartbeats is considered unresponsive rather than slow. */
@@ -149,8 +149,8 @@ export class RaftDriver {
   }
 
   /**
-   * Loads the log and starts participating as the member described by `origin`. It campaigns immediately: if all voters
-   * were down there is no other leader, and followers of a live leader ignore the pre-vote.
+   * Loads the log and starts participating as the member described by `origin`. The member campaigns immediately. If
+   * all voters were down, there is no leader yet. If there is a live leader, its followers ignore the pre-vote.
    */
   start(origin: QuorumOrigin, { snapshot, hardState, entries }: Omit<StoredRaft, 'origin'>): void {
     const { storage, transport, stateMachine, id, random, timing } = this.#options
@@ -301,7 +301,7 @@ export class RaftDriver {
     return ok({ firstIndex, lastIndex, outcome })
   }
 
-  /** Resolves when everything proposed so far has been applied, which validates the decisions that depend on it. */
+  /** Resolves when everything proposed so far has been applied. Decisions based on those proposals are then valid. */
   settled(): Promise<ProposalOutcome> {
     const { lastIndex, term } = this.#node.position()
     if (this.#appliedIndex >= lastIndex) return Promise.resolve('committed')
@@ -355,8 +355,8 @@ export class RaftDriver {
   }
 
   /**
-   * The vote of a directory that has been replaced must not count. A directory that is newer than this node's metadata has a higher
-   * commit index, because it votes only after it has applied its own record.
+   * The vote of a replaced directory must not count. A directory may also be newer than this node's metadata. In that
+   * case its commit index is higher, because it votes only after applying its own record.
    */
   #isOutdatedVote(message: RaftMessage): boolean {
     if ((message.type !== 'voteResponse' && message.type !== 'preVoteResponse') || !message.granted) return false
@@ -373,8 +373,8 @@ export class RaftDriver {
   }
 
   /**
-   * Called when another part of this node has lost contact with the leader's process. If the leader's heartbeats are
-   * missing too, it may be frozen, and there is no need to wait for the election timeout.
+   * Called when another part of this node has lost contact with the leader's process. If heartbeats are missing too,
+   * the leader may be frozen, and there is no need to wait for the election timeout.
    */
   suspectLeader(): void {
     const { timing, id } = this.#options
@@ -467,9 +467,9 @@ export class RaftDriver {
   }
 
   /**
-   * Once everything before the first entry of this term is applied, that includes all that earlier leaders committed
-   * (Raft §8). The entry itself need not be committed yet, because decisions follow it in the log and only take effect
-   * if it does.
+   * Once everything before the first entry of this term is applied, so is everything that earlier leaders committed
+   * (Raft §8). That first entry need not be committed yet. Decisions follow it in the log, so they only take effect if
+   * it is committed.
    */
   #maybeActivate(): void {
     if (this.#active || this.#soft.role !== 'leader') return

@@ -2,8 +2,8 @@ import type { QuorumMember } from '@gregor/metadata'
 import type { Entry, HardState, Snapshot } from 'raft-ts'
 
 /**
- * How the metadata log in a directory was created. It is stored before anything else, and the member starts from it. A
- * directory without an origin has never voted or acknowledged anything.
+ * How the metadata log in a directory was created. The origin is stored before anything else, and determines how the
+ * member starts. A directory without an origin has never voted or acknowledged anything.
  */
 export interface QuorumOrigin {
   /** `directory.id` of the directory. */
@@ -12,7 +12,7 @@ export interface QuorumOrigin {
   readonly firstVoters: readonly QuorumMember[]
   /** The nodes that this member may contact to discover the other members. */
   readonly contacts: readonly QuorumMember[]
-  /** True if this node id may have voted with another directory. It must not vote until it applies its own record. */
+  /** True if the node may have voted with another directory. It must then not vote until it applies its own record. */
   readonly joining: boolean
 }
 
@@ -24,8 +24,9 @@ export interface StoredRaft {
   /** In order and contiguous; may begin before the end of the snapshot. */
   readonly entries: readonly Entry[]
   /**
-   * Set if the stored state is unreliable, in which case none of it is returned. The node's votes and acknowledgements
-   * are lost, so it may only rejoin with a new directory id. The first write moves the old log to another directory.
+   * Set if the stored state is unreliable, in which case none of that state is returned. The node's votes and
+   * acknowledgements are lost, so the node may only rejoin with a new directory id. The first write moves the old log
+   * to another directory.
    */
   readonly lost?: LostRaftLog
 }

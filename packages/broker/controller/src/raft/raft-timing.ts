@@ -5,11 +5,11 @@ import type { RaftTiming } from './raft-driver.ts'
 const TICKS_PER_ELECTION = 10
 const tickMs = { least: 10, most: 100 }
 
-/** The timing of Raft for an election timeout in milliseconds. A broken connection starts an election earlier. */
+/** Derives the Raft timing from the election timeout in milliseconds. A broken connection starts an election sooner. */
 export function raftTiming(values: Pick<BrokerConfigValues, 'controller.quorum.election.timeout.ms'>): RaftTiming {
   const electionMs = values['controller.quorum.election.timeout.ms']
   const tick = Math.min(Math.max(Math.floor(electionMs / TICKS_PER_ELECTION), tickMs.least), tickMs.most)
   const electionTicks = Math.max(Math.ceil(electionMs / tick), 5)
-  // An election timeout has several heartbeats, so that one may be lost or late.
+  // An election timeout spans several heartbeats, so that one lost or late heartbeat does no harm.
   return { tickMs: tick, electionTicks, heartbeatTicks: Math.max(Math.floor(electionTicks / 5), 1) }
 }

@@ -4,7 +4,7 @@ export interface RaftTransportHandlers {
   readonly onMessages: (messages: readonly RaftMessage[]) => void
   /** Called when the connection to the member breaks, which means that its process is probably dead. */
   readonly onPeerLost: (peer: NodeId) => void
-  /** Called when the last snapshot accepted for this member is delivered or fails. Never called from within `send`. */
+  /** Called when the member's latest accepted snapshot is delivered or fails. Never called from within `send`. */
   readonly onSnapshotEnd: (peer: NodeId, delivered: boolean) => void
 }
 

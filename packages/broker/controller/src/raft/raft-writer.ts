@@ -124,7 +124,7 @@ function merge(readies: readonly Ready[]): RaftWrite {
   }
 }
 
-/** Merges in a later write, which replaces the entries that it overlaps and all entries after them. */
+/** Merges in a later write. It replaces the existing entries from its first index onward. */
 function overwrite(entries: readonly Entry[], later: readonly Entry[]): readonly Entry[] {
   const first = later[0]
   if (first === undefined) return entries

@@ -8,7 +8,9 @@ export interface SnapshotSenderOptions {
   /** A stream for the snapshot only, so that other messages do not wait behind it. */
   readonly stream: PeerStream<RaftBatch, RaftBatch>
   readonly message: SnapshotMessage
-  /** Called once with whether the member received the snapshot, unless the transfer is abandoned. */
+  /**
+   * Called once with true if the member received the snapshot, or false if not. Not called for an abandoned transfer.
+   */
   readonly onEnd: (delivered: boolean) => void
 }
 

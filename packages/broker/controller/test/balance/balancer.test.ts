@@ -109,7 +109,7 @@ async function restartController(): Promise<void> {
 }
 
 describe('a new broker', () => {
-  test('gets its share one minute after it starts, a few partitions at a time, until the cluster is balanced', async () => {
+  test('starts receiving replicas after one minute, a few at a time, until the cluster is balanced', async () => {
     await start()
     await cluster.add(4)
     await cluster.untilReady()
@@ -177,7 +177,7 @@ describe('gregor.drain: a draining broker', () => {
     expect(active().image.topicByName('more')?.partitions[0]?.replicas).toHaveLength(3)
   })
 
-  test('leads nothing by the time its first replica is copied', async () => {
+  test('has given up all leaderships by the time its first replica is copied', async () => {
     await start()
     await drain(3)
     await cluster.time.until(() => moving() > 0)
@@ -200,7 +200,7 @@ describe('gregor.drain: a draining broker', () => {
     expect(await configure([2, 3], 'gregor.drain', 'true')).toMatchObject([refused, refused])
   })
 
-  test('is not accepted for draining if its replicas cannot be placed elsewhere, and the error gives advice', async () => {
+  test('the drain is rejected with advice if the replicas cannot be placed elsewhere', async () => {
     await start()
     await cluster.createTopic(1, 'on-all')
     const { errorCode, errorMessage } = await drain(3)
@@ -210,7 +210,7 @@ describe('gregor.drain: a draining broker', () => {
   })
 })
 
-test('gregor.balance.replace.after.ms: replicas of a broker that is down for that long move to other brokers', async () => {
+test('gregor.balance.replace.after.ms: once a broker has been down for this long, its replicas move to other brokers', async () => {
   await start({ 'gregor.balance.replace.after.ms': '120000' })
   const gone = [1, 2, 3].find((id) => id !== cluster.activeId)!
   await cluster.kill(gone)
@@ -231,7 +231,7 @@ test('the replicas of a lost broker are moved even while the balancer is off', a
   expect(replicasOn(gone)).toBe(0)
 })
 
-test('the report lists the replicas of a lost broker that cannot be placed elsewhere', async () => {
+test("the report lists a lost broker's replicas if they cannot be placed elsewhere", async () => {
   await start({ 'gregor.balance.replace.after.ms': '10000' })
   await cluster.createTopic(1, 'on-all')
   const gone = [1, 2, 3].find((id) => id !== cluster.activeId)!
@@ -244,7 +244,7 @@ test('the report lists the replicas of a lost broker that cannot be placed elsew
   expect(stuck[0]!.text).toMatch(/^on-all-0 .* has 3 replicas, but only 2 other brokers accept replicas$/)
 })
 
-test('a manually moved partition stays where it is, and nothing else moves in the meantime', async () => {
+test('a manually moved partition stays where it is, and nothing else moves during the manual move', async () => {
   await start()
   await cluster.time.pass(90_000)
   await untilStill()
@@ -259,7 +259,7 @@ test('a manually moved partition stays where it is, and nothing else moves in th
   for (const { partition } of moved) expect(partitions()[partition]!.replicas).toEqual(replicas)
 })
 
-test('a move to a broker that dies is canceled, and the replica goes elsewhere', async () => {
+test('a move is canceled if its target broker dies, and the replica goes elsewhere', async () => {
   await start()
   await cluster.add(4)
   await cluster.add(5)

@@ -25,7 +25,7 @@ test('does not report a smaller skew, or one that a slow response could explain'
   expect(beat(skew, { aheadMs: 3_000, tookMs: 4_000 })).toBeUndefined()
 })
 
-test('reports a skew once, again after ten minutes, and immediately if the clock was correct in between', () => {
+test('reports a skew again after ten minutes, or immediately if the clock was correct in between', () => {
   const skew = new ClockSkew()
   const at = (minutes: number, aheadMs: number) => beat(skew, { atMs: minutes * minute, aheadMs }) !== undefined
   expect([at(0, 5_000), at(1, 5_000), at(11, 5_000), at(12, 0), at(13, 5_000)]).toEqual([
@@ -37,7 +37,7 @@ test('reports a skew once, again after ten minutes, and immediately if the clock
   ])
 })
 
-test('ignores a response without a known request or without a time', () => {
+test('ignores a response that matches no known request or has no timestamp', () => {
   const skew = new ClockSkew()
   skew.asked(0)
   skew.forget()

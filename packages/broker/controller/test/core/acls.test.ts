@@ -88,7 +88,7 @@ describe('DeleteAcls', () => {
     expect(controller.image.acls.size).toBe(4 - count)
   })
 
-  test('removes an ACL that matches several filters once, and rejects an unknown code', () => {
+  test('removes an ACL only once if several filters match it, and rejects an unknown code', () => {
     const controller = filled()
     const results = remove(controller, everything, everything, { ...everything, operation: 99 })
     expect(results.map(({ errorCode, matchingAcls }) => [errorCode, matchingAcls.length])).toEqual([
@@ -112,7 +112,7 @@ describe('the host of an ACL', () => {
     expect(controller.image.acls.size).toBe(0)
   })
 
-  test('cannot be a range while any broker would not enforce it', () => {
+  test('cannot be an address range unless all brokers can enforce ranges', () => {
     const controller = new CoreHarness()
     controller.register(2, earlier)
     expect(create(controller, range, creation)).toMatchObject([
@@ -122,7 +122,7 @@ describe('the host of an ACL', () => {
     expect([...controller.image.acls.values()]).toMatchObject([{ host: '*' }])
   })
 
-  test('keeps earlier versions out of the cluster while any ACL has an address range', () => {
+  test('keeps brokers of earlier versions from joining while it is an address range', () => {
     const controller = new CoreHarness()
     const featureUpdates = [
       { feature: 'gregor.acl.version', maxVersionLevel: 0, allowDowngrade: false, upgradeType: 2 }

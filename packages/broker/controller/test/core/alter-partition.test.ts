@@ -80,7 +80,7 @@ describe('an ISR change requested by the leader', () => {
     expect(controller.wishIsr('t', [1, 2, 3])).toBe(ErrorCode.INELIGIBLE_REPLICA)
   })
 
-  test('is rejected from a non-leader and from a replaced incarnation', () => {
+  test('is rejected if it comes from a non-leader or a replaced incarnation', () => {
     const controller = cluster()
     expect(outcome(controller, {}, 2)).toBe(ErrorCode.INVALID_REQUEST)
     const request = { brokerId: BrokerId(1), brokerEpoch: BrokerEpoch(0), changes: [] }
@@ -103,14 +103,14 @@ describe('withdrawing a damaged replica', () => {
     expect(controller.wishIsr('t', [1, 2, 3])).toBe(ErrorCode.NONE)
   })
 
-  test('starts a new leader epoch even if the replica is in neither the ISR nor the ELR', () => {
+  test('starts a new leader epoch even if the damaged replica is in neither the ISR nor the ELR', () => {
     const controller = cluster()
     controller.wishIsr('t', [1, 2])
     expect(withdraw(controller, 3)).toBe(ErrorCode.NONE)
     expect(controller.state('t')).toBe('leader 1 epoch 1 isr 1,2')
   })
 
-  test('elects another in-sync replica if the replica is the leader', () => {
+  test('elects another in-sync replica if the damaged replica is the leader', () => {
     const controller = cluster()
     expect(withdraw(controller, 1)).toBe(ErrorCode.NONE)
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')
@@ -128,7 +128,7 @@ describe('withdrawing a damaged replica', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 2 isr 2')
   })
 
-  test('is rejected without changes if it is the last complete replica', () => {
+  test('is rejected without changes if no other replica is complete', () => {
     const controller = cluster()
     controller.fence(2)
     controller.fence(3)
@@ -147,7 +147,7 @@ describe('withdrawing a damaged replica', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2')
   })
 
-  test('is rejected from a broker without a replica or with another epoch', () => {
+  test('is rejected if the broker has no replica or sends the wrong epoch', () => {
     const controller = cluster()
     controller.up(4)
     expect(withdraw(controller, 4)).toBe(ErrorCode.INVALID_REQUEST)

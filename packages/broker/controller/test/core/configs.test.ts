@@ -56,7 +56,7 @@ describe('IncrementalAlterConfigs', () => {
     ])
   })
 
-  test('sets key stores only for one listener of one broker (KIP-226)', () => {
+  test('accepts key store configs only for a specific listener of a specific broker (KIP-226)', () => {
     const controller = cluster()
     const key = 'listener.name.external.ssl.keystore.location'
     expect(alter(controller, { type: BROKER, name: '1', key, value: 'new.pem' })).toBe(0)

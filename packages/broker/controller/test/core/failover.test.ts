@@ -25,7 +25,7 @@ describe('when a broker dies', () => {
     expect(controller.partition('t').partitionEpoch).toBe(1)
   })
 
-  test('replicas that leave the ISR below min.insync.replicas stay eligible, and lead once the last member is gone', () => {
+  test('replicas that leave an ISR smaller than min.insync.replicas stay eligible, and can lead once the ISR is empty', () => {
     const controller = threeBrokers()
     controller.fence(3)
     controller.fence(2)
@@ -63,7 +63,7 @@ describe('when a broker dies', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')
   })
 
-  test('no broker is fenced for silence while the controller itself was paused', () => {
+  test('no broker is fenced for heartbeats missed while the controller itself was paused', () => {
     const controller = threeBrokers()
     controller.pass(500)
     controller.nowMs += 60_000

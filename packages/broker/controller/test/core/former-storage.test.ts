@@ -30,7 +30,7 @@ test.each(['true', 'false'])(
   }
 )
 
-test('a partition whose brokers all started without their volumes waits for one that was in sync', () => {
+test('if all brokers of a partition start without their volumes, it waits for a volume that was in sync', () => {
   const harness = new CoreHarness()
   harness.up(1, 2, 3)
   harness.createTopic('orders', [[1, 2, 3]], { 'min.insync.replicas': '2' })
@@ -42,7 +42,7 @@ test('a partition whose brokers all started without their volumes waits for one 
   expect(harness.partition('orders').leader).toBe(2)
 })
 
-test('a returning volume does not lead a partition that has had another leader in the meantime', () => {
+test('a replica on a returning volume is not elected if the partition has had another leader in the meantime', () => {
   const harness = new CoreHarness()
   harness.up(1, 2)
   harness.createTopic('orders', [[1, 2]], { 'min.insync.replicas': '2' })

@@ -45,7 +45,7 @@ function takenOver(complete: readonly number[]): CoreHarness {
   return harness
 }
 
-describe('the first leader of a partition migrated from Apache Kafka, in any broker start order,', () => {
+describe('regardless of broker start order, the first leader of a partition migrated from Apache Kafka', () => {
   test.each([
     { is: 'its last leader', complete: [2, 3], killed: [], leaders: [2] },
     { is: 'its last leader, if a follower was killed', complete: [1, 2, 3], killed: [1], leaders: [2] },
@@ -111,7 +111,7 @@ describe("the copy of Kafka's metadata from which a quorum starts", () => {
     port: 0,
     voter: true
   }))
-  /** Returns the choice of node 1. Each end is an epoch and an offset. */
+  /** Returns the copy that node 1 chooses. Each element of `ends` is an epoch and an offset. */
   function choose(ends: readonly (readonly [number, number] | undefined)[], changes: Partial<QuorumState> = {}) {
     const [self, ...others] = voters.map(({ nodeId, directoryId }, index): QuorumState => {
       const kafkaPosition = ends[index] && { epoch: ends[index][0], endOffset: ends[index][1] }
@@ -154,7 +154,7 @@ describe("the copy of Kafka's metadata from which a quorum starts", () => {
     ).toMatchObject({ type: 'wait' })
   })
 
-  test('is not needed for a new cluster, or for a voter that gets it from the leader', () => {
+  test('is not needed in a new cluster, or by a voter that gets the metadata from the leader', () => {
     expect(choose([])).toEqual({ type: 'none' })
     expect(choose([[5, 70]], { members: voters })).toEqual({ type: 'none' })
   })

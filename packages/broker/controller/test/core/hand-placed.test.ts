@@ -34,7 +34,7 @@ function grow(controller: CoreHarness, count: number, brokerIds?: number[]): voi
 }
 
 describe('manual partition placement', () => {
-  test('pins partitions that are created with a manual assignment for a day', () => {
+  test('pins partitions for a day if they are created with a manual assignment', () => {
     const controller = start([1, 2].map((broker, partitionIndex) => ({ partitionIndex, brokerIds: [broker] })))
     grow(controller, 3)
     controller.nowMs += dayMs / 2

@@ -88,7 +88,7 @@ class Cluster extends CoreHarness {
     this.createTopic('t', [[1]])
   }
 
-  /** Sets one config through every available API. All of them must agree. */
+  /** Sets one config through every available API. All APIs must give the same result. */
   create(key: string, value: string | null): Fate {
     const topic = {
       name: 'new',
@@ -127,7 +127,7 @@ describe('unusual topic config values', () => {
     expect(new Cluster().change(TOPIC, 't', { key, value: typed })).toBe(wanted)
   })
 
-  test('a stored value that is not normalized gets normalized with the next change', () => {
+  test('a stored value is normalized on the next change', () => {
     const cluster = new Cluster()
     const stored = { type: 'config', resourceType: TOPIC, resourceName: 't', key: 'retention.ms', value: '7 ' } as const
     cluster.ask(() => ({ records: [stored], response: undefined }))
@@ -154,7 +154,7 @@ describe('config operations', () => {
     expect(after).toEqual(['delete,compact', 'delete,compact', 'compact', 'compact', INVALID_CONFIG, undefined])
   })
 
-  test('fail entirely for a duplicate name or for setting an unknown name, but can delete an unknown name', () => {
+  test('fail as a whole if a key is repeated or an unknown key is set, but may delete an unknown key', () => {
     const cluster = new Cluster()
     const set = { key: 'retention.ms', value: '1' }
     expect([

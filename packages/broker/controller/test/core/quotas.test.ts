@@ -171,7 +171,7 @@ describe('controller_mutation_rate', () => {
     expect(controller.create(7, topicOf('b', 1))).toEqual([[over], 12_000])
   })
 
-  test('controller.quota.window.num, controller.quota.window.size.seconds: determine the burst size', () => {
+  test('controller.quota.window.num, controller.quota.window.size.seconds: these configs determine the burst size', () => {
     const settings = { 'controller.quota.window.num': '2', 'controller.quota.window.size.seconds': '3' }
     expect(new Controller(settings).create(5, topicOf('a', 13))).toEqual([[0], 500])
   })

@@ -70,7 +70,7 @@ describe('a reassignment', () => {
     expect(controller.index).toBe(index)
   })
 
-  test('completes as soon as all remaining replicas are in sync if it lowers the replication factor', () => {
+  test('that lowers the replication factor completes as soon as all remaining replicas are in sync', () => {
     const controller = cluster()
     controller.wishIsr('t', [1, 2])
     move(controller, [1, 3])
@@ -148,7 +148,7 @@ describe('changing the target of a reassignment', () => {
     expect(state(controller)).toBe('replicas 1,2; leader 1 epoch 2 isr 1')
   })
 
-  test('rejects a cancellation if only a new replica has all records', () => {
+  test('rejects a cancellation if the only complete replica is a newly added one', () => {
     const controller = cluster([1])
     move(controller, [4, 5])
     controller.wishIsr('t', [1, 4])
@@ -159,7 +159,7 @@ describe('changing the target of a reassignment', () => {
     expect(code).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT)
     expect(message).toContain('only a newly added replica is in sync')
     expect(state(controller)).toBe(before)
-    // It is also rejected while that broker is down, since it would then delete the only copy.
+    // The cancellation is also rejected while that broker is down, since it would delete the only copy.
     controller.fence(4)
     expect(controller.state('t')).toBe('leader -1 epoch 2 isr  elr 4')
     expect(move(controller, null).code).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT)
@@ -177,7 +177,7 @@ describe('a reassignment whose replica list stays the same', () => {
     expect(controller.partition('t').partitionEpoch).toBe(2)
   })
 
-  test('is updated when it completes after being blocked only by min.insync.replicas', () => {
+  test('is updated on completion if only min.insync.replicas was blocking it', () => {
     const controller = cluster([1, 2], { 'min.insync.replicas': '3' })
     move(controller, [1, 2, 3])
     controller.fence(2)
@@ -247,7 +247,7 @@ describe('an invalid reassignment request', () => {
     expect(move(controller, [1, 2, 4], { factor: false })).toEqual(done)
   })
 
-  test('is rejected for the second entry of a duplicate partition, while the first is applied', () => {
+  test('is rejected for the second entry if it lists a partition twice, while the first entry is applied', () => {
     const controller = cluster()
     const partitions = [
       [4, 2, 3],

@@ -58,7 +58,7 @@ describe('the configs of a tiered topic', () => {
     [{ 'remote.log.copy.disable': 'true', 'local.retention.ms': '5' }, /set local.retention.ms to -2/],
     [{ 'remote.copy.lag.ms': '6', 'local.retention.ms': '5' }, /remote.copy.lag.ms \(6\) .* local.retention.ms/],
     [{ 'remote.copy.lag.bytes': '6', 'retention.bytes': '5' }, /remote.copy.lag.bytes \(6\) .* retention.bytes/]
-  ])('are rejected if they contain %j, however it is set', (configs, message) => {
+  ])('are rejected if they contain %j, regardless of how it is set', (configs, message) => {
     const { controller } = withTopic()
     expect(() => controller.createTopic('new', [[1]], { ...tiered, ...configs })).toThrow(message)
     expect(alter(controller, 't', configs)).toMatch(message)
@@ -81,7 +81,7 @@ describe('the configs of a tiered topic', () => {
     expect(() => cluster().createTopic('__consumer_offsets', [[1]], tiered)).toThrow('internal topic')
   })
 
-  test('include the broker defaults, which cannot change in a way that breaks a tiered topic', () => {
+  test('include the broker defaults, so a default cannot be changed to a value that breaks the topic', () => {
     expect(() => withTopic({ 'log.cleanup.policy': 'compact' })).toThrow('needs cleanup.policy=delete')
     const { controller } = withTopic()
     const compact = { 'log.cleanup.policy': 'compact' }
@@ -91,7 +91,7 @@ describe('the configs of a tiered topic', () => {
     expect(alter(controller, 't', { 'cleanup.policy': null })).toMatch('needs cleanup.policy=delete')
   })
 
-  test('remote.log.delete.on.disable: is required to disable tiering, which can be re-enabled once the objects are gone', () => {
+  test('remote.log.delete.on.disable: must be set to disable tiering, and tiering can be re-enabled once the objects are gone', () => {
     const { controller, state, step } = withTopic()
     for (const value of ['false', null]) {
       expect(alter(controller, 't', { 'remote.storage.enable': value })).toMatch(
@@ -133,7 +133,7 @@ describe('gregor.version 3', () => {
   })
 })
 
-test('disabled tiering is remembered while a partition has no leader', () => {
+test('the controller remembers that tiering was disabled for as long as a partition has no leader', () => {
   const { controller, state, step } = withTopic()
   controller.fence(1)
   controller.fence(2)
@@ -155,7 +155,7 @@ describe('a deleted tiered topic', () => {
     return { ...made, restore: () => controller.ask(changeTier({ kind: 'restore', ...change }))?.message }
   }
 
-  test('gregor.tier.undelete.ms: is emptied only after this time, and cannot be undeleted afterwards', () => {
+  test('gregor.tier.undelete.ms: its objects are deleted only after this time, and then it cannot be undeleted', () => {
     const { controller, state, step, restore } = deleted()
     controller.nowMs += dayMs - 1
     expect([step('empty'), state()]).toEqual([expect.stringMatching('must be kept'), 'kept'])
@@ -167,7 +167,7 @@ describe('a deleted tiered topic', () => {
     expect(restore()).toMatch('has changed in the meantime')
   })
 
-  test('is undeleted once, with its id and higher epochs, and is then not emptied', () => {
+  test('can be undeleted, and then keeps its id and objects but gets higher epochs', () => {
     const { controller, topicId, step, restore, remove } = deleted()
     controller.nowMs += dayMs
     expect([restore(), restore()]).toEqual([undefined, undefined])

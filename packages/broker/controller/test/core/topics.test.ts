@@ -160,7 +160,7 @@ describe('CreateTopics', () => {
     expect(controller.image.topicByName('constructor')?.name).toBe('constructor')
   })
 
-  test('recognizes only its own topics, by request id, when a request is retried', () => {
+  test('recognizes the topics of a retried request by the request id, and no other topics', () => {
     const controller = cluster()
     const request = { topics: [plain], timeoutMs: 1000, validateOnly: false }
     const first = 'AAAAAAAAQACAAAAAAAAAAQ'
@@ -194,7 +194,7 @@ describe('CreateTopics', () => {
     expect(controller.image.topics.size).toBe(1000)
   })
 
-  test('creates the other topics if one is invalid, and rejects a duplicate name once', () => {
+  test('creates the other topics if one is invalid, and reports a duplicate name only once', () => {
     const results = create(cluster(), { name: 'a' }, { name: 'b', numPartitions: -5 }, { name: 'c' }, { name: 'c' })
     expect(results.map(({ name, errorCode }) => `${name} ${errorCode}`)).toEqual(['a 0', 'b 37', 'c 42'])
   })

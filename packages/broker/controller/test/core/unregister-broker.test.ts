@@ -30,7 +30,7 @@ describe('UnregisterBroker', () => {
     })
   })
 
-  test('gregor.drain: is cleared with the broker, so that a new broker with its id gets replicas', () => {
+  test('gregor.drain: is cleared when the broker is unregistered, so that a new broker with the same id gets replicas', () => {
     const controller = cluster([[1, 2]])
     const drained = { resourceType: ConfigResourceType.broker, resourceName: '3' }
     const configs = [{ name: 'gregor.drain', configOperation: 0, value: 'true' }]

@@ -76,7 +76,7 @@ describe('UpdateFeatures', () => {
     expect(response.errorMessage).toContain(problem)
   })
 
-  test('lists the unsupported features of a Kafka release, and explains how to upgrade the others', () => {
+  test('names the unsupported features of a Kafka release, and explains how to upgrade the supported ones', () => {
     const controller = new CoreHarness()
     const release = update(
       controller,
@@ -96,7 +96,7 @@ describe('UpdateFeatures', () => {
     )
   })
 
-  test('share.version is raised once all brokers support it, and can be lowered for a broker that does not', () => {
+  test('raises share.version once all brokers support it, and can lower it again for an older broker', () => {
     const controller = new CoreHarness()
     const earlier = { features: 'gregor.version=1-2' }
     controller.register(2, earlier)

@@ -72,7 +72,7 @@ describe('users', () => {
     expect(idAfter(4096)).not.toBe(first)
   })
 
-  test('lose their delegation tokens with their last credential', () => {
+  test('lose their delegation tokens when their last credential is removed', () => {
     const users = new Users()
     const token = { requester: 'User:alice', renewers: [], issuedMs: 0, expiryMs: 2 ** 50, maxMs: 2 ** 50 }
     const records = ['alice', 'bob'].map((id) => tokenRecord({ ...token, id, owner: `User:${id}` }))

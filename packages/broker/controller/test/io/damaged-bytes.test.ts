@@ -47,7 +47,8 @@ function promised({ hardState, snapshot, entries }: StoredRaft): unknown {
 }
 
 /**
- * Simulates a member that voted, appended entries, was overwritten by a later leader, took a snapshot, and voted again.
+ * Simulates a member that votes, appends entries, has them overwritten by a later leader, takes a snapshot, and votes
+ * again.
  */
 async function life(storage: RaftStorage): Promise<void> {
   await storage.write({ ...nothing, origin, hardState: { term: 1, vote: 1, commit: 0 } })
@@ -60,7 +61,7 @@ async function life(storage: RaftStorage): Promise<void> {
   await storage.write({ ...nothing, hardState: { term: 3, vote: 2, commit: 5 }, sync: false })
 }
 
-/** Opens a copy in which one file is replaced, and returns the outcome. */
+/** Opens a copy of the database with one file replaced, and returns the outcome. */
 async function outcome(from: string, file: string, content: Uint8Array): Promise<string> {
   const at = await mkdtemp(join(root, 'copy-'))
   await cp(from, at, { recursive: true })
@@ -109,13 +110,13 @@ const positions = (content: Buffer, step: number): number[] =>
   Array.from({ length: Math.ceil(content.length / step) }, (_, index) => index * step)
 
 /**
- * Every n-th byte is tested in LevelDB's own log, which holds the newest writes, and in the end mark. A full run tests
- * every byte.
+ * The step between tested bytes in the end mark and in LevelDB's own log, which holds the newest writes. A full run
+ * tests every byte.
  */
 const stepOfNewest = Number(process.env['DAMAGE_STEP'] ?? 1)
 const stepElsewhere = 7
 
-/** The files as a killed process left them, and as they are after the next startup. */
+/** The files after the process was killed, and after the next startup. */
 let killed: string
 let restarted: string
 beforeAll(async () => {

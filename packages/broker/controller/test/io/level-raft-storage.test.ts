@@ -86,7 +86,7 @@ describe('the metadata log on disk', () => {
     expect(await after((storage) => storage.write(write))).toBe('term 1 commit 2 snapshot undefined entries 2:1 3:1')
   })
 
-  test("persists the member's origin, and that it may vote again", async () => {
+  test("persists the member's origin and its permission to vote again", async () => {
     await after(async () => {})
     const read = async (): Promise<QuorumOrigin | undefined> => {
       const storage = open()
@@ -129,7 +129,7 @@ describe('the metadata log on disk', () => {
     expect(found).toBe('term 2 commit 2 snapshot undefined entries 2:1 3:2')
   })
 
-  test('also truncates within a single write', async () => {
+  test('also replaces entries that were appended in the same write', async () => {
     const entries = [entry(2), entry(3), entry(4), entry(3, 2)]
     const found = await after((storage) => storage.write({ ...nothing, entries, hardState: state(2, 2) }))
     expect(found).toBe('term 2 commit 2 snapshot undefined entries 2:1 3:2')
@@ -172,7 +172,7 @@ async function filled(): Promise<void> {
   await after((storage) => storage.write({ ...nothing, entries, hardState: state(1, 2) }))
 }
 
-/** All files below the directory of the test, by path. */
+/** All files in the test's directory, by path. */
 async function files(): Promise<ReadonlyMap<string, string>> {
   const found = (await readdir(root, { recursive: true, withFileTypes: true })).filter((file) => file.isFile())
   const paths = found.map((file) => join(file.parentPath, file.name)).toSorted()
@@ -234,7 +234,7 @@ describe('a lost metadata log', () => {
     return `${lost?.reason}; ${lost?.remedy}`
   }
 
-  test('is detected if it is missing', async () => {
+  test('is detected if the log is missing', async () => {
     expect(await loss({ expectExisting: true })).toMatch(
       /is missing, although node 1 has been a member.*restore .* from a backup$/
     )
@@ -286,7 +286,7 @@ describe('a lost metadata log', () => {
     expect(await reopened()).toBe('term 1 commit 2 snapshot undefined entries 2:1 3:1 4:1')
   })
 
-  test('is set aside when its node starts over', async () => {
+  test('is moved aside when its node restarts with an empty log', async () => {
     await filled()
     await spoil((db) => db.del('state'))
     const storage = open()

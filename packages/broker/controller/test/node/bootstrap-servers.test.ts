@@ -20,7 +20,7 @@ test('new nodes form a quorum with their bootstrap servers, in any start order',
   expect(cluster.voterIds()).toEqual([1, 2, 3])
 })
 
-test("a node that is every node's only bootstrap server becomes the only voter, and the others join it", async () => {
+test('if all nodes use the same single bootstrap server, it becomes the only voter and the others join it', async () => {
   await startWith({ 1: [1], 2: [1], 3: [1] }, [2, 3, 1])
   await cluster.untilReady()
   expect([...cluster.voterIds()]).toEqual([1])

@@ -64,14 +64,14 @@ describe('a broker that was reported as unreachable', () => {
     scene.ask()
     await time.pass(500)
     detector.heard(broker.id, { gapMs: 900, nowMs: time.nowMs })
-    // One gap doubles the 600 ms.
+    // A single late heartbeat doubles the 600 ms timeout.
     await time.pass(600)
     expect(scene.result).toBeUndefined()
     await time.pass(200)
     expect(scene.result).toBe('silent')
   })
 
-  test('is reported as late if it responds to the quorum in the meantime, since a ping takes longer', async () => {
+  test('is reported as late if it misses the ping but still responds to the quorum', async () => {
     const scene = new Scene(Infinity)
     scene.ask()
     await scene.time.pass(300)
@@ -80,7 +80,7 @@ describe('a broker that was reported as unreachable', () => {
     expect(scene.result).toBe('late')
   })
 
-  test('is reported as late if no other node is heard from either', async () => {
+  test('is reported as late if all other nodes are silent too', async () => {
     const scene = new Scene(Infinity)
     scene.detector.heard(BrokerId(3), { gapMs: 200, nowMs: scene.time.nowMs })
     scene.ask()

@@ -29,8 +29,8 @@ test('a controller-only node also reports its supported features', async () => {
 })
 
 test.each([
-  ["has share groups and Kafka's placement of groups", [], 2, 1],
-  ['with a voter of an earlier version has neither share groups nor that placement', [3], 0, 0]
+  ["enables share groups and Kafka's group placement", [], 2, 1],
+  ["enables neither share groups nor Kafka's group placement if a voter runs an earlier version", [3], 0, 0]
 ])('a new cluster %s', async (_, earlier, level, coordinatorLevel) => {
   cluster = new TestCluster()
   for (const id of earlier) cluster.firstRelease.add(id)

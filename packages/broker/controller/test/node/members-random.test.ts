@@ -16,8 +16,9 @@ function isCurrent(cluster: TestCluster, id: number): boolean {
 }
 
 /**
- * Whether the node's disk may be wiped: either it does not vote, or every voter has its disk and enough remain even if
- * another voter is being removed. One of the configured voters must also remain, or they would bootstrap a new quorum.
+ * Whether the node's disk may be wiped. That is safe if the node does not vote. It is also safe if every voter has its
+ * disk, and enough voters would remain even after a pending removal. The other configured voters must have their disks
+ * too, so that the configured voters cannot bootstrap a new quorum.
  */
 function mayLose(cluster: TestCluster, id: number): boolean {
   if (cluster.active === undefined) return false
@@ -27,7 +28,7 @@ function mayLose(cluster: TestCluster, id: number): boolean {
   return !voters.includes(id) || (voters.length > 3 && voters.every((voter) => isCurrent(cluster, voter)))
 }
 
-/** Requests adding or removing a voter, without waiting for the response. */
+/** Sends a request to add or remove a voter, without waiting for the response. */
 function ask(cluster: TestCluster, via: number, what: 'add' | 'remove', id: number): void {
   const key = { clusterId: null, voterId: id, voterDirectoryId: cluster.directoryIds.get(id)! }
   const { client } = cluster.node(via)
@@ -111,7 +112,7 @@ describe('a quorum whose voters change while nodes die, lose disks and are cut o
     check
   )
 
-  test('a voter whose removal was interrupted by a dying leader becomes a voter again', () => check(153))
+  test('a voter regains its vote if the leader dies while removing it', () => check(153))
 
-  test('a learner that was never recorded because its leader died asks to be recorded', () => check(364))
+  test('a learner asks to be recorded again if the leader died before recording it', () => check(364))
 })

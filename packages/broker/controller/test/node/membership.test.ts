@@ -34,7 +34,7 @@ function directories(ids: readonly number[] = cluster.ids): string {
   return ids.map((id) => `${id} ${cluster.directoryIds.get(id)}`).join(', ')
 }
 
-/** Waits until the nodes are voters with their current directories, and know it themselves. */
+/** Waits until the nodes are voters with their current directories, and each node knows that it is a voter. */
 async function untilVoters(ids: readonly number[]): Promise<void> {
   await cluster.time.until(() =>
     ids.every((id) => {
@@ -97,7 +97,7 @@ describe('on the first start', () => {
     expect(cluster.time.monotonicMs() - atMs).toBeLessThan(300)
   })
 
-  test('the nodes wait for all voters, because two empty nodes of three could have lost their disks', async () => {
+  test('the nodes wait for all three voters, because two empty nodes might just have lost their disks', async () => {
     cluster = new TestCluster()
     await cluster.start(1, 2)
     await cluster.time.pass(30_000)
@@ -107,7 +107,7 @@ describe('on the first start', () => {
     await untilVoters([1, 2, 3])
   })
 
-  test('a voter that the others started without joins them when it comes back', async () => {
+  test('a voter joins when it comes back if the others started without it', async () => {
     cluster = new TestCluster()
     await cluster.start(1, 2, 3)
     // The node has reported that it is empty, and dies before it hears from the others.
@@ -164,7 +164,7 @@ describe('a voter with a wiped disk (B6)', () => {
     await cluster.createTopic(cluster.activeId, 'committed')
     await cluster.kill(wiped)
     cluster.wipe(wiped)
-    // Only the old leader is reachable, and it does not know what was on the wiped disk.
+    // Only the old leader is reachable, and that leader does not know what was on the wiped disk.
     cluster.network.heal()
     cluster.network.isolate(other)
     await cluster.start(wiped)
@@ -384,18 +384,21 @@ describe('a voter whose broker is removed', () => {
     expect([response.errorCode, (await removeVoter(id)).errorCode]).toEqual([0, 0])
   }
 
-  test.each([[[1, 2, 3]], [[1, 2, 3, 4, 5]]])('is replaced by exactly one of two observers, among %j', async (ids) => {
-    await started(ids)
-    for (const id of [6, 7]) await cluster.add(id, ids)
-    await cluster.untilReady()
-    await remove(3)
-    await cluster.time.pass(10_000)
-    expect(cluster.voterIds()).toHaveLength(ids.length)
-    expect(cluster.voterIds()).not.toContain(3)
-    expect((await described()).observers).toHaveLength(1)
-  })
+  test.each([[[1, 2, 3]], [[1, 2, 3, 4, 5]]])(
+    'is replaced by exactly one of two observers if the voters are %j',
+    async (ids) => {
+      await started(ids)
+      for (const id of [6, 7]) await cluster.add(id, ids)
+      await cluster.untilReady()
+      await remove(3)
+      await cluster.time.pass(10_000)
+      expect(cluster.voterIds()).toHaveLength(ids.length)
+      expect(cluster.voterIds()).not.toContain(3)
+      expect((await described()).observers).toHaveLength(1)
+    }
+  )
 
-  test('is replaced by a later node with the same id, but by no additional node', async () => {
+  test('is replaced by a new node with the same id, and no further node becomes a voter', async () => {
     await started()
     await remove(3)
     cluster.wipe(3)

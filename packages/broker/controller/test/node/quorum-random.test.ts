@@ -81,8 +81,8 @@ async function live(cluster: TestCluster, seed: number, wipes = false): Promise<
 }
 
 /**
- * Whether there is an active controller, every broker is back, every partition that can have a leader has one, and all
- * nodes know it.
+ * Whether the cluster has settled: a controller is active, all brokers are back, every partition that can have a leader
+ * has one, and all nodes agree on this state.
  */
 function atRest(cluster: TestCluster, wipes: boolean): boolean {
   const { active } = cluster
@@ -119,8 +119,8 @@ describe('a quorum under random kills, restarts and network partitions', () => {
 })
 
 test('a directory votes before it knows that it is a voter again, since the others may need it to elect a leader', async () => {
-  // Its promotion was committed, and the only leader that knew lost its disk before it could announce that. The random
-  // test found this case.
+  // The promotion was committed, but the only leader that knew this lost its disk before it could announce the commit.
+  // The random test found this case.
   const cluster = new TestCluster()
   await check(cluster, await live(cluster, 179, true))
 })

@@ -95,13 +95,13 @@ describe('when the active controller fails', () => {
     for (const { leader } of cluster.active!.image.topicByName('before')!.partitions) expect(leader).not.toBe(killed)
   })
 
-  test('a frozen controller is replaced and fenced soon after the other nodes report it', async () => {
+  test('a frozen controller is replaced and fenced soon after the other nodes report it as unreachable', async () => {
     await started()
     const frozen = cluster.activeId
     const others = cluster.ids.filter((id) => id !== frozen).map((id) => cluster.node(id))
     const atMs = cluster.time.monotonicMs()
     cluster.network.isolate(frozen)
-    // Report it as the replication streams would, since they receive nothing.
+    // The replication streams would report the controller, since they receive nothing from it.
     await cluster.time.pass(700)
     const replies = others.map((node) => node.client.reportPeerDown(BrokerId(frozen)))
     await cluster.time.until(() => others.some(({ isActive }) => isActive))
@@ -111,7 +111,7 @@ describe('when the active controller fails', () => {
     expect(await Promise.all(replies)).toEqual([false, false])
   })
 
-  test('a healthy controller stays active if it was only reported by a node that lost its stream', async () => {
+  test('a healthy controller stays active if a node reports it just because of a lost stream', async () => {
     await started()
     const { activeId } = cluster
     const { term } = cluster.active!.quorumStatus!
@@ -174,7 +174,7 @@ describe('when a broker is killed', () => {
     expect(cluster.active!.image.brokers.get(BrokerId(suspect!))?.fenced).toBe(false)
   })
 
-  test('an unnoticed restart gives the broker a new epoch, and its leaderships move in the meantime', async () => {
+  test('the broker gets a new epoch and loses its leaderships even if its restart goes unnoticed', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
     const killed = cluster.ids.find((id) => id !== cluster.activeId)!
@@ -218,7 +218,7 @@ describe('a node that is cut off', () => {
 })
 
 describe('when nodes stop and start', () => {
-  test('a broker in controlled shutdown leads nothing by the time it may stop', async () => {
+  test('a broker in controlled shutdown has given up all leaderships by the time it may stop', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
     const leaving = cluster.ids.find((id) => id !== cluster.activeId)!
@@ -228,7 +228,7 @@ describe('when nodes stop and start', () => {
     expect(partitions.map(({ leader }) => leader)).not.toContain(leaving)
   })
 
-  test('an active controller that stops hands over first', async () => {
+  test('an active controller hands over leadership before it stops', async () => {
     await started()
     const leaving = cluster.activeId
     const node = cluster.node(leaving)
@@ -288,8 +288,8 @@ test('a disk failure takes its node out of the quorum, and the others continue',
   cluster.disks.get(sick)!.failure = new Error('EIO: i/o error')
   const other = cluster.ids.find((id) => id !== sick)!
   const { errorCode } = (await cluster.createTopic(other, 'topic', 10_000)).topics[0]!
-  // The other nodes may have committed what the failed node could not write, in which case the retry finds the topic
-  // already created.
+  // The other nodes may have committed the entry that the failed node could not write. The retry then finds that the
+  // topic already exists.
   expect([ErrorCode.NONE, ErrorCode.TOPIC_ALREADY_EXISTS]).toContain(errorCode)
   for (const id of cluster.ids) if (id !== sick) expect(cluster.node(id).image.topicByName('topic')).toBeDefined()
   expect(cluster.failures.map(({ message }) => message)).toEqual(['EIO: i/o error'])

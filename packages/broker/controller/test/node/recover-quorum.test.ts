@@ -46,7 +46,7 @@ test('refuses to recover while the other voters have a leader', async () => {
   expect(await plan(1)).toMatch(/^the quorum is working/)
 })
 
-test('warns when voters that do not respond may still be a majority', async () => {
+test('warns if the unresponsive voters may still form a majority', async () => {
   await cluster.kill(1)
   await cluster.kill(2)
   await loseDisks(3)
@@ -79,7 +79,7 @@ test('lists the partitions whose surviving replica was out of sync, and lets tha
   ).toEqual([1, 1, 1])
 })
 
-test('continues with the later of two recoveries on different nodes', async () => {
+test('the later recovery wins if two nodes are recovered separately', async () => {
   for (const id of [1, 2, 3]) await cluster.kill(id)
   for (const id of [2, 1]) {
     await cluster.time.pass(60_000)

@@ -22,7 +22,7 @@ async function untilActive(): Promise<number> {
 }
 
 describe('voters that were all down', () => {
-  test('elect a leader without an election timeout when started together', async () => {
+  test('elect a leader without waiting for the election timeout if they start together', async () => {
     await killAllOfThree()
     await cluster.start()
     expect(await untilActive()).toBeLessThan(promptMs)
@@ -46,7 +46,7 @@ describe('voters that were all down', () => {
   )
 
   test.each([100, 10_000])(
-    'elect a leader promptly when the voter that starts %i ms later has the shorter log',
+    'elect a leader promptly if one voter starts %i ms later and has the shorter log',
     async (laterMs) => {
       cluster = new TestCluster()
       await cluster.start()

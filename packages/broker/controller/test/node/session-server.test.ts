@@ -22,7 +22,7 @@ const register = {
   features: ''
 }
 
-/** Returns the error code for broker 2 when it registers while another incarnation is considered alive. */
+/** Returns the error code that broker 2 gets when it registers while another incarnation is considered alive. */
 async function answerTo(other: 'alive' | Refusal): Promise<number | undefined> {
   const sent: ControllerMessageInput[] = []
   let tell: (message: BrokerMessage) => void = () => {}

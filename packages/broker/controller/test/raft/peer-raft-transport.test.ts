@@ -133,7 +133,7 @@ describe('a snapshot over gRPC', () => {
 
 type RaftStream = PeerStream<RaftBatch, RaftBatch>
 
-/** A stream whose remote end and window the test controls. */
+/** A stream whose remote end and window are controlled by the test. */
 class PlayedStream implements RaftStream {
   readonly sent: RaftBatch[] = []
   closed = false
@@ -230,7 +230,7 @@ describe('the sender of a snapshot', () => {
     expect(stream.closed).toBe(true)
   })
 
-  test('fills the window without exceeding it, and resumes when it opens', () => {
+  test('fills the send window without exceeding it, and resumes when the window reopens', () => {
     const peer = new PlayedPeer()
     peer.window = 2
     const stream = peer.sendSnapshot(snapshotOf(5 * mebibyte))
@@ -296,7 +296,7 @@ describe('the receiver of a snapshot', () => {
     expect(next.sent).toEqual([])
   })
 
-  test("only accepts chunks that come from the stream's own member", () => {
+  test('only accepts chunks from the member that opened the stream', () => {
     const peer = new PlayedPeer()
     const stream = peer.accept()
     const [batch] = piecesOf(fromPeer, 10)

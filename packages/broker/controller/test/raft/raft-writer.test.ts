@@ -66,7 +66,7 @@ describe('the writer of the metadata log', () => {
     await writer.idle()
   })
 
-  test('stops writing after a failed write, since that would leave a gap', async () => {
+  test('stops writing after a failed write, since further writes would leave a gap', async () => {
     const { disk, writer, failures } = start()
     writer.add(ready(1, [entry(2, 1)]))
     await settled()

@@ -108,7 +108,7 @@ export class CoreHarness {
     return found
   }
 
-  /** Requests this ISR as the leader, using the current incarnations of its members. */
+  /** Requests this ISR on behalf of the leader, using each member's current incarnation. */
   wishIsr(topic: string, isr: number[], index = 0): number {
     const { topicId, partition, leader, leaderEpoch, partitionEpoch } = this.partition(topic, index)
     const members = isr.map((id) => ({ brokerId: BrokerId(id), brokerEpoch: this.epoch(id) }))
@@ -118,7 +118,7 @@ export class CoreHarness {
     return answer.ok ? answer.outcomes[0]!.errorCode : answer.refusal.code
   }
 
-  /** "leader 1 epoch 0 isr 1,2,3" */
+  /** Formats the partition's state, such as "leader 1 epoch 0 isr 1,2,3". */
   state(topic: string, index = 0): string {
     const { leader, leaderEpoch, isr, elr, lastKnownElr } = this.partition(topic, index)
     const more = [

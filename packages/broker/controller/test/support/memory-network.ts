@@ -26,7 +26,7 @@ interface Process {
 
 const broken: StreamEnd = { kind: 'broken', message: 'connection reset' }
 
-/** Node 1 listens on the next port after this one. */
+/** The base port. Node 1 listens on the port after it. */
 export const firstPort = 19_090
 
 /** A network for nodes in one process. Messages arrive in a later microtask, unless the link is cut. */
@@ -35,7 +35,7 @@ export class MemoryNetwork {
   readonly #processes = new Map<number, Process>()
   readonly #streams = new Set<readonly [Side, Side]>()
   readonly #cut = new Set<string>()
-  /** Number of upcoming responses to forwarded requests that are lost after the request has taken effect. */
+  /** How many of the next forwarded requests will take effect but lose their response. */
   responsesToLose = 0
 
   constructor(time: Scheduler) {

@@ -26,7 +26,7 @@ export interface Action {
   readonly resourceType: number
 }
 
-/** The rule that decided: an ACL, or the default that applied instead. */
+/** The rule that determined the decision: an ACL, or the default that applied instead. */
 type DecidingRule = Acl | 'super user' | 'no ACL is about the resource' | 'no ACL allows it'
 
 export interface AclDecision {
@@ -103,7 +103,9 @@ export class AclRules {
     return { allowed: true, rule: 'no ACL is about the resource' }
   }
 
-  /** Whether the actor may be able to perform the action on any resource. Implied operations are ignored. */
+  /**
+   * Whether the actor might be allowed to perform the action on at least one resource. Implied operations are ignored.
+   */
   allowsOnAny(actor: Actor, action: Action): boolean {
     const { superUsers, allowsWithoutAcl } = this.#defaults
     if (superUsers.has(actor.principal)) return true

@@ -22,13 +22,13 @@ export function hostMatcher(pattern: string): (client: string) => boolean {
   }
   const range = parseRange(pattern)
   return (client) => {
-    // The console also checks entire ranges.
+    // The console may pass an entire range as the client.
     const inner = isHostRange(client) ? parseRange(client) : parseAddress(normalHost(withoutZone(client)))
     return range !== undefined && inner !== undefined && contains(range, inner)
   }
 }
 
-/** Returns the reason why no client can ever match the host of an ACL, or undefined if the host is valid. */
+/** Returns the reason why an ACL's host can never match any client, or undefined if the host is valid. */
 export function hostProblem(host: string): string | undefined {
   if (host === wildcard || (isHostRange(host) ? parseRange(host) !== undefined : isAddress(host))) return undefined
   const advice = /^::ffff:.*\//i.test(host)

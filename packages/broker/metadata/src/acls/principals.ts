@@ -1,6 +1,8 @@
 export const anonymousPrincipal = 'User:ANONYMOUS'
 
-/** The principal of any other broker. Clients cannot have it, because their principal type is always `User`. */
+/**
+ * The principal of the other brokers. No client can have this principal, because clients always have the type `User`.
+ */
 export const brokerPrincipal = 'Broker:*'
 
 export const principalText = (type: string, name: string): string => `${type}:${name}`

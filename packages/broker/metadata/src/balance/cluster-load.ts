@@ -49,7 +49,7 @@ export class ClusterLoad {
     if (replicas.some((id) => this.closeness(partition, id, this.broker(id).site) > 0)) this.crowded.push(partition)
   }
 
-  /** Returns how close a site is to the replicas of a partition, ignoring the replica on broker `besides`. */
+  /** Returns how close a site is to a partition's replicas, not counting the replica on the broker `besides`. */
   closeness(partition: BalancePartition, besides: BrokerId, site: Site): number {
     let sum = 0
     for (const id of partition.replicas) if (id !== besides) sum += closeness(this.broker(id).site, site)

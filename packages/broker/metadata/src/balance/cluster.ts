@@ -6,7 +6,8 @@ export interface BalanceBroker {
   readonly host: string | undefined
   /**
    * `live` brokers can gain and lose replicas. `closed` brokers (cordoned or low on disk space) gain none. `leaving`
-   * brokers (draining or long dead) must lose all of them. `away` brokers (briefly down) neither gain nor lose any.
+   * brokers (draining or long dead) must lose all their replicas. `away` brokers (briefly down) neither gain nor lose
+   * any.
    */
   readonly state: 'live' | 'closed' | 'leaving' | 'away'
   /** Total size of the broker's volumes, or undefined if unknown. */
@@ -23,7 +24,7 @@ export interface BalancePartition {
   readonly replicas: readonly BrokerId[]
   /** Size of one replica. */
   readonly bytes: number
-  /** Bytes that a move must copy, since the rest is in the bucket. Undefined means all bytes. */
+  /** The bytes that a move must copy. The rest is in the bucket. If undefined, the whole replica is copied. */
   readonly copyBytes?: number | undefined
   /** Average bytes written per second. */
   readonly rate: number
@@ -52,8 +53,8 @@ export type MoveReason =
   /** `used` is the fraction of the disk that was in use, from 0 to 1. */
   | { readonly kind: 'disk'; readonly used: number }
   /**
-   * The two brokers differ most in this resource. `from` and `to` are their loads before the move, where 1 is a fair
-   * share. `isEmpty` is true if the target had no load at all.
+   * The resource in which the two brokers differ most. `from` and `to` are their loads before the move, where 1 is a
+   * fair share. `isEmpty` is true if the target had no load at all.
    */
   | {
       readonly kind: 'balance'

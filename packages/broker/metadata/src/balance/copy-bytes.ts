@@ -7,7 +7,7 @@ export interface TierOffsets {
 }
 
 /**
- * Estimates how many of the leader's local bytes a new replica copies, since it starts after the tiered records.
+ * Estimates how many of the leader's local bytes a new replica has to copy. A new replica skips the tiered records.
  * Assumes that all records have the same size.
  */
 export function bytesToCopy(localBytes: number, { localStart = -1, tierEnd = -1, end = -1 }: TierOffsets): number {

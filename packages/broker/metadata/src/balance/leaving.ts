@@ -33,8 +33,8 @@ function inOrder(left: Replica, right: Replica): number {
 }
 
 /**
- * A broker that is briefly down may be the only one in a better rack or on a better host. Waiting for a later plan then
- * avoids moving the replica twice.
+ * The only broker in a better rack or on a better host may be briefly down. Waiting for a later plan then avoids moving
+ * the replica twice.
  */
 function waitsForSite(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad, to: BrokerLoad): boolean {
   const closeness = load.closeness(partition, from.id, to.site)

@@ -14,15 +14,15 @@ export interface Site {
   readonly host: Host
 }
 
-/** Outweighs all replicas being on one host, because racks are zones with many hosts and take priority. */
+/** A shared rack outweighs any number of shared hosts, because a rack is a zone that contains many hosts. */
 const RACK_WEIGHT = 2 ** 20
 
-/** Returns how much two sites share a failure domain. 0 means that they fail independently. */
+/** Measures how likely two sites are to fail together. 0 means that they fail independently. */
 export function closeness(left: Site, right: Site): number {
   return (left.rack === right.rack ? RACK_WEIGHT : 0) + (left.host === right.host ? 1 : 0)
 }
 
-/** Whether one sum of `closeness` is less than another because of racks, and not only because of hosts. */
+/** Compares two sums of `closeness` by their shared racks alone. Returns true if `left` has fewer. */
 export function sharesFewerRacks(left: number, right: number): boolean {
   return Math.floor(left / RACK_WEIGHT) < Math.floor(right / RACK_WEIGHT)
 }

@@ -6,7 +6,7 @@ import { byName, targetFor } from './targets.ts'
 import type { Plan } from './plan.ts'
 import { sharesFewerRacks } from './site.ts'
 
-/** Moves a replica out of a rack or host that has several of its partition's replicas, to one with fewer. */
+/** Where a rack or host has several replicas of a partition, moves one to a rack or host that has fewer. */
 export function* spreadOut(load: ClusterLoad, plan: Plan): InSlices<void> {
   if (plan.full) return
   const movable: BalancePartition[] = []

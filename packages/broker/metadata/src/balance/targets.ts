@@ -14,7 +14,10 @@ export function keepsApart(load: ClusterLoad, partition: BalancePartition, from:
   )
 }
 
-/** The best broker to take over a replica: farthest from the other replicas, then least affected by the load. */
+/**
+ * Picks the best broker to take over a replica. It prefers the broker farthest from the other replicas, and then the
+ * one least affected by the added load.
+ */
 export function targetFor(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad): BrokerLoad | undefined {
   let best: BrokerLoad | undefined
   let [closest, gainMax] = [Infinity, -Infinity]

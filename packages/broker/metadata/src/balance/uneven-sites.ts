@@ -6,11 +6,11 @@ import { forEachInSlices, type InSlices } from './in-slices.ts'
 const TOLERANCE_MAX = 0.1
 
 /**
- * Brokers that cannot reach their fair share, because the replicas of a partition are spread over as many racks and
- * hosts as possible.
+ * Brokers that cannot reach their fair share, because each partition must be spread over as many racks and hosts as
+ * possible.
  */
 export interface UnevenSite {
-  /** Undefined for brokers without a rack, and for the brokers on one host of a rack. */
+  /** Undefined for brokers without a rack, and for a site that is a single host within a rack. */
   readonly rack: string | undefined
   readonly host: string | undefined
   readonly brokers: readonly BrokerId[]
@@ -77,8 +77,9 @@ function site(members: readonly BalanceBroker[]): Site {
 }
 
 /**
- * Returns the minimum and maximum number of a partition's replicas that each site gets. Replicas are dealt round-robin
- * to the sites that have a broker left, and the last round may go to any of them.
+ * Returns the minimum and maximum number of a partition's replicas that each site gets. Replicas are assigned
+ * round-robin to the sites that still have an unused broker. The replicas of the last round may go to any of those
+ * sites.
  */
 function spread(
   sites: readonly Site[],

@@ -7,9 +7,9 @@ import { biggestFirst, equalTargetFor, keepsApart, targetFor } from './targets.t
 import { sharesFewerRacks } from './site.ts'
 
 /**
- * Returns the replicas of a broker that could not be placed if it left: because there are too few other brokers, their
- * disks are too full, or the partition would depend more on one rack or host. Space needed for brokers that are already
- * leaving is not counted as free.
+ * Returns the replicas that could not be placed elsewhere if `leaver` left. There may be too few other brokers, their
+ * disks may be too full, or the partition would depend more on one rack or host. Space needed for the replicas of
+ * brokers that are already leaving is not counted as free.
  */
 export function* unplaceable(cluster: BalanceCluster, leaver: BrokerId): InSlices<Unplaceable[]> {
   const brokers = Array.from(cluster.brokers, (broker) =>

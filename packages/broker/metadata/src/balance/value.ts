@@ -14,7 +14,10 @@ export function isUneven({ brokers }: ClusterLoad): boolean {
   })
 }
 
-/** How much a move lowers the cost of both brokers, divided by its size relative to the average broker load. */
+/**
+ * The value of a move: the cost reduction on both brokers, divided by the replica's size relative to the average broker
+ * load.
+ */
 export function valueOf({ mean }: ClusterLoad, size: Size, from: BrokerLoad, to: BrokerLoad): number {
   const part = (amount: number, whole: number): number => (whole === 0 ? 0 : amount / whole)
   const parts = part(1, mean.replicas) + part(size.bytes, mean.bytes) + part(rateOf(size), mean.rate)

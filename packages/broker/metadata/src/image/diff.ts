@@ -13,7 +13,7 @@ interface ComparableImage extends MetadataImage {
   configResources(): Iterable<ConfigResource>
 }
 
-/** Returns the difference between two images, which is the delta when a snapshot replaces a node's state. */
+/** Returns the difference between two images. It serves as the delta when a snapshot replaces a node's state. */
 export function diffImages(before: ComparableImage, after: ComparableImage): MetadataDelta {
   const delta = new DeltaBuilder()
   if (before.clusterId !== after.clusterId) delta.clusterId()

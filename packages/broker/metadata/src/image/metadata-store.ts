@@ -103,7 +103,9 @@ export class MetadataStore implements MetadataImage {
     }
   }
 
-  /** An existing topic whose name differs from `name` at most in '.' and '_' (Kafka rejects such a new topic). */
+  /**
+   * Returns an existing topic whose name equals `name` if '.' and '_' count as the same. Kafka rejects such collisions.
+   */
   collidingTopic(name: string): string | undefined {
     return this.#namesByCollisionKey.get(collisionKey(name))
   }
@@ -112,7 +114,7 @@ export class MetadataStore implements MetadataImage {
     return this.#configs.get(configResource(type, name)) ?? noConfigs
   }
 
-  /** Applies the records of the entry at `index`, which must follow all applied ones. */
+  /** Applies the records of the entry at `index`. The entry must come after all entries applied so far. */
   replay(index: number, records: readonly MetadataRecord[]): MetadataDelta {
     invariant(index > this.#appliedIndex, 'metadata entries must be applied in order', {
       index,
@@ -240,7 +242,8 @@ export class MetadataStore implements MetadataImage {
     invariant(topic !== undefined, 'a partition record refers to a topic that does not exist', { ...record })
     invariant(record.partition <= topic.partitions.length, 'partitions must be created in order', { ...record })
     const before = topic.partitions[record.partition]
-    // Copy field by field: an object created by a spread gets its own hidden class, three times the object's size.
+    // Copy field by field. A spread would give each object its own hidden class, which is three times as large as the
+    // object.
     const after: PartitionImage = {
       topicId: topic.id,
       topic: topic.name,

@@ -19,7 +19,10 @@ export interface EntityQuotas {
   readonly limits: ReadonlyMap<string, number>
 }
 
-/** Stored as configs of a non-Kafka resource type, one resource per entity, so earlier versions preserve them. */
+/**
+ * Quotas are stored as configs of a non-Kafka resource type, so that earlier versions preserve them. There is one
+ * resource per entity.
+ */
 export const QUOTA_RESOURCE_TYPE = 1_003
 
 /** Returns a canonical string for an entity. */

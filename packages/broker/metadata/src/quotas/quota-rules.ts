@@ -9,7 +9,7 @@ export interface QuotaClient {
 
 export interface ClientQuota {
   readonly limit: number
-  /** Clients with the same value share one quota. */
+  /** Clients that have the same `sharedBy` share one quota. */
   readonly sharedBy: string
 }
 

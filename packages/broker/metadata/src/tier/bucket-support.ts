@@ -1,7 +1,7 @@
-/** A pseudo-feature that a node without a bucket announces. Earlier versions ignore it, and never announce it. */
+/** A node without a bucket announces this pseudo-feature. Earlier versions ignore it, and never announce it. */
 const noBucket = 'gregor.bucket=0-0'
 
-/** Adds to a node's announced features whether it has a bucket configured. */
+/** Extends a node's announced features to show whether it has a bucket configured. */
 export const withBucketSupport = (features: string, hasBucket: boolean): string =>
   hasBucket ? features : `${features},${noBucket}`
 

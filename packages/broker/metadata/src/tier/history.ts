@@ -10,13 +10,16 @@ type Image = Pick<MetadataImage, 'configOverrides'>
 const RESOURCE_TYPE = 1_018
 const open = 'open'
 
-/** Returns undefined if no controller that has a bucket and records its terms has been active yet. */
+/**
+ * Returns undefined until a term has been recorded. Only a controller with a bucket records its terms, and only in
+ * versions that support it.
+ */
 export function currentTermOf(image: Image): string | undefined {
   for (const [id, end] of image.configOverrides(RESOURCE_TYPE, '')) if (end === open) return id
   return undefined
 }
 
-/** Ends the current term and begins another, at a metadata index. */
+/** Ends the current term and begins another at the given metadata index. */
 export function termRecords(image: Image, id: string, index: number): ConfigRecord[] {
   const record = (key: string, value: string): ConfigRecord => ({
     type: 'config',
@@ -29,7 +32,7 @@ export function termRecords(image: Image, id: string, index: number): ConfigReco
   return [...(current === undefined ? [] : [record(current, String(index))]), record(id, open)]
 }
 
-/** The part of a topic's history that came from the bucket, when it was restored or undeleted. */
+/** The part of a topic's history that was read from the bucket when the topic was restored or undeleted. */
 export function inheritedHistoryOf(image: Image, topicId: TopicId): TopicHistory {
   const origin = originOf(image, topicId)
   return origin?.history ?? { terms: {}, uncheckedBelowEpoch: origin?.epoch ?? 0 }

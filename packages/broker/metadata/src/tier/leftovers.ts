@@ -16,8 +16,8 @@ export interface KeptTopic {
 }
 
 /**
- * The objects of a topic that was deleted or had tiered storage disabled. In state `emptying` they are being deleted.
- * In state `swept` none are left, but a late upload may still arrive.
+ * The objects of a topic that was deleted or had tiered storage disabled. In the state `emptying`, the objects are
+ * being deleted. In the state `swept`, none are left, but a late upload may still arrive.
  */
 export type Leftover = KeptTopic | { readonly state: 'emptying' | 'swept' }
 

@@ -10,16 +10,16 @@ import type { MetadataImage } from '../types.ts'
 export interface TopicHistory {
   /** Maps each term id to the metadata index at which the term ended, or to null if it has not ended. */
   readonly terms: Readonly<Record<string, number | null>>
-  /** Objects with a lower leader epoch are valid in any term, since they were restored without their terms. */
+  /** Objects with a lower leader epoch are valid regardless of their term, since their terms were not restored. */
   readonly uncheckedBelowEpoch: number
   /**
-   * Objects with a lower metadata index are valid regardless of their term, because a quorum recovered from a stale
-   * copy has lost some of its own terms.
+   * Objects with a lower metadata index are valid regardless of their term. This is needed because a quorum that was
+   * recovered from a stale copy has lost some of its own terms.
    */
   readonly uncheckedBelowIndex?: number
 }
 
-/** The records that the bucket held for a partition when it was restored or undeleted. */
+/** The records that were in the bucket for a partition when its topic was restored or undeleted. */
 export interface PartitionOrigin {
   readonly startOffset: number
   readonly endOffset: number
@@ -36,7 +36,7 @@ export interface TopicOrigin {
   /** The topic's first leader epoch after the restore. All earlier records have lower epochs. */
   readonly epoch: number
   readonly partitions: readonly PartitionOrigin[]
-  /** Determines which of the objects then in the bucket are valid. Earlier versions did not record it. */
+  /** Determines which objects are valid among those that existed at the restore. Earlier versions did not record it. */
   readonly history?: TopicHistory | undefined
 }
 

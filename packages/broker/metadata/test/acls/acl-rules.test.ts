@@ -55,11 +55,11 @@ describe('an authorization decision', () => {
     ['describeConfigs', 'describe', false],
     ['describe', 'read', false],
     ['all', 'write', true]
-  ] as const)('%s implies %s: %s', (given, asked, implied) => {
+  ] as const)('whether %s implies %s: %s', (given, asked, implied) => {
     expect(may([acl({ operation: AclOperation[given] })], AclOperation[asked])).toBe(implied)
   })
 
-  test('Deny implies no other operation, except that All covers every operation', () => {
+  test('does not extend a Deny to implied operations, although denying All covers every operation', () => {
     const all = acl({ operation: AclOperation.all })
     expect(may([all, acl({ permission: deny })], AclOperation.describe)).toBe(true)
     expect(may([all, acl({ permission: deny, operation: AclOperation.all })], AclOperation.describe)).toBe(false)
@@ -73,7 +73,7 @@ describe('an authorization decision', () => {
     expect(normalHost('FE80::0001')).toBe('fe80::1')
   })
 
-  test('super users may do everything; their names are separated by semicolons', () => {
+  test('allows super users to do everything, and splits their names at semicolons', () => {
     const superUsers = superUsersOf('User:admin; User:CN=tools,O=us;')
     const rules = new AclRules([acl({ principal: 'User:*', permission: deny })], { ...closed, superUsers })
     const read = { operation: AclOperation.read, resourceType: AclResourceType.topic }

@@ -11,7 +11,7 @@ const ipv6 = ['::1', '::', '::a00:5', ...inDocumentation, '2001:db9::', 'fe80::1
 const matching = (pattern: string): string[] =>
   [...lowIpv4, ...highIpv4, ...ipv6].filter((client) => hostMatcher(pattern)(normalHost(client)))
 
-// The expected values of both tables of ranges are the results of CidrUtils in Kafka 4.4.0.
+// The expected values in both range tables come from CidrUtils in Kafka 4.4.0.
 test.each([
   ['10.0.0.0/24', inNet],
   ['10.0.0.77/24', inNet],
@@ -68,7 +68,7 @@ test.each([
   expect([hostProblem(host), matching(host)]).toEqual([undefined, clients])
 })
 
-test('a range matches the ranges that it contains completely', () => {
+test('a range matches any range that it fully contains', () => {
   const asked = ['10.1.0.0/16', '10.1.2.0/24', '10.0.0.0/8', '10.2.0.0/16', '*']
   expect(asked.filter(hostMatcher('10.1.0.0/16'))).toEqual(['10.1.0.0/16', '10.1.2.0/24'])
 })

@@ -157,7 +157,9 @@ function replicasIn(
   return chosen.map(({ id }) => id)
 }
 
-/** Returns the shared failure domain of two different brokers. A shared rack outweighs any number of shared hosts. */
+/**
+ * Measures how likely two different brokers are to fail together. A shared rack outweighs any number of shared hosts.
+ */
 export function closenessOf(left: BalanceBroker, right: BalanceBroker): number {
   const sharesRack = left.rack !== undefined && left.rack === right.rack
   const sharesHost = left.host !== undefined && left.host === right.host

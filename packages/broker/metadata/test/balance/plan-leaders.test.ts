@@ -49,7 +49,7 @@ describe('planLeaders', () => {
   test.each([
     ['writes', 10],
     ['partitions without writes', 0]
-  ])('gives each broker the leadership of its fair share of %s', (_, rate) => {
+  ])('lets each broker lead its fair share of %s', (_, rate) => {
     const partitions = Array.from({ length: 30 }, (_, index) => partition('orders', index, [1, 2, 3], { rate }))
     const cluster = settle({ brokers: [broker(1), broker(2), broker(3)], partitions })
     const leads = [1, 2, 3].map((id) => cluster.partitions.filter(({ replicas }) => replicas[0] === id).length)

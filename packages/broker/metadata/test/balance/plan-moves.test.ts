@@ -18,8 +18,8 @@ function settle(start: Cluster): { readonly cluster: Cluster; readonly moves: re
       cluster = afterMove(cluster, move)
     }
     moves.push(...next)
-    // Each replica may have to move, and some twice to satisfy rack constraints. A plan that never converges exceeds
-    // this bound.
+    // Every replica may have to move, and some may move twice to satisfy rack constraints. A plan that never converges
+    // exceeds this bound.
     expect(moves.length).toBeLessThan(20 + 5 * start.partitions.reduce((sum, { replicas }) => sum + replicas.length, 0))
   }
   return { cluster, moves }
@@ -112,14 +112,14 @@ describe('planMoves', () => {
     )
   })
 
-  // Large clusters take long, so they are drawn less often.
+  // Large clusters are slow to test, so they are generated less often.
   const sizesFrom = (min: number) => {
     const few = { weight: 9, arbitrary: fc.integer({ min, max: 14 }) }
     const many = { weight: 1, arbitrary: fc.integer({ min: 15, max: 100 }) }
     return fc.record({ brokers: fc.oneof(few, many), racks: fc.constantFrom(0, 3), seed: fc.nat() })
   }
 
-  test("moves little more than a broker's own replicas to empty it", () => {
+  test("empties a broker while moving few replicas besides that broker's own", () => {
     fc.assert(
       fc.property(sizesFrom(4), (size) => {
         const { cluster } = settle(evenCluster(size))

@@ -38,8 +38,8 @@ export function takes(broker: BalanceBroker, { replicas, bytes }: BalancePartiti
 }
 
 /**
- * Sums the closeness of all replica pairs. The sum is lower when more racks are used more evenly, and then likewise for
- * hosts.
+ * Sums the closeness of all replica pairs. The more evenly the replicas are spread, the lower the sum. Racks take
+ * priority over hosts.
  */
 export function crowding(brokers: ReadonlyMap<BrokerId, BalanceBroker>, replicas: readonly BrokerId[]): number {
   const known = replicas.flatMap((id) => brokers.get(id) ?? [])

@@ -16,7 +16,7 @@ describe('unplaceable', () => {
     expect(reasons([broker(1), broker(2), broker(3)], 1, partition('orders', 0, [1, 2]))).toEqual([])
   })
 
-  test('lists partitions that need every broker', () => {
+  test('lists partitions that already have a replica on every broker', () => {
     const brokers = [broker(1), broker(2), broker(3), broker(4, undefined, { state: 'closed' })]
     expect(reasons(brokers, 1, partition('orders', 0, [1, 2, 3]), partition('orders', 1, [1, 2]))).toEqual([
       'orders-0 (1000 B) has 3 replicas, but only 2 other brokers accept replicas'

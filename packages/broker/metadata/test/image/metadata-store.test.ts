@@ -10,7 +10,7 @@ import {
   type QuorumMember
 } from '../../src/index.ts'
 
-/** One change that a controller may write. Its numbers are mapped onto the objects that exist at that moment. */
+/** One change that a controller may write. The numbers in a step select among the objects that exist at that point. */
 type Step =
   | { readonly do: 'register' | 'fence' | 'unregister'; readonly broker: number }
   | { readonly do: 'topic' | 'remove'; readonly topic: number }
@@ -298,7 +298,7 @@ describe('members of the quorum', () => {
   const records = (...members: QuorumMember[]): MetadataRecord[] =>
     members.map((known) => ({ type: 'quorumMember', member: known }))
 
-  test('are added, changed and removed, and the deltas report it', () => {
+  test('are added, changed and removed, and the deltas report each change', () => {
     const store = new MetadataStore()
     expect(store.replay(1, records(member(1, 'a'), member(2, 'b'))).quorumMembers).toEqual([1, 2])
     expect(store.replay(2, records(member(2, 'other', false))).quorumMembers).toEqual([2])

@@ -26,7 +26,7 @@ test('quotas are included in snapshots, and older brokers preserve them as confi
   for (const { resourceType } of records) expect(Object.values(ConfigResourceType)).not.toContain(resourceType)
 })
 
-test('an entity is removed with its last quota', () => {
+test('an entity is removed when its last quota is removed', () => {
   const store = new MetadataStore()
   store.replay(1, [quotaRecord(entity, 'producer_byte_rate', 1000)])
   store.replay(2, [quotaRecord(sameEntity, 'producer_byte_rate', undefined)])

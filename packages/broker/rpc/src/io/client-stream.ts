@@ -19,7 +19,7 @@ interface Options<RequestInput, Response> {
   readonly onOver: (status: StatusObject) => void
 }
 
-/** On an established connection, opening a stream may take this multiple of `connectTimeoutMs`. */
+/** On an established connection, the timeout for opening a stream is `connectTimeoutMs` times this factor. */
 const CONNECTED_WAITS = 5
 
 /** Times out if the peer does not accept the stream, since a SYN to a dead host may go unanswered for minutes. */
@@ -57,7 +57,7 @@ export function openStream<RequestInput, Response>(
     breakDuplex: () => call.cancel()
   })
   let lingering: NodeJS.Timeout | undefined
-  // Before the first read, grpc-js buffers without limit. After it, grpc-js stops when its small buffer is full.
+  // Before the first read, grpc-js buffers without limit. After that read, it stops once its small buffer is full.
   call.read(0)
   // The server sends its headers when it has accepted the stream.
   call.once('metadata', () => {

@@ -111,7 +111,7 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
     this.finish({ kind: 'broken', message })
   }
 
-  /** Ends the stream. Only the first call has an effect, since later calls are consequences of it. */
+  /** Ends the stream. Only the first call has an effect, since later calls merely report its consequences. */
   finish(end: StreamEnd): void {
     if (this.#end !== undefined) return
     this.#end = end

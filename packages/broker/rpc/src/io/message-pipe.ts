@@ -51,7 +51,7 @@ export class MessagePipe {
   write(message: PreparedMessage, written: () => void): void {
     const stream = this.#direct
     if (stream === undefined || this.#inCall > 0) return this.#writeToCall(message, written)
-    // The call has ended, and is about to report that.
+    // The call has ended, and will report its status shortly.
     if (!stream.writable) return
     const chunks = frameMessage(message)
     if (chunks.length === 1) return void stream.write(chunks[0], written)
@@ -69,7 +69,7 @@ export class MessagePipe {
     this.#direct?.resume()
   }
 
-  /** Discards further messages, which must still be read for the stream to close. */
+  /** Discards further messages. They must still be read, or the stream would never close. */
   discard(): void {
     this.#discards = true
     this.#call.resume()
@@ -101,7 +101,7 @@ interface Layer {
   readonly underlyingCalls?: readonly object[]
 }
 
-/** If grpc-js renames these fields, messages still work but are slower, and a stream test fails. */
+/** If grpc-js renames these fields, messages still arrive but more slowly, and a stream test fails. */
 function http2StreamOf(layer: object): Duplex | undefined {
   const { http2Stream, stream, call, child, underlyingCalls } = layer as Layer
   const below = http2Stream ?? stream ?? call ?? child ?? underlyingCalls?.at(-1)

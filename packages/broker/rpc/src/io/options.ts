@@ -23,8 +23,8 @@ export function channelOptions(limits: PeerLimits): ChannelOptions {
     // With its own subchannel pool, a new channel connects immediately, regardless of the backoff of other channels.
     'grpc.use_local_subchannel_pool': 1,
     'grpc-node.flow_control_window': limits.receiveWindowBytes,
-    // Disable transparent retries, because requests may have side effects. Without the retry buffer, a write also
-    // completes only when it reaches the connection, which is what the send window measures.
+    // Disable transparent retries, because requests may have side effects. This also removes the retry buffer, so a
+    // write completes only when it reaches the connection. The send window relies on that.
     'grpc.enable_retries': 0,
     'grpc.per_rpc_retry_buffer_size': 0,
     // Connect to peers directly, ignoring any proxy in the environment, and do not take service configs from DNS.

@@ -39,7 +39,8 @@ const SMALL_CALL_BYTES_MAX = 64 * 1024
 
 /**
  * After these statuses, the next use resolves the name again and reconnects. A rejection may come from another node
- * that has taken over the address, and that connection would otherwise stay open after DNS is corrected.
+ * that has taken over the address. Without a reconnect, the connection to that node would stay open after DNS is
+ * corrected.
  */
 const reconnectAfter: ReadonlySet<Status | undefined> = new Set([Status.UNAVAILABLE, refusedStatus])
 
@@ -53,7 +54,9 @@ export class GrpcPeerConnection implements PeerConnection {
   readonly #large: Channel
   /** The connection for replicated records. */
   readonly #bulk: Channel
-  /** For requests relayed from HTTP clients, whose streams must not use up the stream limit of other traffic. */
+  /**
+   * The connection for requests relayed from HTTP clients, so that they cannot exhaust the streams of other traffic.
+   */
   readonly #relayed: Channel
   /** Callbacks that end the open streams and calls on `close`. */
   readonly #open = new Set<() => void>()
@@ -91,7 +94,8 @@ export class GrpcPeerConnection implements PeerConnection {
   async call(request: CallRequestInput, { deadlineMs }: { readonly deadlineMs: number }): Promise<CallResponse> {
     const startMs = performance.now()
     const prepared = callMethod.prepareRequest(request)
-    // No node rejects a call for `ANY_NODE`, so only a new connection shows which node the name resolves to now.
+    // Any node accepts a call for `ANY_NODE`, so a stale connection would go unnoticed. Use a new one to resolve the
+    // name again.
     const fresh = this.address.nodeId === ANY_NODE ? this.#channel() : undefined
     const channel = fresh ?? (prepared.length > SMALL_CALL_BYTES_MAX ? this.#large : this.#control)
     try {

@@ -19,7 +19,7 @@ export interface UnexpectedClient {
 /** A peer protocol, identified by the first bytes of a connection. */
 export interface PeerProtocol {
   readonly beginning: Buffer
-  /** Takes over a connection, with all of its bytes. */
+  /** Takes over a connection, including the bytes that were used to identify it. */
   readonly accept: (socket: Socket) => void
 }
 
@@ -45,7 +45,7 @@ export interface PeerListener {
  * Accepts connections, and hands over those whose first bytes match a peer protocol. Only these bytes are read here;
  * the new owner reads the rest from the socket.
  *
- * Rejects with the error for the first address if it cannot listen on any address of the host.
+ * If listening fails on every address of the host, rejects with the error for the first address.
  */
 export async function listenForPeers(options: PeerListenerOptions): Promise<PeerListener> {
   const undecided = new Set<Socket>()

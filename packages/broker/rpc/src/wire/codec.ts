@@ -3,7 +3,10 @@ import type { Reader } from 'protobufjs/minimal.js'
 import { createReader } from './wire-reader.ts'
 import { WireWriter } from './wire-writer.ts'
 
-/** Encodes and decodes one message type. `Input` omits fields with their default (0, false, '', empty, not set). */
+/**
+ * Encodes and decodes one message type. `Input` may omit fields that have their default value (0, false, '', empty, not
+ * set).
+ */
 export interface Codec<Message, Input> {
   readonly encode: (message: Input) => Buffer
   /** Decoded `bytes` fields are views of the input buffer. Throws an Error if the input is malformed. */
@@ -12,7 +15,7 @@ export interface Codec<Message, Input> {
   readonly prepare: (message: Input) => PreparedMessage
 }
 
-/** A message with a known size that is written later. It must not change until then. */
+/** A message whose size is known and that will be written later. The message must not change until then. */
 export interface PreparedMessage {
   readonly length: number
   readonly write: (writer: WireWriter) => void

@@ -6,7 +6,7 @@ import { WireWriter } from './wire-writer.ts'
 const PREFIX_BYTES = 5
 /** Smaller fields are cheaper to copy than to write as separate chunks. */
 const VIEW_BYTES_MIN = 4096
-/** Large enough for any replication message. Only the pages that are written to use memory. */
+/** Large enough for any replication message. Pages only use memory once they are written to. */
 const SCRATCH_BYTES = 2 * 1024 * 1024
 let scratch: Buffer | undefined
 
@@ -30,7 +30,7 @@ function withPrefix(frame: Buffer, length: number): Buffer {
   return frame
 }
 
-/** Emits large `bytes` fields as views, and copies the data between them out of its buffer. */
+/** Emits large `bytes` fields as views. The data between those fields is copied out of the writer's buffer. */
 class ChunkWriter extends WireWriter {
   readonly #buffer: Buffer
   readonly #chunks: Uint8Array[] = []
@@ -65,7 +65,10 @@ class ChunkWriter extends WireWriter {
   }
 }
 
-/** Splits a byte stream into messages. A message within one chunk is a view of it; others are copied once. */
+/**
+ * Splits a byte stream into messages. A message that fits in one chunk is a view of that chunk. A message that spans
+ * chunks is copied once.
+ */
 export class MessageSplitter {
   readonly #messageBytesMax: number
   #pieces: Buffer[] = []

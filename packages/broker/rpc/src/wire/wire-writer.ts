@@ -118,7 +118,7 @@ export function sizeNested(size: number): number {
   return sizeUint32(size) + size
 }
 
-/** The zigzag codes of 0, -1, 1, -2 … are 0, 1, 2, 3 …: twice the magnitude, and minus one when negative. */
+/** The zigzag codes of 0, -1, 1, -2 … are 0, 1, 2, 3 …: twice the magnitude, minus one for a negative value. */
 function zigZagMagnitude(value: number): number {
   if (!Number.isSafeInteger(value)) throw new RangeError(`not an integer below 2^53 in magnitude: ${value}`)
   return value < 0 ? -1 - value : value

@@ -1,4 +1,5 @@
-// Tests mutual TLS between nodes, and against other clients, some of which have certificates from the same CA.
+// Tests mutual TLS between nodes, and the rejection of other clients, including some with certificates from the same
+// CA.
 import { copyFileSync } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -176,7 +177,7 @@ describe('nodes with certificates', () => {
     expect(lines).toEqual([expect.stringContaining('User:CN=alice, which is not a node of this cluster')])
   })
 
-  test('ssl.endpoint.identification.algorithm: need a certificate for their host, unless the setting is empty', async () => {
+  test("ssl.endpoint.identification.algorithm: a node's certificate must match its host, unless the setting is empty", async () => {
     const elsewhere = authority.issue('/CN=node', { hosts: 'DNS:elsewhere' }).file
     const { port } = await startNode({ nodeId: 1, security: await securedBy(elsewhere) })
     const { logger, lines } = recording()
@@ -187,7 +188,7 @@ describe('nodes with certificates', () => {
     expect(await ping(lax)).toBe(1)
   })
 
-  test('gregor.nodes.allow.plaintext: reach both nodes without TLS and nodes that require it', async () => {
+  test('gregor.nodes.allow.plaintext: a node can reach both plaintext nodes and nodes that require TLS', async () => {
     const changing = await securedBy(node, { allowsPlaintext: true })
     const one = await startNode({ nodeId: 1, security: changing })
     expect(await ping(connectTo({ from: 2, to: 1, port: one.port }))).toBe(1)
@@ -203,7 +204,7 @@ describe('nodes with certificates', () => {
     expect(await ping(connection)).toBe(2)
   })
 
-  test('reload certificates at runtime, except ones that other nodes would reject', async () => {
+  test('reload certificates at runtime, unless other nodes would reject the new ones', async () => {
     const file = join(authority.folder, 'changing.pem')
     copyFileSync(node, file)
     const { logger, lines } = recording()

@@ -6,7 +6,7 @@ import { cleanUp, collect, connectTo, deferred, startMute, startNode, startProxy
 // All timeouts are far longer than the test timeout, so that only the event under test can end a stream.
 const patient = { keepaliveTimeMs: 600_000, keepaliveTimeoutMs: 600_000, connectTimeoutMs: 600_000 }
 
-/** Returns handlers that send a greeting on each stream, and the stream ends that they observed. */
+/** Returns handlers that send a greeting on each stream, and a record of how those streams ended. */
 function greeter() {
   const ends: Promise<StreamEnd>[] = []
   const greet = (stream: PeerStream<{ heartbeat?: never }, unknown>): void => {
@@ -21,7 +21,7 @@ describe('the loss of a peer', () => {
   afterEach(cleanUp)
 
   test.each(['reset', 'end'] as const)(
-    'breaks the streams on both sides immediately if it is abrupt (%s)',
+    'breaks the streams on both sides immediately if the loss is abrupt (%s)',
     async (how) => {
       const { ends, handlers } = greeter()
       const { port } = await startNode({ nodeId: 1, limits: patient, handlers })
@@ -71,7 +71,7 @@ describe('the loss of a peer', () => {
     expect(await connection.ping({ deadlineMs: 10_000 })).toEqual({ nodeId: 1, incarnationId: second.incarnationId })
   })
 
-  test('is detected by the keepalive on both sides if it is silent', async () => {
+  test('is detected by the keepalive on both sides if the peer just goes silent', async () => {
     const limits = { ...patient, keepaliveTimeMs: 20, keepaliveTimeoutMs: 200 }
     const { ends, handlers } = greeter()
     const { port } = await startNode({ nodeId: 1, limits, handlers })

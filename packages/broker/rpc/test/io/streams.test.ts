@@ -64,7 +64,7 @@ describe('a stream between two nodes', () => {
     expect((await atLeader.arrived(300)).map(({ brokerEpoch }) => brokerEpoch)).toEqual(epochs)
   })
 
-  test('breaks if the peer has a higher size limit and exceeds ours', async () => {
+  test('breaks if the peer has a higher size limit and sends a message that exceeds ours', async () => {
     const follow = (stream: LeaderEnd) => void stream.send(push(1, Buffer.alloc(2000)))
     const { port } = await startNode({ nodeId: 1, handlers: { follow } })
     const follower = connectTo({ from: 2, to: 1, port, limits: { messageBytesMax: 1000 } }).follow()
@@ -132,7 +132,7 @@ describe('a stream between two nodes', () => {
     expect(await atFollower.ended).toEqual({ kind: 'closed', message: 'ended on this side' })
   })
 
-  test('reports its end to a listener that is set after it has ended', async () => {
+  test('reports its end even to a listener that is added afterwards', async () => {
     const { follower, leader } = await followStream()
     leader.close()
     follower.close()

@@ -6,8 +6,8 @@ const deadlineMs = 60_000
 const limits = { connectTimeoutMs: deadlineMs }
 
 /**
- * Starts nodes 1 and 2 with one host name, which resolves to node 2 until it is corrected. `reached` lists the nodes
- * that served a request.
+ * Starts nodes 1 and 2 behind one host name. The name resolves to node 2 until the test corrects it. `reached` lists
+ * the nodes that served a request.
  */
 async function staleName() {
   const reached: number[] = []
@@ -49,7 +49,7 @@ describe('a host name that temporarily resolves to the wrong node', () => {
   afterEach(cleanUp)
 
   test.each(Object.entries(uses))(
-    'reaches only the correct node for %s, on the first attempt after DNS is corrected',
+    'never lets %s reach the wrong node, and works on the first attempt after DNS is corrected',
     async (_, use) => {
       const { reached, port, correct } = await staleName()
       const connection = connectTo({ from: 3, to: 1, port, limits })
@@ -69,7 +69,7 @@ describe('a host name that temporarily resolves to the wrong node', () => {
     expect(reached).toEqual([2, 1])
   })
 
-  test('keeps the open streams of a connection on which another stream is rejected', async () => {
+  test('does not break the open streams of a connection when another stream on it is rejected', async () => {
     const accepted = deferred<() => void>()
     const session: PeerHandlers['session'] = (stream) => {
       collect(stream)

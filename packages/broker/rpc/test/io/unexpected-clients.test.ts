@@ -41,7 +41,7 @@ async function dial(port: number): Promise<Socket> {
 describe('a connection to the peer port', () => {
   afterEach(cleanUp)
 
-  test('is closed and reported with its address and bytes if it sends a Kafka request, while peers are still served', async () => {
+  test('is closed and reported with its address and bytes if it sends a Kafka request, and peers are unaffected', async () => {
     const { port, unexpected } = await startServer()
     const socket = await dial(port)
     const client = `127.0.0.1:${socket.localPort}`

@@ -137,7 +137,8 @@ export interface Proxy {
   /** Simulates a cut cable: all traffic stops, and neither side is notified. */
   freeze(): void
   /**
-   * Drops all traffic from the node to its clients, so anything that still reaches the node did not wait for a reply.
+   * Drops all traffic from the node to its clients. Anything that still reaches the node was sent without waiting for a
+   * reply.
    */
   silenceNode(): void
   /** Drops all traffic from the clients to the node. */

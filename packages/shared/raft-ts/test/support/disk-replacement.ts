@@ -8,9 +8,9 @@ interface Position {
 }
 
 /**
- * Models a permanently lost disk and the README's procedure for bringing its member back under its old id: the member
- * is removed, is added as a learner, starts with only the leader's term, and votes again once it has applied the change
- * that added it.
+ * Models a permanently lost disk, and the README's procedure for bringing the member back under its old id. The member
+ * is removed, and then added as a learner. It starts with only the leader's term, and votes again once it has applied
+ * the change that added it.
  */
 export class DiskReplacement {
   readonly member: SimNode
@@ -68,8 +68,8 @@ export class DiskReplacement {
 }
 
 /**
- * Whether the group can survive losing the disk of `id`: every current or pending membership in which it votes has two
- * other voters.
+ * Whether the group can survive losing the disk of `id`. Every current or pending membership in which `id` votes must
+ * have two other voters.
  */
 export function canSpareDisk(members: readonly SimNode[], id: number): boolean {
   return members

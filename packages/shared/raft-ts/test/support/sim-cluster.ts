@@ -67,7 +67,7 @@ export class SimCluster {
     this.act(member, (node) => node.propose([data]))
   }
 
-  /** Skipped while a disk is being replaced, because the group could become too small to survive without it. */
+  /** Skipped while a disk is being replaced, because the group could become too small to survive without that disk. */
   changeMembership(member: SimNode, change: ConfChange): void {
     if (this.replacement !== undefined) return
     this.act(member, (node) => node.proposeConfChange(change))
@@ -154,7 +154,7 @@ export class SimCluster {
     }
   }
 
-  /** Stops all faults, and delivers messages in order with every member up until nothing changes. */
+  /** Stops all faults and starts all members, then delivers messages in order until nothing changes. */
   stabilize(): void {
     for (const member of this.members) this.restart(member, true)
     for (let steps = 0; steps < 20_000; steps += 1) {

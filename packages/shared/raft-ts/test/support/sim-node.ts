@@ -43,7 +43,7 @@ export interface SimObserver {
 export interface SimNodeOptions {
   readonly confState: ConfState
   readonly config: Omit<RaftConfig, 'id' | 'log' | 'applied'>
-  /** The storage view shows a Ready as soon as it is taken, not only when it is durable. */
+  /** If true, the storage view shows a Ready's writes as soon as the Ready is taken, before they are durable. */
   readonly viewAhead: boolean
 }
 
@@ -93,7 +93,7 @@ export class SimNode {
     this.state = startState
   }
 
-  /** Simulates a power cut, which the first `writesKept` pending writes survive. */
+  /** Simulates a power failure. The first `writesKept` pending writes survive. */
   crash({ writesKept, commitKept }: { readonly writesKept: number; readonly commitKept: boolean }): void {
     for (const ready of this.writes.slice(0, writesKept)) this.disk.write(ready)
     if (!commitKept) this.disk.loseUnsynced()

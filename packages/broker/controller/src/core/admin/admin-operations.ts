@@ -33,8 +33,8 @@ import { updateFeatures } from './update-features.ts'
 /** A Kafka API that the active controller serves, with encoded request and response bodies. */
 export interface AdminOperation {
   /**
-   * Decodes a request into its operation. Throws a ProtocolError if the bytes are malformed. In `from`, `requestId` is
-   * the same for all retries of a request (undefined if unknown), and `principal` identifies the client.
+   * Decodes a request into its operation. Throws a ProtocolError if the bytes are malformed. `from.requestId` is the
+   * same for all retries of a request, or undefined if unknown. `from.principal` identifies the client.
    */
   decode(body: Uint8Array, version: number, from: RequestOrigin): Operation<unknown>
   encode(response: unknown, version: number): Buffer

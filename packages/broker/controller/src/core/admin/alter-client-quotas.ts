@@ -19,7 +19,7 @@ import { type Outcome, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import type { ControllerState } from '../state.ts'
 import { repeated } from './create-topics.ts'
 
-/** The allowed values of a quota, which must also be greater than 0. */
+/** The allowed range of a quota value. Every value must also be greater than 0. */
 interface Range {
   readonly type: string
   readonly max: number

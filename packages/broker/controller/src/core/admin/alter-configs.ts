@@ -23,7 +23,7 @@ import { repeated } from './create-topics.ts'
 /** The explicit configs that a resource will have. */
 type RequestedConfigs = Result<ReadonlyMap<string, string>, Refusal>
 
-/** IncrementalAlterConfigs (44): sets, deletes, appends and subtracts. */
+/** IncrementalAlterConfigs (44): sets or deletes values, and appends to or subtracts from lists. */
 export function incrementalAlterConfigs(
   request: IncrementalAlterConfigsRequest
 ): Operation<IncrementalAlterConfigsResponseInput> {

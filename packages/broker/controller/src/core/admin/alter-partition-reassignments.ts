@@ -31,8 +31,8 @@ type Moved = Result<readonly MetadataRecord[], Refusal>
 
 /**
  * AlterPartitionReassignments (45): starts or cancels reassignments (KIP-455). Each partition succeeds or fails
- * independently. `byHand` marks a request that did not come from the balancer, which then leaves those partitions alone
- * for a while.
+ * independently. `byHand` marks a request that did not come from the balancer. The balancer leaves the partitions of
+ * such a request alone for a while.
  */
 export function alterPartitionReassignments(
   request: AlterPartitionReassignmentsRequest,
@@ -106,7 +106,10 @@ function reassign(state: ControllerState, { topic: name, partition: index, repli
 
 const refuse = (code: number, message: string): Moved => err(refusal(code, message))
 
-/** A broker that is down would block the reassignment indefinitely, so it may remain a replica but not become one. */
+/**
+ * A broker that is down may keep its replica. It may not get a new one, which would block the reassignment
+ * indefinitely.
+ */
 function targetProblem(
   { image }: ControllerState,
   target: readonly BrokerId[],

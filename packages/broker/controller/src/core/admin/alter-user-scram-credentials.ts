@@ -40,7 +40,10 @@ export function alterUserScramCredentials(
   return { records, response: { results } }
 }
 
-/** The first user also creates the cluster secret, from which brokers derive their responses for unknown users. */
+/**
+ * Adding the first user also creates the cluster secret. Brokers derive their responses to unknown users from that
+ * secret.
+ */
 export function scramSecretRecords(
   { image }: Pick<ControllerState, 'image'>,
   { random }: Pick<OperationContext, 'random'>
@@ -48,7 +51,10 @@ export function scramSecretRecords(
   return scramSecret(image) === undefined ? [scramSecretRecord(random.bytes(32))] : []
 }
 
-/** Removing a user's last credential also removes their delegation tokens, which could still authenticate them. */
+/**
+ * Removing a user's last credential also removes the user's delegation tokens. Otherwise the user could still log in
+ * with a token.
+ */
 function orphanedTokenRecords({ image }: ControllerState, user: string, changes: readonly Change[]): MetadataRecord[] {
   const isRemoved =
     changes.every((change) => !('saltedPassword' in change)) && changes.length === scramMechanismsOf(image, user).length

@@ -65,7 +65,7 @@ export function createTopics(request: CreateTopicsRequest, requestId?: string): 
 
 interface TopicContext extends OperationContext {
   readonly recordsLeft: number
-  /** The topic names in this request by collision key, since they can also collide with each other. */
+  /** The topic names in this request, by collision key. Names within one request can collide too. */
   readonly taken: ReadonlyMap<string, string>
   /** The id that this request assigns to the topic, or undefined for a random id. */
   readonly ownId: TopicId | undefined
@@ -237,7 +237,7 @@ function success(
 
 type ConfigsInForce = (overrides: ReadonlyMap<string, string>) => readonly CreatableTopicConfigsInput[]
 
-/** Resolves the configs for a set of overrides. Topics with equal overrides share one array, encoded once. */
+/** Resolves the configs for a set of overrides. Topics with equal overrides share an array that is encoded once. */
 function effectiveConfigs(state: ControllerState): ConfigsInForce {
   const sources = defaultSources(state.image, state.config)
   return oncePerOverrides((overrides) =>

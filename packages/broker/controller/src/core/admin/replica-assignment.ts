@@ -10,8 +10,8 @@ export type Replicas = readonly BrokerId[]
 
 /**
  * Assigns replicas for `partitionCount` new partitions, skipping brokers whose log dirs are all cordoned. Live brokers
- * are used first. If there are too few, the remaining replicas go to registered brokers that are down, which copy the
- * data when they return.
+ * are used first. If there are too few, the remaining replicas go to registered brokers that are down. Those brokers
+ * copy the data when they return.
  */
 export function assignReplicas(
   state: ControllerState,

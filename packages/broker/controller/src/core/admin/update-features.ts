@@ -48,8 +48,8 @@ const isUnknown = ({ feature, maxVersionLevel }: FeatureUpdateKey): boolean =>
   maxVersionLevel > 0 && features.every(({ name }) => name !== feature)
 
 /**
- * `kafka-features upgrade --release-version` lists all features of a release. The advice names those that this cluster
- * does not have, and explains how to upgrade the rest.
+ * `kafka-features upgrade --release-version` requests all features of a release. The advice names the features that
+ * this cluster lacks, and explains how to upgrade the supported ones.
  */
 function adviceOn(state: ControllerState, updates: readonly FeatureUpdateKey[]): string {
   const unknown = updates.filter(isUnknown).map(({ feature }) => feature)

@@ -18,7 +18,7 @@ export interface BalanceKnowledge {
   readonly nowMs: number
   /** `gregor.balance.replace.after.ms`. A value of -1 disables replacement. */
   readonly replaceAfterMs: number
-  /** When this controller became active. It does not know how long a broker was down before that. */
+  /** When this controller became active. The controller does not know how long a broker was down before then. */
   readonly activeSinceMs: number
   readonly wallMs: number
 }
@@ -68,7 +68,7 @@ function isGone(state: ControllerState, broker: BrokerId, knowledge: BalanceKnow
 
 export type ControllerTimes = Pick<BalanceKnowledge, 'nowMs' | 'activeSinceMs'>
 
-/** Time since this controller last heard from a broker. One that was down at the failover has no session. */
+/** Time since this controller last heard from a broker. A broker that was down at the failover has no session. */
 export function silentMs(
   { sessions }: ControllerState,
   broker: BrokerId,

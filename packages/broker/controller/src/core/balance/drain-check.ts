@@ -16,8 +16,8 @@ export type Altering = Operation<Required<Pick<AlterConfigsResponseInput, 'respo
 const STEPS_PER_SLICE = 5
 
 /**
- * First checks that all replicas of the brokers to be drained can be placed elsewhere, so that a drain does not get
- * stuck halfway. With thousands of partitions, this takes several event-loop iterations.
+ * Before a drain starts, checks that all affected replicas can be placed elsewhere, so that the drain does not get
+ * stuck halfway. With thousands of partitions, the check takes several event-loop iterations.
  */
 export function checkingDrains(request: AlterConfigsRequest, alter: (refused: DrainRefusals) => Altering): Altering {
   const brokers = request.resources.filter(

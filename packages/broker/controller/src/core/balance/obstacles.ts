@@ -44,7 +44,7 @@ function* underMinIsr({ image, config }: ControllerState): InSlices<string | und
   return undefined
 }
 
-/** Returns why no partition can move, if a node runs an earlier version that could not complete a move. */
+/** Returns a reason to block all moves if any node runs a version that is too old to complete a move. */
 export function movesBlocker(state: ControllerState): string | undefined {
   const raised = raiseFeature(state, gregorVersion, MOVES_LEVEL)
   return 'code' in raised ? raised.message : undefined

@@ -1,7 +1,7 @@
 import type { BrokerId } from '@gregor/base'
 import type { BalancePartition } from '@gregor/metadata'
 
-/** The replicas in one log dir of a broker, and the volume that it is on. */
+/** The replicas in one log dir of a broker, and the volume that holds the log dir. */
 export interface ReportedDir {
   /** Negative if unknown. */
   readonly totalBytes: number
@@ -35,7 +35,7 @@ export class ReplicaLoads {
   readonly #topics = new Map<string, PartitionLoad[]>()
   readonly #volumes = new Map<BrokerId, Volumes>()
 
-  /** `counts` selects the replicas to measure, which are the leaders. */
+  /** `counts` selects the replicas to measure. Only leaders are measured. */
   note(
     broker: BrokerId,
     report: { readonly dirs: readonly ReportedDir[]; readonly nowMs: number },

@@ -22,7 +22,7 @@ export interface QuorumState {
   readonly firstVoters: readonly QuorumMember[]
   /** The members in the node's applied metadata, if any. Here `voter` means that a member currently votes. */
   readonly members: readonly QuorumMember[]
-  /** The voters with which the node would bootstrap. Empty if they are unknown or the node runs an older version. */
+  /** The voters that the node would bootstrap with. Empty if they are unknown or the node runs an older version. */
   readonly founders: readonly BrokerId[]
   /** The end of the node's copy of Kafka's metadata, if its directories were migrated from a Kafka controller. */
   readonly kafkaPosition?: KafkaPosition | undefined
@@ -41,11 +41,11 @@ export interface BootstrappingNode {
   /** All of `controller.quorum.voters`, or the nodes that listen at `controller.quorum.bootstrap.servers`. */
   readonly voters: readonly BrokerId[]
   /**
-   * Bootstrap servers may be any of the controllers, and may differ between nodes. The quorum then only starts if all
-   * nodes agree on the voters.
+   * Bootstrap servers may be any subset of the controllers, and may differ between nodes. When they are used, the
+   * quorum only starts if all nodes agree on the voters.
    */
   readonly mustAgree: boolean
-  /** True if the node once had a metadata log. A quorum then exists, and the node must never bootstrap another. */
+  /** True if the node once had a metadata log. A quorum already exists, so the node must never bootstrap one. */
   readonly lost: boolean
 }
 
@@ -57,15 +57,15 @@ export type BootstrapDecision =
   | { readonly type: 'first'; readonly directoryIds: ReadonlyMap<BrokerId, string> }
   /** This node is one of the initial voters, and the others have started without it. */
   | { readonly type: 'late'; readonly firstVoters: readonly QuorumMember[] }
-  /** The quorum does not know this node, or knows another directory of it, whose votes and acks are void (B6). */
+  /** The quorum does not know this node, or knows it by an earlier directory whose votes and acks are void (B6). */
   | { readonly type: 'join' }
 
 /**
  * Decides how a directory without a metadata log joins the quorum. It must not simply vote, because the node may have
  * voted and acknowledged entries with a directory that is now lost. The quorum therefore only starts once all of its
  * voters have reported twice that they are empty. That proves that there was a moment between the two rounds at which
- * none of these directories had voted or acknowledged anything. One round is not enough: the first node to respond may
- * have started a quorum with another directory of the node that responded last.
+ * none of these directories had voted or acknowledged anything. One round is not enough: after node A responds, it may
+ * start a quorum with node B, and B may then respond from a new directory.
  */
 export function decideBootstrap(
   self: BootstrappingNode,

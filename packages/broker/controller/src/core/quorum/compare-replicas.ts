@@ -5,13 +5,13 @@ import type { ReportedLogEnds } from '../broker-sessions.ts'
 import { changePartition } from '../partition-change.ts'
 import type { ControllerState } from '../state.ts'
 
-/** How long after the first report to wait for a broker, depending on whether it responded to the recovery. */
+/** How long to wait for a broker after the first report, by the state in which the recovery found that broker. */
 const waitMs = { surviving: 120_000, unknown: 10_000, empty: 0, checked: 0 }
 
 /**
- * The recovered metadata may be older than the logs, so its in-sync replicas do not show which log is complete. As in the unclean
- * recovery of KIP-966, the brokers report their log ends, and only the longest logs of the latest leader epoch stay eligible to lead.
- * Returns no records while reports are missing.
+ * The recovered metadata may be older than the partition logs, so its ISRs do not show which log is complete. As in the
+ * unclean recovery of KIP-966, the brokers report their log ends, and only the longest logs of the latest leader epoch
+ * stay eligible to lead. Returns no records while reports are missing.
  */
 export function compareReplicas({ image, sessions }: ControllerState, nowMs: number): MetadataRecord[] {
   const reports = new Map<BrokerId, ReportedLogEnds>()

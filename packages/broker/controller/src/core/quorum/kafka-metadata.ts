@@ -9,9 +9,9 @@ export type KafkaMetadataChoice =
   | { readonly type: 'newest'; readonly nodeId: BrokerId }
 
 /**
- * Chooses the copy of Kafka's metadata from which all initial voters start. Kafka stops its nodes one at a time, so the
- * copies end at different offsets. The copy that Kafka's Raft would elect has every committed record, and Kafka would
- * also have committed any additional records in it. Each voter queries all others and makes the same choice.
+ * Chooses the copy of Kafka's metadata that all initial voters start from. Kafka's nodes stop one at a time, so the
+ * copies end at different offsets. The copy that would win a Kafka Raft election has every committed record. If it has
+ * additional records, Kafka would have committed those too. Each voter queries all others and makes the same choice.
  */
 export function chooseKafkaMetadata(
   self: Pick<QuorumState, 'nodeId' | 'kafkaPosition'>,

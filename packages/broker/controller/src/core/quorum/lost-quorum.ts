@@ -2,11 +2,11 @@ import type { BrokerId } from '@gregor/base'
 import type { MetadataImage } from '@gregor/metadata'
 import type { QuorumState } from './bootstrap.ts'
 
-/** The advice for when most voters have lost their metadata logs, phrased to end a sentence. */
+/** Advice for when most voters have lost their metadata logs. It is used as the end of a sentence. */
 export const recoveryAdvice =
   'run `gregor recover-quorum FILE --dry-run` with the server.properties of a controller that still has its metadata log'
 
-/** A recovery raises the term by at least this much, which ordinary elections never do. */
+/** A recovery raises the term by at least this much. Ordinary elections never raise it that far. */
 export const TERMS_SKIPPED_BY_RECOVERY = 1_000_000
 
 /**
@@ -30,7 +30,10 @@ export function hasLostLog(image: Image, state: QuorumState): boolean {
   return !hasLog(state) || (state.applied !== undefined && state.applied.index < image.appliedIndex)
 }
 
-/** Returns why the quorum cannot elect a leader even with all voters running, if the responses show a reason. */
+/**
+ * Returns why the quorum could not elect a leader even if all voters were running. Returns undefined if the responses
+ * show no such reason.
+ */
 export function whyQuorumIsLost(
   image: Image,
   voters: readonly BrokerId[],

@@ -13,7 +13,7 @@ export interface QuorumView {
   readonly vacancies?: readonly BrokerId[]
 }
 
-/** The next step of a membership change; each must be committed before the next is determined. */
+/** The next step of a membership change. Each step must be committed before the next one is determined. */
 export type MembershipStep =
   | { readonly type: 'change'; readonly step: ConfChangeStep }
   | { readonly type: 'record'; readonly record: MetadataRecord; readonly together?: MetadataRecord }
@@ -71,8 +71,8 @@ export interface VoterKey {
 }
 
 /**
- * Returns the next step to record a member as a voter, or 'done' if it is recorded. The member starts voting once it
- * has caught up and requests it. A node that is not a member yet has to join first.
+ * Returns the next step to record a member as a voter, or 'done' if it is already recorded. The member starts voting
+ * once it has caught up and asks to be promoted. A node that is not a member yet has to join first.
  */
 export function nextAddVoterStep(view: QuorumView, key: VoterKey): MembershipStep {
   const { conf, members } = view
@@ -92,7 +92,7 @@ export function nextAddVoterStep(view: QuorumView, key: VoterKey): MembershipSte
 
 /**
  * Returns the next step to remove a voter. A live node continues as a learner, because its broker needs the metadata.
- * Its vote is removed before its record is changed, so that the node gets its vote back if the change is interrupted.
+ * The node's vote is removed before its record is changed, so that it gets the vote back if the removal is interrupted.
  */
 export function nextRemoveVoterStep(
   { conf, members }: QuorumView,
@@ -111,8 +111,8 @@ export function nextRemoveVoterStep(
 }
 
 /**
- * Returns the reason for rejecting a removal up front: there is no such voter, or so many other voters are dead that
- * the remaining ones could not commit anything, not even a new voter.
+ * Returns the reason for rejecting a removal up front. Either there is no such voter, or too many other voters are
+ * dead. The remaining voters could then commit nothing, not even the addition of a new voter.
  */
 export function removalProblem(
   { conf, members }: QuorumView,
@@ -140,7 +140,7 @@ function recorded(member: QuorumMember): MembershipStep {
   return { type: 'record', record: { type: 'quorumMember', member } }
 }
 
-/** A new voter fills a vacancy if there is one, preferring that of a removed voter with the same id. */
+/** A new voter fills a vacancy if there is one. It prefers the vacancy left by a voter with the same id. */
 function recordedAsVoter({ vacancies = [] }: QuorumView, member: QuorumMember): MembershipStep {
   const filled = vacancies.includes(member.nodeId) ? member.nodeId : vacancies[0]
   const record: MetadataRecord = { type: 'quorumMember', member: { ...member, voter: true } }

@@ -22,8 +22,8 @@ export interface MetadataCopy extends LogPosition {
 }
 
 /**
- * The lost voters may have assigned numbers that no surviving copy knows, so the recovered metadata skips far ahead.
- * Epochs have 31 bits, which is enough for 2,000 recoveries.
+ * The lost voters may have assigned numbers that appear in no surviving copy, so the recovered metadata skips far
+ * ahead. Epochs have 31 bits, which is enough for 2,000 recoveries.
  */
 const skipped = {
   epochs: 1_000_000,
@@ -47,7 +47,7 @@ export function replayLog(nodeId: BrokerId, snapshot: Snapshot | undefined, entr
   return { nodeId, image, term, index: image.appliedIndex }
 }
 
-/** Raft's order of logs (§5.4.1). */
+/** Compares two logs by Raft's up-to-date rule (§5.4.1). */
 export function isNewer(one: LogPosition, other: LogPosition): boolean {
   return one.term === other.term ? one.index > other.index : one.term > other.term
 }
@@ -88,10 +88,10 @@ export function partitionsAtRisk(image: MetadataStore, { surviving, empty }: Dis
 }
 
 /**
- * Returns the snapshot with which `self` continues as the only voter. Its term and index are above those of every
- * earlier log, so Raft itself replaces the logs of the other members, running or not, and they stop voting as soon as
- * they learn the term. Term and index are also at least the current time, so that the later of two recoveries from
- * different copies wins.
+ * Returns the snapshot with which `self` continues as the only voter. The snapshot's term and index are higher than
+ * those of every earlier log. Raft itself therefore replaces the logs of the other members, whether or not they are
+ * running now. Those members stop voting as soon as they learn the term. Term and index are also at least the current
+ * time, so that if two recoveries start from different copies, the later one wins.
  *
  * The other members become learners. Former voters stay marked as voters in their records, and so vote again once they
  * have caught up.
@@ -132,8 +132,8 @@ export function recoveredSnapshot(
 }
 
 /**
- * Returns the partition with all brokers fenced. Its leader is elected after `compareReplicas`. An out-of-sync replica
- * in `lastResort` only leads after all eligible replicas have registered with empty disks.
+ * Returns the partition's state once all brokers are fenced. Its leader is elected after `compareReplicas`. An
+ * out-of-sync replica in `lastResort` only leads after all eligible replicas have registered with empty disks.
  */
 function withoutLeader(partition: PartitionImage, lastResort: ReadonlySet<BrokerId>): PartitionImage {
   const { replicas, leaderEpoch, partitionEpoch } = partition

@@ -26,7 +26,10 @@ export function vacancies(image: Image): BrokerId[] {
   return ids.filter((id) => !isVoter(image, id))
 }
 
-/** Opens a vacancy for an unregistered voter, unless the voter count is even: it was then already replaced. */
+/**
+ * Opens a vacancy for an unregistered voter. An even voter count means that the voter was already replaced, so no
+ * vacancy is opened.
+ */
 export function openVacancy(image: Image, nodeId: BrokerId): ConfigRecord[] {
   if (!isVoter(image, nodeId)) return []
   const voters = [...image.quorumMembers.values()].filter(({ voter }) => voter)

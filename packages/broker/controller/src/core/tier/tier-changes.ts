@@ -38,7 +38,7 @@ export function beforeRemoval({ image, config }: ControllerState, topic: TopicIm
   return [...forgotten, leftoverRecord(topic.id, { state: 'kept', deletedMs: wallMs, epoch, manifest, inherited })]
 }
 
-/** The records with which an active controller starts its term in a cluster with a bucket. See `TopicHistory`. */
+/** Returns the first records of an active controller's term if the cluster has a bucket. See `TopicHistory`. */
 export function beginTerm({ image, config }: ControllerState, { random, index }: OperationContext): MetadataRecord[] {
   if (!config.values['remote.log.storage.system.enable'] && currentTermOf(image) === undefined) return []
   return termRecords(image, Buffer.from(random.bytes(8)).toString('hex'), index)

@@ -27,14 +27,17 @@ type Configs = ReadonlyMap<string, string>
 export type Consequences = Result<readonly MetadataRecord[], Refusal>
 
 /**
- * The `gregor.version` level for tiered storage. An earlier broker would delete local segments before they are
- * uploaded, and would not see the uploaded ones.
+ * The `gregor.version` level for tiered storage. A broker of an earlier version would delete local segments before they
+ * are uploaded, and would not see the uploaded ones.
  */
 export const TIER_LEVEL = 3
 
 const invalid = (message: string): Consequences => err(refusal(ErrorCode.INVALID_CONFIG, message))
 
-/** Returns the tiered storage consequences of giving a new or existing topic these validated configs. */
+/**
+ * Checks a new or existing topic's validated configs against the tiered storage rules. Returns the additional records
+ * that the configs require, or a rejection.
+ */
 export function tierOfTopic(state: ControllerState, name: string, configs: Configs): Consequences {
   const { image } = state
   const topicId = image.topicByName(name)?.id
@@ -68,8 +71,8 @@ export function tierOfTopic(state: ControllerState, name: string, configs: Confi
 }
 
 /**
- * Returns a partition whose replicas may all have missed that tiering was disabled, and so would look for its objects
- * forever.
+ * Finds a partition whose replicas may all be unaware that tiering was disabled. They would look for the partition's
+ * objects forever.
  */
 export function unawarePartition({ image }: ControllerState, topicId: TopicId): number | undefined {
   return image.topics.get(topicId)?.partitions.find(({ leader }) => leader === NO_BROKER)?.partition
@@ -96,7 +99,9 @@ function nodeWithoutBucket({ image, memberFeatures }: ControllerState): BrokerId
   return broker?.id ?? controllers.find((id) => lacksBucket(memberFeatures.get(id)))
 }
 
-/** For new configs of a broker, or of all brokers if the name is empty. Tiered topics may inherit them. */
+/**
+ * Checks new configs that tiered topics may inherit. They apply to one broker, or to all brokers if `broker` is empty.
+ */
 export function tierOfDefaults(state: ControllerState, broker: string, configs: Configs): Consequences {
   const { image, config } = state
   const tiered = tieredNames(state)

@@ -66,7 +66,7 @@ describe('a directory without a metadata log', () => {
     })
   })
 
-  test('queries again if a node reports a different directory the second time, since the first may have joined a quorum', () => {
+  test('queries again if a node reports a different directory the second time, since its earlier directory may have joined a quorum', () => {
     const responses = said([1, empty('a')], [2, empty('new')])
     expect(decideBootstrap(self, responses, directories('1a 2b 3c'))).toEqual({
       type: 'confirm',
@@ -98,7 +98,7 @@ describe('a directory without a metadata log', () => {
     })
   })
 
-  test('learns nothing from a member that has no information itself', () => {
+  test('ignores a member that knows nothing about the quorum itself', () => {
     expect(decideBootstrap(self, said([1, knows([])], [2, empty('b')]))).toEqual({ type: 'wait', missing: [1] })
   })
 

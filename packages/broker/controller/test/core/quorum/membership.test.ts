@@ -89,7 +89,7 @@ describe('a joining node', () => {
     expect(steps(world, (now) => nextJoinStep(now, joiner(4, 'd', true)))).toEqual([])
   })
 
-  test('is admitted by the next leader, whichever step the previous leader died after', () => {
+  test('is admitted by the next leader, no matter at which step the previous leader died', () => {
     for (let cut = 0; cut < 3; cut++) {
       const world = three()
       for (let taken = 0; taken <= cut; taken++) carryOut(world, nextJoinStep(view(world), joiner(3, 'new')))
@@ -109,7 +109,7 @@ describe('a joining node', () => {
     }
   })
 
-  test('never counts as a voter before its directory is recorded and has caught up', () => {
+  test('never counts as a voter before its directory is recorded and it has caught up', () => {
     const world = three()
     for (const caughtUp of [true, true, true]) {
       const step = nextJoinStep(view(world), joiner(3, 'new', caughtUp))
@@ -123,7 +123,7 @@ describe('a joining node', () => {
 describe('an operator', () => {
   const key = (nodeId: number, directoryId: string) => ({ nodeId: id(nodeId), directoryId })
 
-  test('can add a member as a voter, which is recorded and then starts voting on request', () => {
+  test('can add a member as a voter, and the member starts voting once it asks to be promoted', () => {
     const world = { ...three(), learners: [4], members: [...three().members, member(4, 'd', false)] }
     expect(steps(world, (now) => nextAddVoterStep(now, key(4, 'd')))).toEqual(['record 4 d voter'])
     expect(steps(world, (now) => nextJoinStep(now, joiner(4, 'd', true)))).toEqual(['addVoter 4'])
