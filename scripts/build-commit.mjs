@@ -49,7 +49,7 @@ function run(cwd, ...args) {
   if (status !== 0) throw new Error(`cannot build ${commit}: ${args.join(' ')} failed:\n${stdout}${stderr}`)
 }
 
-/** Maps package names to directories. The lock file has them for every commit, whatever its layout. */
+/** Maps package names to directories. Every commit's lock file has this mapping, whatever the directory layout. */
 function packagesOf(checkout) {
   const { packages } = JSON.parse(readFileSync(join(checkout, 'package-lock.json'), 'utf8'))
   const links = Object.entries(packages).filter(([, { link }]) => link)

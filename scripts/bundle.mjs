@@ -27,7 +27,7 @@ const compiled = (path) => join(root, 'packages', path)
 const beside = Object.keys(require('../package.json').dependencies)
 /** Needed only by grpc-js features that Gregor does not use. */
 const unused = ['@grpc/proto-loader']
-/** node-forge loads all its parts, and reading key stores needs none of these. */
+/** node-forge loads all its modules, but reading key stores needs none of the following. */
 const unusedOfForge = /\/node-forge\/lib\/(?:aesCipherSuites|ed25519|kem|log|pkcs7|ssh|tls)\.js$/
 
 await merge({
@@ -42,7 +42,7 @@ await merge({
 })
 copyBinaries()
 await bundleConsole(join(staging, 'console'))
-// The bundle gets the time at which bundling started, so that a build that ran in the meantime makes it stale.
+// Set the bundle's timestamp to the start of bundling, so that the bundle counts as stale if a build ran since then.
 utimesSync(join(staging, 'cli.cjs'), startedAt, startedAt)
 // Brokers may be starting right now, so the new bundle replaces the old one by renaming.
 const old = `${staging}-old`

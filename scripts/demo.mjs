@@ -191,8 +191,8 @@ async function stream({ bootstrap, kill, restart }) {
 }
 
 /**
- * Sends once per partition. If a kafkajs 2.2.4 send spans brokers and a leader dies partway, the retry omits partitions
- * that moved to a broker that has already responded, and the send still succeeds.
+ * Sends to each partition separately, to avoid a bug in kafkajs 2.2.4. If a send spans several brokers and a leader
+ * dies partway, the retry omits any partition whose new leader has already responded. The send still reports success.
  */
 async function sendByPartition(producer, topic, messages) {
   const groups = new Map()

@@ -1,7 +1,7 @@
-// Chooses the Node executable for this clone's brokers. It is GREGOR_NODE if set, and otherwise the running Node unless
-// that version uses more CPU time per record (docs/reference/performance.md). In that case a newer Node is installed
-// once from the npm registry into scripts/node/node_modules, verified by the lock file there. If the installation
-// fails, the running Node is used.
+// Chooses the Node executable for this clone's brokers. GREGOR_NODE takes precedence. Otherwise the running Node is
+// used, unless it is a version that needs more CPU time per record (docs/reference/performance.md). In that case a
+// newer Node is installed once from the npm registry into scripts/node/node_modules, and verified against the lock file
+// in scripts/node. If the installation fails, the running Node is used.
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -10,7 +10,7 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 const oneByOne = { maxWorkers: 1 }
 
 /**
- * `npm test` runs a few seeds of each randomized test, and `npm test -- search` runs all of them.
+ * `npm test` runs a few seeds of each randomized test, and `npm test -- search` runs all seeds.
  * test/support/short-searches.mjs reduces fast-check's cases to a tenth.
  */
 const fewSeeds = {
@@ -23,7 +23,7 @@ const fewSeeds = {
   RAFT_RUNS: '60'
 }
 
-/** Each suite has its overrides of jest.config.mjs, and the scripts that install its non-npm dependencies. */
+/** Each suite lists its overrides of jest.config.mjs and the scripts that install its non-npm dependencies. */
 const suites = {
   /** Fast tests that need only Node. */
   unit: {
@@ -69,7 +69,7 @@ const suites = {
   tier: { config: { testTimeout: 180_000 }, before: [['scripts/install/seaweedfs.sh']] },
   /** The procedures of docs/operate and the runbooks, with Kafka's tools and a real S3 server. */
   procedures: { config: { testTimeout: 600_000 }, before: [['scripts/install/seaweedfs.sh']] },
-  /** Each partition state against each event, in clusters migrated from a real Kafka. */
+  /** Every combination of partition state and event, in clusters migrated from a real Kafka. */
   crossed: { config: { ...oneByOne, testTimeout: 600_000 }, before: [['scripts/install/seaweedfs.sh']] },
   /** Compares Gregor's message schemas with Kafka's, which are in the directory given by GREGOR_KAFKA_MESSAGES. */
   schemas: { config: { testMatch: ['<rootDir>/packages/shared/protocol/test/reference/**/*.reference.ts'] } }

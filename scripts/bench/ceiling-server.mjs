@@ -1,7 +1,7 @@
 // A no-op broker that acknowledges immediately and stores nothing. A client's throughput against it is the upper bound
 // for any broker on the same machine. It accepts Gregor's and Kafka's server.properties, runs one process per broker,
-// and supports only the requests that producers need. Every topic exists, with the partition count it was created with,
-// or six.
+// and supports only the requests that producers need. Every topic is treated as existing, and has six partitions unless
+// it was created with another count.
 //   node scripts/bench/ceiling-server.mjs server FILE
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
@@ -35,7 +35,8 @@ const [{ host, port }] = clientListeners
 const partitionsOf = new Map()
 const brokers = []
 
-// The config does not list the other brokers' client ports, so each broker publishes its own on its inter-broker port.
+// The config does not list the other brokers' client ports, so each broker announces its client port on its
+// inter-broker port.
 await listen(
   createServer((socket) => socket.on('error', () => {}).end(String(port))),
   rpc

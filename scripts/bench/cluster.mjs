@@ -56,7 +56,7 @@ export async function startCluster({
   await Promise.all(brokers.map((broker) => prepare(layout, broker)))
   const startMs = performance.now()
   const cluster = await startLocalCluster({ layout, settings, environment, onLine, commandOf: () => command })
-  // The brokers have their own process groups, so neither Ctrl-C nor this process's exit reaches them.
+  // The brokers have their own process groups, so they survive both Ctrl-C and the exit of this process.
   const endAtExit = () => {
     for (const { id } of brokers) cluster.process(id).signal('SIGKILL')
     rmSync(folder, { recursive: true, force: true })
@@ -115,7 +115,7 @@ export async function startCluster({
     ready: () => cluster.ready(READY_MS_MAX),
     /** Stops the brokers and removes their directory. */
     stop: () => stop(),
-    /** Like `stop`, but without a clean shutdown, during which Kafka's last broker would wait for a quorum. */
+    /** Like `stop`, but skips the clean shutdown, in which Kafka's last broker would wait for a quorum. */
     discard: () => stop(0)
   }
 }

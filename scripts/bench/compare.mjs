@@ -12,13 +12,14 @@ import { createTopic } from './topics.mjs'
 
 /** For each load, the builds run in this order, so that drift in machine speed affects both equally. */
 const TURNS = [0, 1, 1, 0]
-/** The duration of a pair, including warm-ups and starting its six brokers, in units of one turn. */
+/** How many turns' worth of time a pair takes, including the warm-ups and the startup of its six brokers. */
 const TURNS_OF_PAIR = 60
 
 /**
- * Compares this build with another commit or another Node executable. Each pair starts three brokers per side,
- * alternating which side goes first, and loads them in turn with this build's clients. It prints each metric's median,
- * the median and range of the ratios, and whether the change exceeds the noise (see hasMoved).
+ * Compares this build with another commit or another Node executable. Each pair of measurements starts three brokers
+ * per side, and this build's clients put load on the two sides in turn. The side that goes first alternates. The output
+ * shows each metric's median, the median and range of the ratios, and whether the change exceeds the noise (see
+ * hasMoved).
  *
  * A pair is not started if it would finish more than `limitSeconds` after this process started.
  */

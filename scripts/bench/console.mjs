@@ -38,8 +38,8 @@ export async function runConsole() {
 }
 
 /**
- * Produces 20,000 records per second in alternating phases with and without a scan, so that machine drift affects both.
- * A second phase without a scan is the control, and its deviation from 100% shows the noise.
+ * Produces 20,000 records per second in alternating phases with and without a scan, so that drift in machine speed
+ * affects both. A second phase without a scan is the control: its deviation from 100% shows the noise.
  */
 async function besideScan(cluster, connection, url) {
   const recordBytes = await fill(
@@ -131,7 +131,7 @@ async function createManyTopics(connection) {
   }
 }
 
-/** Measures from navigation in a tab with an empty cache, using the page's clock. */
+/** Measures the time since navigation, by the page's clock, in a tab with an empty cache. */
 async function topicList(url) {
   const browser = await launchChromium()
   try {

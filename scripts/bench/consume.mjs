@@ -9,8 +9,8 @@ import { FetchApi } from '../../packages/shared/protocol/dist/messages/fetch.js'
 const FETCH_VERSION = 17
 
 /**
- * Reads the broker's partitions from start to end with sequential fetches, or until `over`. Returns the number of
- * records.
+ * Reads the broker's partitions with sequential fetches, until the end or until `over()` is true. Returns the record
+ * count.
  */
 export async function readAll(connection, { topicId, partitions, partitionBytesMax = 1 << 20, over = () => false }) {
   const offsets = new Map(partitions.map((partition) => [partition, 0]))

@@ -12,7 +12,9 @@ const RECORD_BYTES = 1024
 const GIBIBYTES = 0.5
 /** The number of 16 KiB batches sent per second, evenly spaced. */
 const BATCHES_PER_SECOND = 100
-/** Brokers throttle copying based on the last 30 seconds of latencies, which must not include filling the topic. */
+/**
+ * Brokers throttle copying based on the last 30 seconds of latencies. That window must not include filling the topic.
+ */
 const SETTLE_MS = 12_000
 const COPY_SECONDS_MAX = 900
 

@@ -12,9 +12,10 @@ const PARTITIONS_OF_BROKER = 4
 const REQUESTS_OF_BROKER = 600
 
 /**
- * Simulates three hosts with more cores than this machine has. Real brokers, one per simulated core, receive 100 B
- * records with three replicas. With a core each, they would finish when the busiest one does, so its CPU time is used
- * as the elapsed time. Disks and networks are assumed not to be the bottleneck.
+ * Simulates three hosts with more cores than this machine has. One real broker runs per simulated core and receives 100
+ * B records with three replicas. If each broker had its own core, the run would end when the busiest broker finishes.
+ * That broker's CPU time is therefore used as the elapsed time. Disks and networks are assumed not to be the
+ * bottleneck.
  */
 export async function runCores() {
   const results = {}

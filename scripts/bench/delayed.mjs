@@ -15,8 +15,8 @@ const ROUNDS = 3
 const PHASE_SECONDS_MAX = 3
 
 /**
- * Measures the cost of 100,000 records waiting for their `deliver-at` in one partition: broker memory, and the
- * end-to-end latency of another group.
+ * Measures the cost of 100,000 records that wait for their `deliver-at` time in one partition. It reports broker memory
+ * and the end-to-end latency of another group.
  */
 export async function runDelayed({ seconds }) {
   const told = []
@@ -95,9 +95,7 @@ async function promptQueue(cluster, producer) {
   return { during, close: session.close }
 }
 
-/**
- * Each record gets a different delivery time, unordered and at least an hour away. A final record is due immediately.
- */
+/** The delivery times are distinct, unordered and at least an hour away. One final record is due immediately. */
 async function writeDelayed(producer, topicId) {
   const timestamp = Date.now()
   const delayed = () => {

@@ -15,8 +15,8 @@ const runs = 7
 const command = fileURLToPath(new URL('../../bin/gregor.cjs', import.meta.url))
 
 /**
- * Runs `npx gregor dev` as if the package were installed, and returns the median cost until a client has created a
- * topic and written a record.
+ * Runs `npx gregor dev` as if the package were installed. Returns the median cost of a start, measured until a client
+ * has created a topic and written a record.
  */
 export async function runDevCluster() {
   const measured = []
@@ -31,7 +31,7 @@ async function startOnce() {
   const [kafka, rpc, admin] = [await freePortRange(3), await freePortRange(3), await freePortRange(3)]
   const options = ['--port', `${kafka}`, '--rpc-port', `${rpc}`, '--admin-port', `${admin}`]
   const startMs = performance.now()
-  // With its own process group, as in a terminal, Ctrl-C reaches both npx and the command.
+  // Use a separate process group, as a terminal does, so that Ctrl-C reaches both npx and the command.
   const npx = spawn('npx', ['gregor', 'dev', ...options], { cwd: directory, stdio: 'ignore', detached: true })
   const ended = once(npx, 'exit')
   const { pid } = npx

@@ -2,9 +2,9 @@ import { openConnection } from './connection.mjs'
 import { median } from './moved.mjs'
 
 /**
- * Runs `loop` on one connection (or `clients` connections) per leader, first as a warm-up and then measured. A loop
- * receives the connection, the broker's partitions and a stop condition, and returns a count. `countEach` is the number
- * of records per count.
+ * Runs `loop` on one connection (or `clients` connections) per leader, first as a warm-up and then for the measurement.
+ * A loop receives the connection, the broker's partitions and a stop condition, and returns a count. Multiplying that
+ * count by `countEach` gives the number of records.
  */
 export async function measured(
   cluster,

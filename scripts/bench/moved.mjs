@@ -1,10 +1,10 @@
-/** With fewer pairs, they would too often agree by chance. */
+/** With fewer pairs, all results would too often agree by chance. */
 export const PAIRS_MIN = 5
 
 /**
- * Decides from the ratios of alternating pairs whether a metric changed. It did if nearly all pairs agree on the
- * direction (one of nine may disagree, two of thirteen, and so on) and the median is further from 1 than the
- * interquartile range is wide. On pure noise, this is true for 1 to 4% of metrics.
+ * Decides whether a metric changed, based on the ratios of alternating pairs. Two conditions must hold. First, nearly
+ * all pairs agree on the direction: one of nine may disagree, two of thirteen, and so on. Second, the median differs
+ * from 1 by more than the interquartile range. With pure noise, 1 to 4% of metrics meet both conditions.
  */
 export function hasMoved(ratios) {
   if (ratios.length < PAIRS_MIN) return false

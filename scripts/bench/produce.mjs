@@ -4,7 +4,7 @@ import { ProduceApi } from '../../packages/shared/protocol/dist/messages/produce
 const PRODUCE_VERSION = 13
 /** The same limit as in the Java client and librdkafka. */
 export const REQUESTS_AHEAD = 5
-/** Kafka's default of a producer's `max.request.size`. */
+/** The default of `max.request.size` in Kafka's producer. */
 const REQUEST_BYTES_MAX = 1 << 20
 
 /** Encodes an acks=all Produce request. `partitionData` has `{ index, records }` for each partition. */
@@ -24,9 +24,9 @@ export async function sendProduce(connection, chunks) {
 }
 
 /**
- * Sends pre-encoded requests until `over`, with `ahead` in flight, and returns the number of acknowledged batches. Each
- * request has one batch per partition that the broker leads. Batches beyond the request size limit or `batchesMax` go
- * into the next request.
+ * Sends pre-encoded requests until `over()` is true, with `ahead` requests in flight. Returns the number of
+ * acknowledged batches. Each request has one batch per partition that the broker leads. Batches beyond the request size
+ * limit or `batchesMax` go into the next request.
  */
 export function produceLoop({ topicId }, records, { ahead = REQUESTS_AHEAD, batchesMax = Infinity } = {}) {
   return async (connection, partitions, over) => {

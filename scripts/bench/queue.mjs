@@ -61,8 +61,8 @@ function batchFrom(firstKey) {
 }
 
 /**
- * Runs members, each with a share of every leader's partitions, until at least `records` are accepted. Returns the
- * actual number.
+ * Runs members until they have accepted at least `records` records, and returns the actual number. Each member reads
+ * some of every leader's partitions.
  */
 async function drain({ topicId, byLeader }, groupId, { records, maxRecords }) {
   let acquired = 0

@@ -47,8 +47,8 @@ async function configure(ports, resourceName, wanted) {
 }
 
 /**
- * Opens a share session that does not decode records and accepts all of them with its next fetch. It sends no
- * heartbeats, because leaders do not check group membership.
+ * Opens a share session that accepts all records in its next fetch, without decoding them. It sends no heartbeats,
+ * because leaders do not check group membership.
  */
 export async function openShareSession(port, { groupId, topicId, partitions, maxRecords = RECORDS_PER_FETCH }) {
   const connection = await openConnection(port)

@@ -28,7 +28,8 @@ export function createTopic(
     }
     const asked = { topics: [topic], timeoutMs: 60_000, validateOnly: false }
     const { errorCode, errorMessage } = (await connection.request(CreateTopicsApi, 7, asked)).topics[0]
-    // This very request may have created it, because a broker retries at the next controller if the first one dies.
+    // This request may have created the topic itself, because a broker retries at the next controller if the first one
+    // dies.
     const exists = errorCode === 0 || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS
     if (!exists) throw new Error(`cannot create ${name}: ${errorMessage}`)
     for (const deadline = performance.now() + LEADERS_MS_MAX; performance.now() < deadline; await pause(50)) {

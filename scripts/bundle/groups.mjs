@@ -15,20 +15,21 @@ const core = compiled(
 )
 
 /**
- * The chunks shared by several entry points, which would otherwise number in the dozens. Each chunk takes the modules
- * that it matches and their imports, unless an earlier chunk has them.
+ * The chunks that several entry points share. Without these groups there would be dozens of chunks. Each chunk takes
+ * the modules that it matches and their imports, unless an earlier chunk already has them.
  */
 export const groups = [
   { name: 're2js', test: /node_modules\/re2js\//, priority: 1 },
-  // Everything that option parsing needs, and that `gregor dev` needs before it starts brokers.
+  // Everything needed to parse options, and everything that `gregor dev` needs before it starts brokers.
   { name: 'basics', test: compiled('base/(?:address|format/)', 'server/dev/(?:layout|io/broker-process)') },
   // Used by brokers, their threads and the commands. The schema workers share the Protobuf reader with gRPC.
   { name: 'core', test: new RegExp(`${core.source}|protobufjs/minimal`) },
-  // The code of a supervisor process, which starts brokers but is not one.
+  // The code of a supervisor process, which starts brokers but is not a broker itself.
   { name: 'host', test: compiled('server/(?:host|server-command)') },
   // The Parquet library is excluded, so that only the export command loads it.
   { name: 'operator', test: compiled('(?:cli|client|admin)/(?!program/|index|commands/export/)') },
-  // A node without gRPC, LevelDB and Prometheus. In-process test clusters need only this, and load it in half the time.
+  // A node without gRPC, LevelDB and Prometheus. In-process test clusters need only this chunk, which halves their load
+  // time.
   {
     name: 'node',
     test: compiled('server/node/node.js', 'kafka-api/io/kafka-listener', 'rpc/(?:generated|raft-codec)')

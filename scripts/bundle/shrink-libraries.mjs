@@ -1,8 +1,8 @@
 import { minifySync } from 'rolldown/utils'
 
 /**
- * Minifies the chunks that consist mostly of third-party code, to keep the package small. They lose their source maps.
- * The chunks in `except` stay readable, because Node prints the whole source line of an uncaught error.
+ * Minifies the chunks that consist mostly of third-party code, to keep the package small. Minified chunks lose their
+ * source maps. The chunks in `except` stay readable, because Node prints the whole source line of an uncaught error.
  */
 export function shrinkLibraries({ except }) {
   return {

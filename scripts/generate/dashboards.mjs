@@ -1,4 +1,5 @@
-// Writes deploy/grafana/dashboards/*.json from scripts/generate/dashboards; with --check only compares, and exits 1 when one differs.
+// Generates deploy/grafana/dashboards/*.json from scripts/generate/dashboards. With --check, it writes nothing and
+// exits with 1 if a file is out of date.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { broker } from './dashboards/broker.mjs'

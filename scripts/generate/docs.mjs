@@ -1,4 +1,5 @@
-// Writes docs/reference/*.md from the tables in code; with --check only compares, and exits 1 when a page differs.
+// Generates docs/reference/*.md from the tables in the code. With --check, it writes nothing and exits with 1 if a page
+// is out of date.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { referencePages } from '../../packages/apps/server/dist/reference/pages.js'

@@ -11,7 +11,7 @@ const unwanted = [
   'WebUIOmniboxFullPopup',
   'PreloadTopChromeWebUI',
   'SpareRendererForSitePerProcess',
-  // This list replaces Playwright's own, so the entries that matter here are repeated.
+  // This list replaces Playwright's own list, so it repeats the Playwright entries that the tests need.
   'AvoidUnnecessaryBeforeUnloadCheckSync',
   'DestroyProfileOnBrowserClose',
   'AimEnabled',
@@ -25,7 +25,7 @@ const unwanted = [
   'PaintHolding'
 ]
 
-/** Starts the browser given by CHROMIUM, or the one on the PATH. It can reach only this machine. */
+/** Starts the browser given by CHROMIUM, or the one on the PATH. The browser can reach only this machine. */
 export function launchChromium() {
   const directories = (process.env.PATH ?? '').split(delimiter)
   const executablePath =

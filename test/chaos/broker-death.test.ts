@@ -99,7 +99,7 @@ describe('with min.insync.replicas=2', () => {
     await checkHistory(cluster.layout, topic, load)
   })
 
-  test('with two of three brokers killed, acks=all is rejected and acks=1 works on a live leader; then the cluster recovers', async () => {
+  test('with two of three brokers killed, acks=all is rejected, acks=1 works on a live leader, and the cluster later recovers', async () => {
     load = startLoad(kafka, cluster.layout, topic)
     await until('the load flows', () => load!.acknowledged.size > 300)
     await load.stop()

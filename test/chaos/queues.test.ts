@@ -1,4 +1,4 @@
-// Runs the simulator's queue workers and checks its rules Q1 to Q10 while real leaders and coordinators are killed with
+// Runs the simulator's queue workers and checks rules Q1 to Q10 while real leaders and coordinators are killed with
 // SIGKILL.
 import { CompressionCodec } from '@gregor/protocol'
 import {

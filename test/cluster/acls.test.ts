@@ -43,7 +43,7 @@ test('the commands in docs/operate/security.md have the documented effect', asyn
 })
 
 describe('an ACL', () => {
-  /** Returns the error code that each broker gives a client that requests the topic. */
+  /** Requests the topic from each broker and returns the error codes. */
   const errorsOf = (topic: string) =>
     Promise.all(
       cluster.bootstrap.split(',').map(async (address) => {
@@ -60,7 +60,7 @@ describe('an ACL', () => {
       })
     )
 
-  test('is enforced by all brokers once the command returns, also after a controller change, until it is removed', async () => {
+  test('is enforced by all brokers as soon as the command returns, survives a controller change, and can be removed', async () => {
     await shell('gregor topics create secrets --partitions 3')
     expect(await errorsOf('secrets')).toEqual(['none', 'none', 'none'])
     expect((await shell('gregor acls add alice write --topic secrets')).code).toBe(0)

@@ -124,7 +124,7 @@ afterAll(() => cluster.dispose())
 
 describe('access', () => {
   test.each(operations.map(({ name }) => name))(
-    '%s rejects a user without permissions, or shows no resources',
+    '%s either rejects a user without permissions or shows that user no resources',
     async (name) => {
       const { status, text } = await call(name, inputs[name]!, { user: mallory })
       const isFilteredList = ['topics list', 'groups list', 'transactions list'].includes(name)
@@ -140,7 +140,7 @@ describe('access', () => {
     expect([status, headers['www-authenticate']]).toEqual([401, expect.stringMatching(/^Basic/)])
   })
 
-  test('a request from another site, or one that a form could send, changes nothing', async () => {
+  test('a cross-site request, or one that an HTML form could send, changes nothing', async () => {
     const create = async (headers: Record<string, string>) =>
       (await call('topics create', { topic: 'forged' }, { headers })).status
     expect(await create({ origin: 'http://other.example' })).toBe(403)
@@ -152,7 +152,7 @@ describe('access', () => {
     await run('topics describe', { topic: 'forged' }, 404)
   })
 
-  test("the console's cookie applies only together with the console's header", async () => {
+  test("the console's cookie is accepted only together with the console's header", async () => {
     const headers = { 'x-gregor-console': '1' }
     const login = await http(`${urlOf(cluster)}/console/api/session`, {
       json: { user: 'admin', password: 'secret' },
@@ -185,7 +185,7 @@ describe('operations', () => {
     expect(await call(name, input)).toMatchObject({ status: 400, json: { message: expect.stringContaining(message) } })
   })
 
-  test('topics are created, changed and deleted, and the audit log has their former settings', async () => {
+  test('topics are created, changed and deleted, and the audit log records their previous settings', async () => {
     expect(await run('topics create')).toMatchObject({ topic: { partitions: 2, replicationFactor: 2 }, created: true })
     await run('topics create', {}, 409)
     await run('topics trim')
@@ -200,7 +200,7 @@ describe('operations', () => {
     await until('the changes are logged', () => isLogged(/from 2 to 3 partitions/) && isLogged(/had .*partitions\W+3/))
   })
 
-  test('a rejected request applies none of its parts', async () => {
+  test('a rejected request is not partially applied', async () => {
     await run('acls add', { acls: [acl, { ...acl, deny: true, host: 'myhost' }] }, 400)
     expect(await run('acls list')).toEqual({ authorizer: true, acls: [] })
     const halves = { topic: 'secret-halves' }
@@ -242,7 +242,7 @@ describe('operations', () => {
     await run('users remove', {}, 404)
   })
 
-  test('recovery reports a conflict without a bucket', async () => {
+  test('the recovery operations return 409 if there is no bucket', async () => {
     expect(await run('tier describe')).toEqual({ partitions: [], withoutBucket: [], missing: [] })
     for (const name of ['topics deleted', 'topics undelete', 'restore']) await run(name, {}, 409)
   })

@@ -1,5 +1,5 @@
-// Tests every config that affects how a leader appends a batch: as a topic config, when changed during writes, and as a
-// broker default. The expected values are Apache Kafka's.
+// Tests every config that affects how a leader appends a batch. Each is tested as a topic config, as a change during
+// writes, and as a broker default. The expected values are Apache Kafka's.
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
@@ -102,9 +102,7 @@ async function stored(topic: string, fetchOffset: number): Promise<{ header: Bat
 /** Jest compares long strings much faster than long buffers. */
 const textOf = ({ key, value }: Pick<NewRecord, 'key' | 'value'>): string => `${key?.toString()}=${value?.toString()}`
 
-/**
- * Writes a batch, uncompressed unless `batch` overrides that, and returns the codec and size with which it is stored.
- */
+/** Writes a batch and returns its stored codec and size. The batch is uncompressed unless `batch` sets a codec. */
 async function keptAs(topic: string, records: readonly NewRecord[], batch: Partial<NewBatch> = {}) {
   const { errorCode, baseOffset } = await produce(topic, records, batch)
   expect(errorCode).toBe(ErrorCode.NONE)
@@ -263,7 +261,7 @@ describe('timestamps', () => {
   const hourMs = 3_600_000
 
   /**
-   * Checks that the error identifies a record whose timestamp is `distanceMs` from now, at any position in the batch.
+   * Checks that the error identifies a record whose timestamp is `distanceMs` from now, wherever it is in the batch.
    */
   const checkBound = async (key: string, distanceMs: number): Promise<void> => {
     for (const more of [{}, { 'cleanup.policy': 'compact' }, { 'compression.type': 'gzip' }]) {

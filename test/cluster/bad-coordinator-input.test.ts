@@ -1,5 +1,5 @@
-// Sends invalid requests to the group and transaction coordinators of a real broker. Each must get the protocol's error
-// code and change nothing. Apache Kafka 4.3.1 returns the same responses.
+// Sends invalid requests to the group and transaction coordinators of a real broker. Each request must fail with the
+// protocol's error code and change nothing. Apache Kafka 4.3.1 returns the same responses.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { buildRecordBatch, ErrorCode } from '@gregor/protocol'

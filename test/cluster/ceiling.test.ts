@@ -1,5 +1,4 @@
-// Tests the benchmarks' no-op broker, which stores nothing. The benchmarks use it to measure the limit of the clients
-// themselves.
+// Tests the no-op broker, which stores nothing. The benchmarks use it to measure the clients' own maximum throughput.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,4 +1,5 @@
-// Producer and Consumer against three broker processes, over a socket and from inside a fourth broker that runs in this process.
+// Tests Producer and Consumer against three broker processes. The clients run both over a socket and inside a fourth,
+// in-process broker.
 import { randomBytes } from 'node:crypto'
 import { setTimeout as wait } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
@@ -44,7 +45,7 @@ beforeAll(async () => {
     retryTimeoutMs: 60_000
   }
   contexts.set('socket', socket)
-  // The internal topics are created now, so that only brokers that can be killed become coordinators.
+  // Create the internal topics before broker 4 starts, so that every coordinator is a broker that can be killed.
   await retry(socket, () => socket.cluster.transactionCoordinator('any'))
   await retry(socket, () => socket.cluster.coordinator('any', socket.pause))
   contexts.set('in-broker', { ...(await startEmbedded()).openSession({ timeoutMs: 30_000 }), retryTimeoutMs: 60_000 })
@@ -56,7 +57,7 @@ afterAll(async () => {
   await cluster?.dispose()
 })
 
-/** Starts broker 4, and returns the caller that its HTTP services use to act as the broker. */
+/** Starts broker 4, and returns the `Caller` through which its HTTP services send requests as the broker. */
 async function startEmbedded(): Promise<Caller> {
   const { kafkaPort, rpcPort, adminPort, dataFolder } = cluster.layout.brokers[3]!
   const callers = jest.spyOn(Callers.prototype, 'of')
@@ -80,7 +81,7 @@ async function startEmbedded(): Promise<Caller> {
 describe.each(['socket', 'in-broker'])('the client over the %s transport', (transport) => {
   let topics = 0
 
-  /** Creates a topic with one partition led by broker 4, and one by each other broker. */
+  /** Creates a topic in which each broker, including broker 4, leads one partition. */
   async function setUp() {
     const context = contexts.get(transport)!
     const topic = `${transport}-${topics++}`
@@ -165,7 +166,7 @@ describe.each(['socket', 'in-broker'])('the client over the %s transport', (tran
     }
   })
 
-  test('shows records and offsets to read_committed only after a commit', async () => {
+  test('exposes records and offsets to read_committed consumers only after a commit', async () => {
     const { topic, recordOf, send, transactional, read, committed, everywhere } = await setUp()
     const producer = await transactional()
     await send(producer, 'a')

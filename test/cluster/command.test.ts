@@ -45,7 +45,7 @@ describe('while another broker is running', () => {
   }, 60_000)
   afterAll(() => cluster?.dispose(), 60_000)
 
-  test('rejects a second process on the same directory and reports the owner', async () => {
+  test('rejects a second process on the same directory and reports which process owns it', async () => {
     const file = await propertiesFile({ ...(await combinedNode()), 'log.dirs': cluster.layout.brokers[0]!.dataFolder })
     const { code, stdout } = await gregor('server', file)
     expect(code).toBe(1)

@@ -1,5 +1,5 @@
-// Runs `gregor consume --group` as child processes against three brokers. Checks which member reads what when members
-// join, leave, die or are removed, and when the group coordinator dies.
+// Runs `gregor consume --group` as child processes against three brokers. Checks which member reads which records as
+// members join, leave, die or are removed. Also covers the death of the group coordinator.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -129,7 +129,7 @@ const expected = (to: number): string[] => Array.from({ length: to }, (_, at) =>
 const partitionsOf = (lines: readonly string[]): ReadonlySet<string> =>
   new Set(lines.map((line) => line.split('@')[0]!))
 
-test('members share partitions and read each record once; a leave rebalances immediately, and a restart resumes', async () => {
+test('members share partitions, read each record once, rebalance as soon as one leaves, and resume after a restart', async () => {
   await gregor(['topics', 'create', 'shared', '-p', '4'])
   await produce('shared', 0, 100)
   const first = follow('shared', 'sharing')
@@ -180,7 +180,7 @@ test('a killed member is replaced after its session times out, and a removed mem
     heir,
     /^this member was removed from group fragile-readers: .*; rejoining, so records since its last commit may be delivered again$/
   )
-  // Records that the member fetched before it learned of its removal may be repeated. Committed records are not.
+  // Records that the member fetched before it learned of its removal may be repeated, but committed records may not.
   const distinct = (): string[] => [...new Set(values(heir.lines))].toSorted()
   await until('it has read the rest', () => distinct().length === 100)
   expect(distinct()).toEqual(expected(100))
@@ -188,7 +188,7 @@ test('a killed member is replaced after its session times out, and a removed mem
   expect(await heir.stop()).toBe(0)
 })
 
-test('commits a start position at the end of the log, and rejects choosing a partition together with a group', async () => {
+test('a group commits its start position at the end of the log, and cannot be combined with an explicit partition', async () => {
   await gregor(['topics', 'create', 'late', '-p', '1'])
   await produce('late', 0, 10)
   const atEnd = ['consume', 'late', '-g', 'late-readers', '--from', 'end']

@@ -36,7 +36,7 @@ const folderOf = (id: number): string => directories[id - 1]!
 const logOf = (id: number, directory = `${topic}-0`): string =>
   join(folderOf(id), directory, '00000000000000000000.log')
 
-/** Durable records may exist only in the journal for a while. */
+/** For a while, durable records may exist only in the journal. */
 async function isWhole(id: number): Promise<boolean> {
   return [...batchesOf(await readFile(logOf(id)))].length === records
 }
@@ -94,7 +94,7 @@ describe('a flipped bit', () => {
     await allInSync()
   }, 120_000)
 
-  test('in the last batch before a kill is detected at startup', async () => {
+  test('in the last batch written before a kill is detected at startup', async () => {
     const id = (cluster.leaderOf(topic).id % 3) + 1
     await cluster.broker(id).kill()
     await dropJournal(id)

@@ -57,7 +57,7 @@ test("deleting all records permanently frees the topic's disk space on every bro
   await produce(...Array.from({ length: 50 }, () => value))
   await until('all have it', async () => (await bytesOnDisk()).every((bytes) => bytes > 50 * value.length))
   await withAdmin(kafka, async (admin) => {
-    // kafkajs deletes records only after it has fetched the topic's offsets.
+    // kafkajs can delete records only after it has fetched the topic's offsets.
     await admin.fetchTopicOffsets(topic)
     await admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: '-1' }] })
   })

@@ -1,4 +1,4 @@
-// A failed startup must not change the log directories, whatever the cause. They are compared byte for byte.
+// A failed startup must not change the log directories, whatever the cause. The tests compare them byte for byte.
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises'
 import { spawnSync } from 'node:child_process'
 import { createServer } from 'node:net'

@@ -1,4 +1,4 @@
-// Makes common setup mistakes with real processes, and checks that the log explains each one in a sentence.
+// Makes common setup mistakes with real processes, and checks that the log explains each mistake in one sentence.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
@@ -173,14 +173,14 @@ describe('with a running broker', () => {
     )
   })
 
-  test('disconnects a Kafka client from the admin port and logs the correct port', async () => {
+  test('a Kafka client on the admin port is disconnected, and the log names the correct port', async () => {
     const { adminPort } = cluster.layout.brokers[0]!
     const { code } = await run(bin, ['brokers', '--bootstrap', `127.0.0.1:${adminPort}`], { timeoutMs: 30_000 })
     expect(code).toBe(1)
     await said(new RegExp(`Kafka client connected to the admin port ${adminPort}`))
   })
 
-  test('disconnects a Kafka client from the inter-node port and logs the correct port', async () => {
+  test('a Kafka client on the inter-node port is disconnected, and the log names the correct port', async () => {
     const { rpcPort } = cluster.layout.brokers[0]!
     const { code } = await run(bin, ['brokers', '--bootstrap', `127.0.0.1:${rpcPort}`], { timeoutMs: 30_000 })
     expect(code).toBe(1)
@@ -191,14 +191,14 @@ describe('with a running broker', () => {
     })
   })
 
-  test('points a browser on the Kafka port to the metrics URL', async () => {
+  test('a browser on the Kafka port is pointed to the metrics URL', async () => {
     const { kafkaPort, adminPort } = cluster.layout.brokers[0]!
     const response = await fetch(`http://127.0.0.1:${kafkaPort}/`)
     expect(response.status).toBe(400)
     expect(await response.text()).toContain(`http://127.0.0.1:${adminPort}/metrics`)
   })
 
-  test('sends a TLS alert to a TLS client and logs which setting to change', async () => {
+  test('a TLS client gets a TLS alert, and the log names the setting to change', async () => {
     const socket = connect(cluster.layout.brokers[0]!.kafkaPort, '127.0.0.1')
     socket.write(Buffer.from('16030100c8010000c403', 'hex'))
     const [response] = (await once(socket, 'data')) as [Buffer]

@@ -33,7 +33,7 @@ async function get<Body>(path: string): Promise<Body> {
   return (await response.json()) as Body
 }
 
-/** Leaves out the detail, because a connection error names the transport that was used. */
+/** Omits the detail text, because a connection error names the transport that was used. */
 const comparable = (findings: readonly HealthFinding[]) =>
   findings
     .filter(({ condition }) => condition !== 'not-checked')
@@ -73,7 +73,7 @@ test('a healthy cluster passes every check in doctor and in the console', async 
   await until('doctor has completed every check', async () => incomplete(await expectAgreement([])).length === 0)
 })
 
-test('the admin API completes every check, and has the fields of `gregor doctor --json`', async () => {
+test('the admin API completes every check and returns the same fields as `gregor doctor --json`', async () => {
   const report = await until('every check is complete', async () => {
     const body = await get<{ checks: Check[] }>('/admin/v1/health')
     return incomplete(body.checks).length === 0 ? body : undefined
@@ -82,21 +82,21 @@ test('the admin API completes every check, and has the fields of `gregor doctor 
   expect(report).toMatchObject({ clusterId: expect.any(String), healthy: true, brokers })
 })
 
-test('both remark on partitions without a spare replica', async () => {
+test('doctor and the console point out partitions without a spare replica', async () => {
   await gregor('topics create single --partitions 3 --replication-factor 1')
   await gregor('topics create strict --partitions 1 --replication-factor 3 -c min.insync.replicas=3')
   const ids = findingsOf({ checks: await expectAgreement([]) }).map(({ id }) => id)
   expect(ids).toEqual(expect.arrayContaining(['single-replica', 'no-spare-replica']))
 })
 
-test('both report a queue whose dead-letter topic was deleted', async () => {
+test('doctor and the console report a queue whose dead-letter topic was deleted', async () => {
   await gregor('queue setup jobs')
   await gregor('topics delete dlq.jobs')
   await expectAgreement(['dead-letters-misconfigured jobs 0'])
   await gregor('groups delete jobs')
 }, 120_000)
 
-test('neither names a topic or a queue that the user may not describe', async () => {
+test('doctor and the console do not name topics or queues that the user may not describe', async () => {
   await gregor('topics create secret --partitions 1 --replication-factor 1')
   await gregor('queue setup hidden')
   await gregor('topics delete dlq.hidden')
@@ -108,14 +108,14 @@ test('neither names a topic or a queue that the user may not describe', async ()
   expect(JSON.stringify(await get('/console/api/overview'))).not.toMatch(/secret|hidden/)
 }, 120_000)
 
-test('both report a dead broker and its effects, and recover when it returns', async () => {
+test('doctor and the console report a dead broker and its impact until the broker returns', async () => {
   await killBroker(cluster, 3)
   await expectAgreement(['broker-down 3', 'offline-partitions', 'quorum-at-risk', 'under-min-isr', 'under-replicated'])
   await cluster.start(3)
   await expectAgreement([])
 }, 180_000)
 
-test('both report the loss of the quorum, and do not trust the state of the partitions', async () => {
+test('doctor and the console report a lost quorum and treat partition state as unreliable', async () => {
   await Promise.all([killBroker(cluster, 2), killBroker(cluster, 3)])
   const checks = await expectAgreement(['broker-down 2', 'broker-down 3', 'no-active-controller'])
   expect(incomplete(checks)).toContain('partitions')

@@ -111,7 +111,7 @@ async function addAcl(user: string, permission: Parameters<typeof aclFor>[0], ho
   return (await admin.request(CreateAclsApi, { creations: [creation] })).results[0]!.errorCode
 }
 
-test('ACLs for address ranges apply to HTTP clients, also at a leader on another broker', async () => {
+test('ACLs for address ranges apply to HTTP clients, even if another broker is the leader', async () => {
   const carol = await byToken({ sub: 'carol' })
   expect(await addAcl('carol', topic.write, '127.9.0.0/16', AclPermission.deny)).toBe(ErrorCode.NONE)
   await addAcl('carol', topic.write, '127.0.0.0/8', AclPermission.allow)
@@ -155,7 +155,7 @@ test('removing a user ends that user’s Kafka connections and HTTP streams at e
   expect(await write(login)).toBe(401)
 })
 
-test('a client certificate has the permissions of its user, over HTTPS on the same port', async () => {
+test('an HTTPS client on the same port gets the permissions of the user in its certificate', async () => {
   expect([await write(byCertificate('alice')), await write(byCertificate('bob'))]).toEqual([200, 403])
   await expect(write({ tls: { ca } })).rejects.toThrow()
 })
@@ -179,7 +179,7 @@ test("the leader's quota applies across HTTP requests", async () => {
   expect(performance.now() - startMs).toBeGreaterThan(1000)
 })
 
-test('schema.registry.port, rest.port: they serve the same routes under the same rules', async () => {
+test('schema.registry.port, rest.port: both ports serve the same routes under the same rules', async () => {
   for (const port of ports.slice(3)) {
     const url = `http://127.0.0.1:${port}/topics`
     expect((await http(url)).status).toBe(401)

@@ -11,7 +11,7 @@ import { until } from '../support/until.ts'
 
 const gregor = join(repository, 'node_modules/.bin/gregor')
 
-/** What `controller.properties`, `broker.properties` and `server.properties` have in common. */
+/** The settings shared by `controller.properties`, `broker.properties` and `server.properties`. */
 const common = `num.network.threads=3
 num.io.threads=8
 socket.send.buffer.bytes=102400

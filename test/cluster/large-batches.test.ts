@@ -134,7 +134,7 @@ test('max.message.bytes, socket.request.max.bytes: a 70 MiB batch is replicated,
     return now.leaderId > 0 && now.leaderId !== leaderId ? now.leaderId : undefined
   })
   const client = await dial(next)
-  // A consumer gets one complete batch even if its fetch limit is smaller.
+  // A consumer gets one complete batch even if the batch exceeds its fetch limit.
   const wish = { partition: 0, fetchOffset: 1, partitionMaxBytes: 1000 }
   const topics = [{ topic: 'large', topicId: ZERO_TOPIC_ID, partitions: [wish] }]
   const response = await client.request(FetchApi, 12, { maxWaitMs: 500, minBytes: 1, maxBytes: 1000, topics })

@@ -1,5 +1,5 @@
-// Runs a broker with every time setting at its maximum, which operators often use to mean "never". Node shortens an
-// overlong timer to 1 ms and prints a warning on stderr.
+// Runs a broker with every time setting at its maximum, which operators often use to mean "never". If a timer's delay
+// is too large, Node sets it to 1 ms and prints a warning on stderr.
 import { setTimeout as pause } from 'node:timers/promises'
 import { allBrokerKeys, topicKeys } from '@gregor/config'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'

@@ -23,7 +23,7 @@ import { type RawClient, rawClient } from '../support/raw-client.ts'
 import { until } from '../support/until.ts'
 
 const mebibyte = 1024 * 1024
-/** This leaves 32 MiB each for requests and responses, half of what this test could make them use. */
+/** This leaves 32 MiB each for requests and responses. Without a limit, this test could use twice that. */
 const memoryBytesMax = 256 * mebibyte
 
 const topic = 'flood'
@@ -214,8 +214,8 @@ test('memory stays bounded, small requests are served, and no acknowledged recor
 
   await beats.stop()
   expect(beats.answered).toBeGreaterThan(20)
-  // A delay below the 10 s session timeout removes no consumer from its group. Most of the delay comes from the test's
-  // own work.
+  // A delay below the 10 s session timeout would not remove a consumer from its group. Most of the delay comes from the
+  // test's own work.
   expect(beats.longestMs).toBeLessThan(10_000)
   // The allocator retains some freed memory.
   for (const id of [1, 2, 3]) expect(await memoryPeak(id)).toBeLessThan(memoryBytesMax * 1.2)

@@ -1,4 +1,4 @@
-// After its first start, a migrated node checks that the cluster serves what Kafka's files held.
+// After its first start, a migrated node checks that the cluster serves everything that was in Kafka's files.
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -93,13 +93,13 @@ test(
 test(
   'fails and names each group, member, transaction, ACL and log that is not served',
   async () => {
-    // A lost ACL, and keys that are looked up in the wrong partition because the internal topics have 51.
+    // Drop an ACL. Also give the internal topics 51 partitions, so that keys are looked up in the wrong partition.
     await changeMetadata((record) => {
       if (record.type === 'acl') return []
       const isLast = record.type === 'partition' && record.partition === 49
       return isLast ? [record, { ...record, partition: PartitionIndex(50) }] : [record]
     })
-    // A member whose record is skipped, and a log that was longer in Kafka.
+    // Make one member's record unreadable, and make the inventory claim that a log was longer in Kafka.
     const skipped = modern.find((group) => !isMisplaced(group))!
     const segment = internal.segmentOf(built(), { topic: internal.OFFSETS, owner: skipped })
     const bytes = await readFile(segment)

@@ -97,7 +97,7 @@ test('writes a MirrorMaker config for the two clusters and never overwrites it',
   expect(await readFile(output, 'utf8')).toBe(`${text}tasks.max=4\n`)
 })
 
-test('reports caught up only when no partition, record, offset or open transaction remains', async () => {
+test('reports that the mirror has caught up only when no partition, record, offset or open transaction is outstanding', async () => {
   const [source, target] = [await producerAt(kafka, { transactionalId: 't' }), await producerAt(gregor)]
   const key = JSON.stringify(['MirrorSourceConnector', { cluster: 'kafka', partition: 0, topic: 'orders' }])
   const copiedUpTo = (offset: number) =>

@@ -75,7 +75,7 @@ beforeAll(async () => {
   ]
   const late = [...early, kafka.partitionChange('t', { isr: [3], leader: 3 }), kafka.removeTopic('gone')]
   await writeHost('1', 1, { metadata: early })
-  // This node's log must be truncated within a segment that it shares with Kafka.
+  // This node's log must be truncated in the middle of a segment file that Gregor shares with Kafka.
   await writeHost('2', 2, { metadata: late, logs: { t: { segments: [['a', 'b'], ['c', 'lost'], ['lost']] } } })
   const logs = { t: { segments: [['a', 'b'], ['c']], recoveryPoint: 2 }, gone: { segments: [['x']] } }
   await writeHost('3', 3, { metadata: early, logs, ended: 'killed' })
@@ -92,7 +92,7 @@ describe('gregor migrate', () => {
   let first: Program
   let second: Program
 
-  test('is suggested by a node that is started on a Kafka directory', async () => {
+  test('is suggested when a node is started on a Kafka directory', async () => {
     expect(await failedStart('1')).toContain('run `gregor migrate --from FILE`')
   })
 
@@ -135,7 +135,7 @@ describe('gregor migrate', () => {
     expect(await failedStart('empty')).toContain('the directories of broker 3 were not')
   })
 
-  test("the missing broker rejoins with its own directory, and the follower is truncated to match without changing Kafka's files", async () => {
+  test("the missing broker rejoins with its own directory, and the follower's log is truncated without changing Kafka's files", async () => {
     await migrate('3')
     await says('serving clients', start('3'))
     const segment = join(directory, '2', 'data-gregor', 't-0', '00000000000000000002.log')

@@ -24,8 +24,8 @@ afterEach(async () => {
 }, 240_000)
 
 /**
- * Commits offsets for 100 groups and runs transactions for 12 producers. Before each step it checks that the previous
- * step persisted.
+ * Commits offsets for 100 groups and runs transactions for 12 producers. Before each step, it checks that the previous
+ * step was persisted.
  */
 class CoordinatorLoad {
   readonly committedValues: string[] = []
@@ -130,7 +130,7 @@ mixing(
     const controller = await activeController(cluster.layout)
     const [first, second] = [1, 2, 3].filter((id) => id !== controller) as [number, number]
     await replace(first, undefined)
-    // __share_group_state does not exist before this, and both versions lead partitions of it.
+    // This creates __share_group_state, and brokers of both versions lead some of its partitions.
     const shareGroups = names('workers', 20)
     for (const group of shareGroups) await client.setShareOffsets(group, { 0: 3, 1: 4 })
     await coordinatorLoad.round()

@@ -45,7 +45,7 @@ async function failure(args: readonly string[], input?: string): Promise<{ code:
 
 /** These tests run first, because later topics have a replica on every broker. */
 describe('draining a broker', () => {
-  test('moves its replicas away, and it receives replicas again after undrain', async () => {
+  test('moves its replicas away, and undraining it lets it receive replicas again', async () => {
     await json(['topics', 'create', 'pairs', '-p', '3', '-r', '2'])
     await json(['produce', 'pairs'], { input: 'a\nb\nc\n' })
     expect(await json(['brokers', 'drain', '3', '--dry-run'])).toMatchObject({ state: 'not draining', stuck: [] })
@@ -149,7 +149,7 @@ describe('topics and configs', () => {
 })
 
 describe('brokers and quorum', () => {
-  test('lists each broker with its address, and exactly one as controller and quorum leader', async () => {
+  test('each broker is listed with its address, and exactly one is the controller and quorum leader', async () => {
     interface Brokers {
       readonly controller: number
       readonly brokers: { id: number; port: number; controller: boolean; reachable: boolean; fenced: boolean }[]
@@ -258,7 +258,7 @@ describe('records and groups', () => {
     }
   })
 
-  test("dumps a broker's segment file", async () => {
+  test("a broker's segment file can be dumped", async () => {
     const file = join(cluster.layout.brokers[0]!.dataFolder, 'orders-0', '00000000000000000000.log')
     const { batches } = await json<{ batches: { count: number; compression: string; crcValid: boolean }[] }>([
       'log',
@@ -285,9 +285,9 @@ describe('records and groups', () => {
   })
 })
 
-describe('errors take one line and suggest the next step', () => {
+describe('errors fit on one line and suggest the next step', () => {
   test.each(['--bootstrap', '--bootstrap-server'])(
-    'nothing listens at %s, which overrides the environment variable',
+    'nothing listens at %s, an address that overrides the environment variable',
     async (option) => {
       const [port] = await freePorts(1)
       expect(await failure(['topics', 'list', option, `127.0.0.1:${port}`])).toEqual({

@@ -1,4 +1,4 @@
-// Tests operating one `gregor server` that runs several brokers, while clients write.
+// Tests the operation of one `gregor server` that runs several brokers, while clients write.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { Agent } from 'node:http'
 import { tmpdir } from 'node:os'
@@ -73,7 +73,7 @@ async function starts(): Promise<Record<string, string>> {
 const pidOf = async (id: number): Promise<number> =>
   Number((await run('pgrep', ['-f', '--', `${file} --of-host ${id}`])).stdout)
 
-test('a connection that writes a record is handed to a broker, and still gets the metrics of all brokers', async () => {
+test('a connection is handed to a broker when it writes a record, but still gets the metrics of all brokers', async () => {
   await withAdmin(kafkaClient(bootstrap), (admin) => admin.createTopics({ topics: [{ topic: 'large' }] }))
   const agent = new Agent({ keepAlive: true, maxSockets: 1 })
   const url = `http://127.0.0.1:${adminPort}`

@@ -57,7 +57,7 @@ const environmentOf = (user: string) => ({
   GREGOR_BOOTSTRAP: cluster.bootstrap,
   GREGOR_COMMAND_CONFIG: inDirectory(user)
 })
-/** `script` is the command of a worker. */
+/** `script` is the command that a worker runs for each job. */
 const argumentsOf = (line: string, script?: string): string[] => [
   ...line.split(' '),
   ...(script === undefined ? [] : ['--', 'sh', '-c', script])
@@ -135,7 +135,7 @@ describe('a queue with retries and dead letters', () => {
     expect(await gregor('why jobs-1@2')).toContain('it is a dead letter')
   })
 
-  test('redrives each dead letter once, using its copy if the original record was deleted', async () => {
+  test('redrives each dead letter once, using the copy in the dead letter if the original record was deleted', async () => {
     await gregor('topics trim jobs --partition 1 --before 3')
     expect(await json('queue redrive jobs')).toMatchObject({
       executed: false,
@@ -157,7 +157,7 @@ describe('a queue with retries and dead letters', () => {
     expect(await gregor('queue work jobs -n 1', 'cat')).toBe('fails')
   })
 
-  test('redrives a job with two dead letters once, and also a different job that failed at the same offset', async () => {
+  test('redrives a job only once if it has two dead letters, but does not skip a different job that failed at the same offset', async () => {
     await gregor('queue setup remade')
     const origin = ['group=remade', 'topic=remade', 'partition=0', 'offset=0'].map((one) => `-H __dlq.errors.${one}`)
     await gregor(`queue send dlq.remade old old new ${origin.join(' ')}`)
@@ -207,12 +207,13 @@ test('a worker takes urgent jobs first, whichever brokers lead their partitions'
   ] as const)
     await gregor(`queue send ${topic} ${`${topic} `.repeat(20)}-p ${partition}`)
   const jobs = sortedLines(await gregor('queue work urgent,normal --group ranked -n 18', 'cat; echo'))
-  // One in ten is a normal job, and so are the first ones if the urgent partition loads slowly. Without priority, six or more are.
+  // One in ten jobs is normal, as are the first jobs if the urgent partition loads slowly. Without priorities, at least
+  // six would be normal.
   expect(jobs.filter((job) => job === 'normal').length).toBeLessThan(6)
   expect(jobs).toContain('normal')
 })
 
-test('a command that fails to start uses no delivery attempt, and one that hangs uses one', async () => {
+test('a command that fails to start does not use up a delivery attempt, but a command that hangs does', async () => {
   await gregor('topics create plain')
   await gregor('queue send plain job')
   expect(await attempt('queue work plain -- no-such-program')).toMatchObject({ code: 1 })

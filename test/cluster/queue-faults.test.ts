@@ -108,7 +108,7 @@ describe('ordering by key', () => {
 
 describe('redrive', () => {
   /**
-   * Writes dead letters as a broker would for the jobs at these offsets. A null value produces a dead letter without a
+   * Writes dead letters for the jobs at these offsets, as a broker would. A null value produces a dead letter without a
    * copy of the job.
    */
   const bury = (queue: string, values: readonly (string | null)[]): Promise<void> =>
@@ -124,7 +124,7 @@ describe('redrive', () => {
     )
   const endOf = async (topic: string): Promise<number> => Number((await queues.admin.fetchTopicOffsets(topic))[0]!.high)
 
-  test('compresses a large job, and keeps a job that the topic rejects for a later run', async () => {
+  test('compresses a large job, and keeps a job for a later run if the topic rejects it', async () => {
     await gregor('queue setup large')
     const noise = Array.from({ length: 3000 }, (_, index) => Math.sin(index).toString(36)).join('')
     const jobs = ['before', '{"a":1}'.repeat(1_500_000), noise, 'behind']
@@ -194,7 +194,7 @@ test("`queue send` rejects a delay that exceeds the topic's retention", async ()
   await gregor('queue send later job --delay 6d')
 })
 
-test('`queue redrive` keeps a future deliver-at within the retention, and reports one that it drops', async () => {
+test('`queue redrive` keeps a deliver-at that is within the retention, and drops and reports one that is beyond it', async () => {
   await gregor('queue setup postponed')
   // The expiry header is invalid, so each job is dead-lettered immediately.
   for (const days of [6, 30]) {

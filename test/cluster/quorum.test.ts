@@ -1,4 +1,4 @@
-// Tests voters that lose their disks, join and leave, using the same requests as Kafka's tools.
+// Tests voters that join, leave or lose their disks, using the same requests as Kafka's tools.
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Api, ErrorCode } from '@gregor/protocol'

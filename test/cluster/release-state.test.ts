@@ -1,4 +1,4 @@
-// The state of coordinators, schemas and users survives the upgrade from each release, at default settings.
+// The state of coordinators, schemas and users must survive an upgrade from each release, with default settings.
 import { pbkdf2Sync } from 'node:crypto'
 import { AlterUserScramCredentialsApi } from '@gregor/protocol/messages/alter-user-scram-credentials'
 import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'
@@ -54,7 +54,7 @@ async function useCoordinators(client: CoordinatorClient): Promise<Producer[]> {
   return producers
 }
 
-/** Commits every second transaction and aborts the others. */
+/** Commits every other transaction and aborts the rest. */
 async function checkCoordinators(client: CoordinatorClient, producers: readonly Producer[]): Promise<void> {
   const commits = (index: number): boolean => index < producers.length && index % 2 === 0
   for (const [index, producer] of producers.entries()) {

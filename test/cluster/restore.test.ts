@@ -51,7 +51,7 @@ test('a broker that starts with an empty directory copies all data from the othe
   await cluster.start(2)
   await cluster.ready(60_000)
   await wholeAgain(cluster)
-  // Records that are only in the journal reach the segment files by the time the broker has stopped.
+  // Records that are only in the journal are written to the segment files during shutdown.
   await stop(cluster, 2)
   const { dataFolder } = cluster.layout.brokers[1]!
   const files = (await readdir(dataFolder, { recursive: true })).filter((path) => /^kept-.*\.log$/.test(path))

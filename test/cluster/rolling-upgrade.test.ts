@@ -79,7 +79,7 @@ upgrading(
     load = startLoad(kafka, cluster.layout, topic)
 
     // The first two brokers registered with an old controller, which did not record their supported features. The next
-    // controller learns them.
+    // controller records those features.
     for (const id of await inOrder()) {
       await restart(id, undefined)
       await inSync()

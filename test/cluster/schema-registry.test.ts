@@ -118,7 +118,7 @@ test("another registry's topic is read-only while that registry runs, and is tak
   })
 })
 
-test('every broker accepts records with a schema id from its registration until its permanent deletion', async () => {
+test("every broker accepts records with a schema id from the schema's registration until its permanent deletion", async () => {
   const configEntries = [{ name: 'confluent.value.schema.validation', value: 'true' }]
   await admin.createTopics({ topics: [{ topic: 'typed', numPartitions: 3, configEntries }], timeout: 30_000 })
   const send = (partition: number, id: number) =>

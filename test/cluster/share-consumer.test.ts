@@ -120,7 +120,7 @@ test('an expired lock does not fail other records in the same acknowledgement', 
   expect(await accept(consumer, [...expired, ...fresh])).toEqual(['lost', 'done', 'done'])
 })
 
-test("an acknowledgement without a response fails, and the connection's other locks are lost", async () => {
+test("an acknowledgement that gets no response fails, and the connection's other locks are lost", async () => {
   const consumer = await queue('cut', { jobs: 2 })
   const [one, other] = await take(consumer, 2)
   cluster.disconnectNext('ShareAcknowledge')
@@ -145,7 +145,7 @@ test('stops on a non-retriable error', async () => {
   await expect(take(consumer, 1)).rejects.toThrow('GROUP_AUTHORIZATION_FAILED')
 })
 
-test('is rejected while share groups are disabled, until `gregor queue enable` is run', async () => {
+test('is rejected while share groups are disabled, and works after `gregor queue enable`', async () => {
   const featureUpdates = [{ feature: 'share.version', maxVersionLevel: 0, allowDowngrade: false, upgradeType: 2 }]
   expect(await (await session.cluster.any()).request(UpdateFeaturesApi, { featureUpdates })).toMatchObject({
     errorCode: 0

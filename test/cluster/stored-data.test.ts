@@ -1,5 +1,5 @@
-// Data stored by every released version must open completely with this version. `STORE=first npm test -- cluster
-// stored-data` regenerates a release's archive. release-state.test.ts covers hundreds of groups at default settings.
+// This version must be able to open all data stored by any released version. `STORE=first npm test -- cluster
+// stored-data` regenerates a release's archive. release-state.test.ts covers hundreds of groups with default settings.
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ZERO_TOPIC_ID } from '@gregor/base'
@@ -28,7 +28,7 @@ afterEach(async () => {
   cluster = undefined
 }, 60_000)
 
-/** Each record gets its own segment, including the segment's auxiliary files. */
+/** Each record gets its own segment, complete with auxiliary files. */
 const configs = { 'cleanup.policy': 'compact', 'segment.ms': '1', 'max.message.bytes': '123456' }
 const group = 'readers'
 /** A group that uses the KIP-848 protocol. */

@@ -61,7 +61,7 @@ describe('a cluster with TLS', () => {
     }
   })
 
-  test('causes a command with incomplete TLS settings to report what is missing', async () => {
+  test('a command with incomplete TLS settings reports what is missing', async () => {
     expect((await gregor(['brokers'])).stderr).toMatch(/use --command-config to set up TLS/)
     const anonymous = await gregor(['brokers'], { config: `${clientConfig}.anonymous` })
     expect(anonymous.stderr).toMatch(/ssl\.keystore\.location/)
@@ -72,7 +72,7 @@ describe('a cluster with TLS', () => {
     )
   }, 120_000)
 
-  test('rotates certificates without failing any send, and new connections use them', async () => {
+  test('rotates certificates without failing any send, and new connections use the new certificates', async () => {
     const identity = readFileSync(alice.file, 'utf8')
     const ca = readFileSync(authority.file, 'utf8')
     const kafka = new Kafka({

@@ -23,7 +23,7 @@ async function create(...topics: ReturnType<typeof topicOn>[]): Promise<void> {
   await withAdmin(kafkaClient(cluster.bootstrap), (admin) => admin.createTopics({ topics, timeout: 30_000 }))
 }
 
-/** Creates a topic on broker 1 that is throttled so heavily that no other broker finishes copying it. */
+/** Creates a topic on broker 1, with a throttle so low that no other broker can finish copying the topic. */
 async function createThrottled(topic: string): Promise<void> {
   await create({
     ...topicOn(topic, [1]),

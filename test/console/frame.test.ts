@@ -51,7 +51,7 @@ test('login redirects to the requested page, where a read-only console disables 
   await page.getByRole('heading', { name: 'Log in' }).waitFor()
 })
 
-test('a user without permissions sees which one is missing, and no healthy status', async () => {
+test('a user without permissions sees which permission is missing, and is not shown a healthy status', async () => {
   const page = await openAs('guest')
   await page.getByText('No problems found, but some checks are incomplete').waitFor()
   await page.getByRole('link', { name: /Disks: not checked Missing permission: Describe/ }).waitFor()
@@ -93,7 +93,7 @@ test('theme and keyboard shortcut settings persist, and small screens get a menu
   await page.getByRole('heading', { name: 'No such page' }).waitFor()
 })
 
-test('a page reports a hung or dead broker, hides stale healthy status, and recovers automatically', async () => {
+test('a page reports a hung or dead broker, hides the outdated healthy status, and recovers automatically', async () => {
   const page = await openAs('admin')
   const healthy = page.getByText('The cluster is healthy')
   const notice = page.getByText('Broker 1 has not responded since')

@@ -95,7 +95,7 @@ test('lists more groups than fit in one request, each with its lag in records an
   expect(ids.map((id) => lags.get(id))).toEqual(ids.map((_, index) => [10 - (index % 10), 10 - (index % 10)]))
 })
 
-test('counts records that were deleted unread, and measures time lag from the oldest remaining record', async () => {
+test('counts records that were deleted before being read, and measures time lag from the oldest remaining record', async () => {
   await withAdmin(kafkaClient(cluster.bootstrap), async (admin) => {
     await admin.fetchTopicOffsets('orders')
     await admin.deleteTopicRecords({ topic: 'orders', partitions: [{ partition: 1, offset: '3' }] })
@@ -133,7 +133,7 @@ test("decodes and copies records using the schema context that contains the topi
   expect(json).toMatchObject({ moves: [{ next: { key: '"ada"' } }] })
 })
 
-test('previous offsets, including absent ones, survive the loss of the broker that reset them', async () => {
+test("a group's offsets from before a reset, including unset ones, survive the loss of the broker that did the reset", async () => {
   await orders.commit('survivor', [5])
   const forth = await ask('group/preview?id=survivor', { json: { to: 'latest', topic: 'orders' } })
   await ask('group/offsets?id=survivor', { json: forth.json })

@@ -136,7 +136,7 @@ test('resets one partition of a classic group as soon as its consumer has stoppe
   expect(await orders.offsets('search')).toEqual([10, 0])
 })
 
-test('deletes a group whose name contains markup, and restores it in a later visit', async () => {
+test('deletes a group whose name contains markup, and restores it on a later visit', async () => {
   const page = await browser.open(consoleUrl(cluster, '/groups'))
   const dialog = page.getByRole('dialog')
   await follow(page, hostileNameShown)

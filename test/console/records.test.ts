@@ -67,7 +67,7 @@ afterAll(async () => {
 })
 
 describe('reading', () => {
-  test('by keyboard: filters, opens a record and goes to the next page', async () => {
+  test('filters records, opens one and goes to the next page, using only the keyboard', async () => {
     const page = await open('orders?show=10')
     await seeColumn(page, 'Key', orders(13, 12, 11, 10, 9, 8, 7, 6, 5, 4))
     await press(page, 'Older records')
@@ -104,7 +104,7 @@ describe('reading', () => {
     await seeColumn(page, 'Offset', ['1', '2'])
   })
 
-  test('pauses a search at its scan budget, keeps the matches, and can continue', async () => {
+  test('pauses a search when its scan budget is used up, keeps the matches, and can continue', async () => {
     for (const key of ['needle', 'hay', 'hay', 'needle'])
       await send('large', [{ key, value: Buffer.alloc(1_100_000, 'x') }])
     const page = await open('large?search=needle&look=1')
@@ -131,7 +131,7 @@ describe('reading', () => {
     await seeColumn(page, 'Value', ['plain', 'aborted'])
   })
 
-  test('shows records that contain markup as exact text, and truncates a huge record', async () => {
+  test('shows markup in records as literal text, and truncates a huge record', async () => {
     const huge = Buffer.alloc(20_000_000, 'x')
     await send('hostile', [
       { key: markup, value: '{"n":9007199254740993,"n":1.10}', headers: { [markup]: '<script>alert(1)</script>' } },
@@ -162,7 +162,7 @@ describe('reading', () => {
 })
 
 describe('writing', () => {
-  test('by keyboard: writes a record, and a tombstone from its copy', async () => {
+  test('writes a record, then copies it to write a tombstone, using only the keyboard', async () => {
     const page = await open('notes')
     const dialog = page.getByRole('dialog')
     await sees(page, 'No records yet')
@@ -205,7 +205,7 @@ describe('writing', () => {
     await seeColumn(page, 'Format', ['Protobuf', 'Avro'])
   })
 
-  test('by keyboard: resends dead letters byte for byte, oldest first', async () => {
+  test('resends dead letters byte for byte and oldest first, using only the keyboard', async () => {
     await send('mail.dlq', [
       { value: Buffer.from([255, 0]), headers: { why: 'late' } },
       { value: null },

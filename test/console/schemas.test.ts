@@ -72,7 +72,7 @@ test("changes and reverts a compatibility level without affecting the subject's 
   await sees(page, 'BACKWARD default')
 })
 
-test('keeps referenced schemas, soft-deletes others, and purges only after the name is typed', async () => {
+test('keeps referenced schemas, soft-deletes unreferenced ones, and purges only after the user types the name', async () => {
   const money = { schemaType: 'PROTOBUF', schema: 'syntax = "proto3"; message Money { int64 cents = 1; }' }
   await registry(`/subjects/${encodeURIComponent(hostileName)}/versions`, { json: money })
   const page = await browser.open(consoleUrl(cluster, '/schemas'))

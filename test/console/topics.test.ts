@@ -68,7 +68,7 @@ beforeAll(async () => {
 afterAll(() => cluster.dispose())
 
 describe('topics', () => {
-  test('by keyboard: finds a topic with its statistics, and reads it from both brokers', async () => {
+  test('finds a topic with its statistics and reads it from both brokers, using only the keyboard', async () => {
     const page = await open('/topics')
     await seeColumn(page, 'Groups', [markup, 'none', 'none', 'none'])
     await checkPage(page, 'topics')
@@ -79,7 +79,7 @@ describe('topics', () => {
     await seeColumn(page, 'Partition', ['0', '0', '0', '1', '2'])
   })
 
-  test('by keyboard: creates, grows, empties and deletes a topic', async () => {
+  test('creates, grows, empties and deletes a topic, using only the keyboard', async () => {
     const page = await open('/topics')
     await press(page, 'Create topic')
     await enter(page, 'Name', 'orders')
@@ -116,7 +116,7 @@ describe('topics', () => {
 })
 
 describe('configs', () => {
-  test('by keyboard: previews a change, leaves other keys alone, undoes it, and resets to the default', async () => {
+  test('previews a change to one key, undoes the change and resets the key to its default, using only the keyboard', async () => {
     const page = await open('/topics/orders/configs?search=retention.&set=true')
     const dialog = page.getByRole('dialog')
     const seeRetention = (ms: string) => seeColumn(page, 'Value', ['9007199254740993 Default: -1 (no limit)', ms])
@@ -147,7 +147,7 @@ describe('configs', () => {
   test.each([
     ['topic/stock', 'segment.ms'],
     ['broker/1', 'log.roll.ms']
-  ])('of %s do not overwrite a concurrent change by another user', async (owner, key) => {
+  ])("a change to %s does not overwrite another user's concurrent change", async (owner, key) => {
     const change = (from: string | null, to: string | null) => ask('PATCH', `configs/${owner}`, { key, from, to })
     expect((await change(null, ' 600000')).json).toEqual({ undo: { key, from: ' 600000', to: null } })
     expect(await change(null, '700000')).toMatchObject({
@@ -158,7 +158,7 @@ describe('configs', () => {
   })
 })
 
-test('the partitions tab shows which replica is missing and why, and the records tab shows what it omits', async () => {
+test('the partitions tab shows which replica is missing and why, and the records tab says what it omits', async () => {
   await killBroker(cluster, 2)
   await until('broker 2 is fenced', async () => (await ask('GET', 'topics/stock/partitions')).text.includes('is down'))
   const page = await open('/topics/stock/partitions')
@@ -175,7 +175,7 @@ test('the partitions tab shows which replica is missing and why, and the records
   await ask('DELETE', '/admin/v1/topics/orders', {})
 })
 
-test('a user with a single permission sees what it allows and which permissions are missing', async () => {
+test('a user with a single permission can use it, and sees which permissions are missing', async () => {
   const rule = {
     principal: 'User:ANONYMOUS',
     host: '*',

@@ -1,7 +1,8 @@
-// Tests each partition state against each event, as in the table in docs/internals/testing.md. Every event gets a
-// cluster that was migrated from a real Apache Kafka, with one topic in each state and a real S3 server.
+// Tests every combination of partition state and event, as in the table in docs/internals/testing.md. Each event gets
+// its own cluster, which was migrated from a real Apache Kafka and uses a real S3 server. The cluster has one topic in
+// each state.
 //
-// The brokers have default settings, so they apply retention only every five minutes. The events therefore run
+// The brokers have default settings, so they apply retention only every five minutes. To save time, the events run
 // concurrently.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { gregorCommand, Site } from '../procedures/support/site.ts'

@@ -6,11 +6,11 @@ import type { State } from './states.ts'
 export const voters = [1, 2, 3]
 export const topics = ['tiered', 'compacted', 'transactional', 'queue', 'migrated']
 
-/** The cluster that an event happens to. */
+/** The cluster to which an event is applied. */
 export interface Subject {
   readonly site: Site
   readonly states: readonly State[]
-  /** The `gregor` command of each broker that does not run this version. */
+  /** The `gregor` commands of the brokers that run a different version. */
   readonly commands: Map<number, string>
   /** Writes to every topic. */
   readonly fill: (label: string) => Promise<void>

@@ -19,7 +19,7 @@ const START_TIMEOUT_MS = 300_000
 /** The log dirs of a stopped Apache Kafka cluster of three nodes, with the topic `migrated` and the offsets of its groups. */
 export interface KafkaDirectories {
   readonly entries: readonly Entry[]
-  /** The argument of `commitOffsets`. */
+  /** The offset that was passed to `commitOffsets`. */
   readonly firstOffset: number
   /** Copies the log dirs to the first three hosts of a cluster, and runs `gregor migrate` there. */
   migrate(target: LocalClusterLayout, command: string): Promise<void>
@@ -31,7 +31,7 @@ export async function fillKafka(): Promise<KafkaDirectories> {
   const first = await freePortRange(9)
   const ports = { kafka: first, rpc: first + 3, admin: first + 6 }
   const layout = layOutCluster({ host: '127.0.0.1', folder, count: 3, ports })
-  // All nodes stop at once, so there is no quorum left to approve a controlled shutdown. Three JVMs start slowly.
+  // All nodes stop at once, so no quorum is left to approve a controlled shutdown. Also, three JVMs are slow to start.
   await writeConfigs(layout, {
     'controlled.shutdown.enable': 'false',
     'initial.broker.registration.timeout.ms': String(START_TIMEOUT_MS)

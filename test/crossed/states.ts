@@ -94,7 +94,7 @@ export class Compacted extends State {
     const tombstones = kept.slice(0, 30).map(({ key }) => ({ key, value: null }))
     await this.ledger.write([...messages(label, 300), ...tombstones])
     const isCompacted = async (): Promise<void> => {
-      // In b19deae7, only a later record closes the active segment.
+      // In commit b19deae7, the active segment closes only when a later record arrives.
       await this.ledger.write([{ key: `tick-${this.ledger.entries.length}-${label}`, value: '' }])
       await this.check()
     }
@@ -151,7 +151,7 @@ export class Transactional extends State {
 
 const jobName = ({ value }: Entry): string => value!.split(' ')[0]!
 
-/** Workers lag by 40 jobs, until a check makes them finish. */
+/** Workers stay 40 jobs behind until a check makes them catch up. */
 export class Queue extends State {
   #delivered = new Set<string>()
   #accepted = new Set<string>()
@@ -160,7 +160,7 @@ export class Queue extends State {
 
   async fill(label: string): Promise<void> {
     await this.ledger.write(messages(label, 200))
-    // Jobs that were skipped are reported by the check, so that the other cells of the event are not affected.
+    // Skipped jobs are reported later by the check, so that they do not fail the event's other test cases.
     await this.#work(40, 10)
   }
 

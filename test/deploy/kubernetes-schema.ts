@@ -16,11 +16,10 @@ const models = join(repository, 'node_modules/kubernetes-models')
 const compiler = join(repository, 'node_modules/.bin/tsc')
 
 /**
- * Returns, for each document, the problems that Kubernetes' schemas would reject: unknown fields, missing fields and
- * invalid values.
+ * Returns each document's violations of the Kubernetes schemas: unknown fields, missing fields and invalid values.
  *
- * The validators generated from these schemas accept unknown fields, but the generated types do not. So the documents
- * are also compiled as TypeScript literals.
+ * The validators generated from these schemas accept unknown fields, but the generated types do not. The documents are
+ * therefore also compiled as TypeScript literals.
  */
 export async function schemaProblems(documents: readonly TypedDocument[]): Promise<string[][]> {
   const refused = await Promise.all(documents.map(refusal))

@@ -201,7 +201,7 @@ describe('the manifests', () => {
     }
   })
 
-  test('let brokers start in parallel and resolve each other before they are ready, which the quorum needs', () => {
+  test('let brokers start in parallel and resolve each other before they are ready, so that the quorum can form', () => {
     const headless = service(set().spec.serviceName)
     expect(headless.spec).toMatchObject({ clusterIP: 'None', publishNotReadyAddresses: true })
     expect(set().spec.podManagementPolicy).toBe('Parallel')
@@ -212,7 +212,7 @@ describe('the manifests', () => {
     expect(pod().terminationGracePeriodSeconds).toBeGreaterThanOrEqual(30)
     const [term] = pod().affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution
     expect(term?.topologyKey).toBe('kubernetes.io/hostname')
-    // Process 1 cannot be killed from inside its container, and the watchdog must be able to kill the broker.
+    // The watchdog must be able to kill the broker, but PID 1 cannot be killed from inside its container.
     expect(pod().shareProcessNamespace).toBe(true)
   })
 

@@ -40,7 +40,7 @@ test('the stop timeout is long enough for a clean shutdown', () => {
   expect(values('KillMode')).toEqual(['mixed'])
 })
 
-test('the example server.properties is valid, uses a directory that the unit can write, and serves /readyz where the unit polls it', async () => {
+test('the example server.properties is valid, uses a directory that the unit can write to, and serves /readyz at the address that the unit polls', async () => {
   const config = readNodeConfig('server.properties', await readFile(join(deploy, 'server.properties'), 'utf8'))
   expect(config.warnings).toEqual([])
   expect(config.logDirs).toEqual([`/var/lib/${values('StateDirectory')[0]}`])
@@ -107,7 +107,7 @@ describe('on a real systemd', () => {
     await systemd.run('sed', '-i', '/^gregor.processes/d', file)
   }, 60_000)
 
-  test('start fails immediately if the broker exits before serving, and is retried', async () => {
+  test('start fails immediately if the broker exits before serving, and systemd retries it', async () => {
     if (systemd === undefined) return
     await systemd.run('sed', '-i', 's/^node.id=1$/node.id=one/', '/etc/gregor/server.properties')
     const { code, stderr } = await systemd.run('systemctl', 'start', 'gregor')

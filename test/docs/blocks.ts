@@ -5,8 +5,7 @@ export interface Block {
   readonly line: number
   readonly text: string
   /**
-   * From `<!-- background until: TEXT -->`. The block keeps running, and the next block starts once it has printed
-   * TEXT.
+   * From `<!-- background until: TEXT -->`. The block keeps running, and the next block starts once TEXT is printed.
    */
   readonly backgroundUntil: string | undefined
   /** From `<!-- elsewhere: WHERE -->`. The block needs something that this machine may not have. */
@@ -14,8 +13,8 @@ export interface Block {
   /** From `<!-- exit code: N -->`. Defaults to 0. */
   readonly exitCode: number
   /**
-   * The expected output, from the `text` block directly below. An ellipsis matches any text, or any lines if it is on
-   * its own line.
+   * The expected output, from the `text` block directly below. An ellipsis matches any text. On a line of its own, it
+   * matches any number of lines.
    */
   readonly output: string | undefined
 }

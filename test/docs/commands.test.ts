@@ -7,10 +7,7 @@ import { packageDirectories, repository } from '../support/sources.ts'
 import { type Block, blocksOf, outputPattern } from './blocks.ts'
 import { type Session, openSession } from './session.ts'
 
-/**
- * For each `<!-- elsewhere: … -->` marker, the reason why this suite skips such blocks and the test that covers them
- * instead.
- */
+/** For each `<!-- elsewhere: … -->` marker: why this suite skips such blocks, and which test covers them instead. */
 const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: string }>> = {
   package: { why: 'installs from a registry', by: 'test/package/package.test.ts' },
   clients: { why: 'needs third-party clients', by: 'test/interop/client-examples.test.ts' },

@@ -108,7 +108,7 @@ describe('kafka-consumer-groups on active groups', () => {
       expect(member).not.toBe('-')
     }
     expect(offsets(described)).toEqual(all(10))
-    // The columns after the member, its host and its client.
+    // Compare only the columns that follow the member id, host and client id.
     const members = rows(await groups('--describe', '--all-groups', '--members', '--verbose'))
     expect(members.map((columns) => columns.slice(4))).toEqual([
       ['2', '-', 'orders:0,1', '-', '-'],

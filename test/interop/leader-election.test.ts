@@ -32,7 +32,7 @@ async function restart(id: number, between: () => Promise<void>): Promise<void> 
   await cluster.start(id)
 }
 
-test('a preferred election moves leadership back to the first replica, and a second one changes nothing', async () => {
+test('a preferred election moves leadership back to the first replica, and a second election changes nothing', async () => {
   await withAdmin(kafka, (admin) =>
     admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: 3 }], waitForLeaders: true })
   )

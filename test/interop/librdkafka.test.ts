@@ -53,7 +53,7 @@ describe('librdkafka', () => {
   })
 
   test.each(['range', 'cooperative-sticky'])(
-    'members of a %s group switch to the consumer protocol one at a time and back, reading and committing every record once',
+    'members of a %s group switch to the consumer protocol one at a time and back again, and read and commit every record once',
     async (strategy) => {
       expect(await script('rolling_switch.py', strategy)).toEqual({
         steps: [true, true, true, true, true, true, true],

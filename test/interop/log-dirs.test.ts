@@ -1,4 +1,5 @@
-// Kafka's tools move replicas to other log dirs, of the same broker and of another one, while records are written.
+// Uses Kafka's tools to move replicas between log dirs while records are written, both within a broker and across
+// brokers.
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -31,7 +32,9 @@ async function tell(...commands: readonly string[]): Promise<string> {
   return said
 }
 
-/** Returns each replica's location as `partition broker/dir`, followed by `future` if it is still being copied. */
+/**
+ * Returns each replica's location as `partition broker/dir`, followed by `future` if the replica is still being copied.
+ */
 async function places(): Promise<string[]> {
   const said = await tell(`${tools}.LogDirsCommand @ --describe --topic-list orders`)
   const { brokers } = JSON.parse(said.split('\n').find((line) => line.startsWith('{'))!) as {

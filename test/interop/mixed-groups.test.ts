@@ -67,8 +67,8 @@ function librdkafka(group: string, topic: string, ...settings: string[]): Member
 }
 
 /**
- * kafkajs has no range assignor, which the other clients use. It always encodes the version 0 format, whatever version
- * it is given.
+ * The other clients use the range assignor, which kafkajs lacks. kafkajs always encodes the version 0 format, whatever
+ * version it is given.
  */
 const range: PartitionAssigner = ({ cluster: known }): Assigner => ({
   name: 'range',
@@ -126,8 +126,8 @@ async function produce(topic: string, round: number): Promise<string[]> {
 }
 
 /**
- * Checks that the members share all partitions, that the others take over when the first leaves, and that each record
- * is read once.
+ * Checks that the members share all partitions and read each record once. When the first member leaves, the rest must
+ * take over.
  */
 async function shareAndLeave(topic: string, members: readonly Member[]): Promise<void> {
   const [first, ...others] = members

@@ -34,7 +34,7 @@ test.each(kafkaVersions)(
     const letters = ['a', 'Z', '7', '-', '.', ':', ' ', '%', 'ß', 'é', 'Ж', '注', '☃', '😀', '\u0000', '\uffff']
     const randomName = (): string =>
       Array.from({ length: random.int(40) }, () => letters[random.int(letters.length)]).join('')
-    // The hash of the last three is Integer.MIN_VALUE.
+    // The last three strings hash to Integer.MIN_VALUE.
     const texts = [
       ...Array.from({ length: 2000 }, randomName),
       '',

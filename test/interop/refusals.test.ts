@@ -1,6 +1,6 @@
-// An unauthorized client must get the same response as from Apache Kafka. This is checked for every API in the oldest
-// and newest common version, with no permissions and with each required permission missing, for existing and missing
-// topics.
+// An unauthorized client must get the same response as from Apache Kafka. Every API is checked in the oldest and newest
+// version that both brokers support, for existing and missing topics. The client has either no permissions, or all
+// required permissions but one.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { ConfigResourceType } from '@gregor/config'
 import { ApiKey } from '@gregor/protocol'
@@ -93,8 +93,8 @@ function* questionsFor({ topicId }: Side, api: ServedApi): Generator<Question> {
 }
 
 /**
- * AlterConfigs cannot set logger levels. Apache Kafka reports that to every client, but Gregor reveals nothing about a
- * config to a client that may not change it.
+ * AlterConfigs cannot set logger levels. Apache Kafka reports this error to every client, whereas Gregor reveals
+ * nothing about a config unless the client may change it.
  */
 function asksForLoggers(api: ServedApi, { resources }: Message): boolean {
   const [resource] = (resources ?? []) as readonly Message[]

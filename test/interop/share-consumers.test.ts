@@ -40,7 +40,8 @@ async function newQueue(version: KafkaVersion, { group, topic, partitions }: Que
   const join = (config: object = {}, topics = [name]) => jvms.get(version)!.join(name, topics, config)
   const send = (...records: (string | Message)[]) => queues.send(name, ...records)
   /**
-   * Returns the group's remaining records, which are all that a new member receives before a marker record sent now.
+   * Returns the group's remaining records. It sends a marker record, and collects everything that a new member receives
+   * before the marker.
    */
   const left = async () => {
     await send('end')
@@ -141,7 +142,7 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     await Promise.all([first.close(), second.close()])
   })
 
-  test.concurrent('receives repeatedly released records five times, with the last deliveries in half batches and then singly', async () => {
+  test.concurrent('receives a repeatedly released record five times, and the batches shrink to half and then to single records', async () => {
     const queue = await newQueue(version)
     await queue.send(...numbers(4))
     const member = await queue.join()
@@ -250,12 +251,12 @@ describe('KafkaShareConsumer on different log contents', () => {
     expect(await finish(member, has('second'))).toMatchObject([{ partition: 1 }])
   })
 
-  test.concurrent('continues after records that were deleted while it held them', async () => {
+  test.concurrent('continues if records are deleted while it holds them', async () => {
     const queue = await newQueue('4.4')
     await queue.send('a', 'b', 'c')
     const member = await queue.join()
     await member.take()
-    // kafkajs deletes records only after it has fetched the topic's offsets.
+    // kafkajs can delete records only after it has fetched the topic's offsets.
     await queues.admin.fetchTopicOffsets(queue.name)
     await queues.admin.deleteTopicRecords({ topic: queue.name, partitions: [{ partition: 0, offset: '2' }] })
     await member.acknowledge('ACCEPT', 'RELEASE', 'RELEASE')
@@ -298,7 +299,7 @@ describe('an unmodified KafkaShareConsumer', () => {
     expect(second!.polledMs - first!.polledMs).toBeGreaterThanOrEqual(1600)
   })
 
-  test.concurrent('gets a record at its deliver-at time, without it blocking later records', async () => {
+  test.concurrent('gets a delayed record at its deliver-at time, and gets later records in the meantime', async () => {
     const queue = await newQueue('4.3')
     const member = await queue.join()
     await queue.send('ready')
@@ -317,8 +318,8 @@ describe('an unmodified KafkaShareConsumer', () => {
     await queues.admin.createTopics({ topics: topics.map((topic) => ({ topic, replicaAssignment })) })
     const queue = await newQueue('4.4', { group: { 'share.topic.priority': 'urgent,normal' } })
     const member = await queue.join(limitedTo(1), topics)
-    // Once the member has received a record from each topic, it owns both partitions. It holds the last record, so it
-    // does not fetch in the meantime.
+    // Once the member has received a record from each topic, it owns both partitions. It does not fetch again while it
+    // holds the last record.
     for (const topic of topics) await queues.send(topic, 'ready')
     await member.work(atLeast(2))
     await queues.send('urgent', 'kept')
@@ -330,7 +331,7 @@ describe('an unmodified KafkaShareConsumer', () => {
     expect([1, 2, 3]).toContain(records.filter(({ topic }) => topic === 'normal').length)
   })
 
-  test.concurrent('produces dead letters for records that are rejected, reach the delivery limit or expire', async () => {
+  test.concurrent('causes records to be dead-lettered when they are rejected, reach the delivery limit or expire', async () => {
     await queues.createTopic('dlq.jobs', { 'errors.deadletterqueue.group.enable': 'true' })
     const queue = await newQueue('4.4', {
       group: {

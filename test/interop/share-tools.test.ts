@@ -85,7 +85,7 @@ describe('a share group with a member', () => {
       expect(rows(await shareGroups('--list --state Empty', version))).toEqual([])
     })
 
-    test('describes its offsets, with a lag that excludes finished records', async () => {
+    test("describes the group's offsets, with a lag that excludes finished records", async () => {
       const expected = [
         { TOPIC: 'orders', PARTITION: '0', 'START-OFFSET': '4', LAG: '2' },
         { TOPIC: 'orders', PARTITION: '1', 'START-OFFSET': '10', LAG: '0' }
@@ -95,7 +95,7 @@ describe('a share group with a member', () => {
       expect(rows(await shareGroups('--describe --all-groups', version))).toMatchObject(expected)
     })
 
-    test('describes its members and its state', async () => {
+    test("describes the group's members and state", async () => {
       const expected = { HOST: '/127.0.0.1', 'CLIENT-ID': 'java', '#PARTITIONS': '2', ASSIGNMENT: 'orders:0,1' }
       expect(await described('--members')).toMatchObject([expected])
       expect(await described('--state')).toMatchObject([{ STATE: 'Stable', '#MEMBERS': '1' }])
@@ -104,7 +104,7 @@ describe('a share group with a member', () => {
       expect(await shareGroups('--describe --group nobody --state', version)).toMatch(/GroupIdNotFoundException/)
     })
 
-    test('cannot reset its offsets or delete it', async () => {
+    test("cannot reset the group's offsets or delete the group", async () => {
       const refused = (line: string) => shareGroups(`${line} --group workers`, version)
       expect(await refused('--reset-offsets --topic orders --to-earliest --execute')).toMatch(/not empty/i)
       expect(await refused('--delete-offsets --topic orders')).toMatch(/not empty|has members/i)
@@ -113,7 +113,7 @@ describe('a share group with a member', () => {
     })
   })
 
-  test('kafka-groups shows its type, and kafka-consumer-groups omits it', async () => {
+  test("kafka-groups shows the group's type, and kafka-consumer-groups omits the group", async () => {
     const listed = [{ GROUP: 'workers', TYPE: 'Share', PROTOCOL: 'share' }]
     expect(rows(await tool(`${tools}.GroupsCommand`, '--list'))).toEqual(listed)
     expect(rows(await tool(`${tools}.GroupsCommand`, '--list --share'))).toEqual(listed)
@@ -121,7 +121,7 @@ describe('a share group with a member', () => {
     expect(await tool(`${tools}.consumer.group.ConsumerGroupCommand`, '--list')).toBe('')
   })
 
-  test("kafka-configs sets, shows and deletes its configs, including Gregor's own, and enforces their bounds", async () => {
+  test("kafka-configs sets, shows and deletes group configs, including Gregor's own, and out-of-range values are rejected", async () => {
     const configs = (line: string) =>
       tool('kafka.admin.ConfigCommand', `--entity-type groups --entity-name workers ${line}`, '4.3')
     const shows = (text: string) => async () => (await configs('--describe --all')).includes(text)
@@ -217,7 +217,7 @@ describe('a share group with a member', () => {
       expect(tries(polls.flat()).toSorted()).toEqual(['0:7#1', '0:8#1', '0:9#1', '1:9#1'])
     })
 
-    test('deletes its offsets, and then the group', async () => {
+    test("deletes the group's offsets, and then the group", async () => {
       expect(await shareGroups('--delete-offsets --group workers --topic orders')).toMatch(/^orders +Successful/m)
       expect(await startOffsets()).toEqual([])
       expect(await shareGroups('--delete --group workers')).toMatch(/Deletion of requested share groups .* successful/)

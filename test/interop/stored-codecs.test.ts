@@ -24,7 +24,7 @@ beforeAll(async () => {
     const create = ['topics', 'create', nameOf(index), '-p', '1', '-r', '3', '-c', `compression.type=${type}`, ...level]
     const { code, stderr } = await run(gregor, create, { environment: { GREGOR_BOOTSTRAP: cluster.bootstrap } })
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
-    // The halves use different codecs, so at least one is recompressed whatever the topic's codec is.
+    // The two halves use different codecs, so at least one half is recompressed regardless of the topic's codec.
     const halves = [lines.slice(0, 1000), lines.slice(1000)]
     for (const [half, codec] of ['none', 'snappy'].entries()) {
       const produce = ['-b', cluster.bootstrap, '-P', '-t', nameOf(index), '-K', ':', '-z', codec, '-H', 'trace=abc']

@@ -1,4 +1,4 @@
-// Compares each stored format that Gregor shares with Apache Kafka with what Kafka's own classes write and read.
+// For each storage format that Gregor shares with Apache Kafka, checks Gregor against Kafka's own readers and writers.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { LeaderEpoch, Offset, ProducerEpoch, ProducerId, TimestampMs } from '@gregor/base'
 import { groupRecordCodec, shareStateCodec, transactionRecordCodec } from '@gregor/coordinator'
@@ -54,7 +54,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
   afterAll(() => kafka.close())
 
   test.each(coordinators)(
-    'reads back from Gregor the records that it wrote to $topic, for each record type and version',
+    'can read its own $topic records after Gregor has rewritten them, for each record type and version',
     async ({ topic, prefix, codec, types }) => {
       const classOf = (name: string): string => `org.apache.kafka.coordinator.${prefix}.generated.${name}`
       const schemas = await kafka.schemas(classOf('CoordinatorRecordType'))
@@ -117,7 +117,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
     timeoutMs
   )
 
-  /** Has Kafka read a file written by Gregor and write its contents again. */
+  /** Makes Kafka read a file that Gregor wrote, and then write the same contents back. */
   async function rewritten(kind: string, file: string | Uint8Array): Promise<{ read: string; file: Buffer }> {
     const [read, hex] = await kafka.call<string[]>('rewrite', kind, Buffer.from(file).toString('hex'))
     return { read: read!, file: Buffer.from(hex!, 'hex') }
@@ -183,7 +183,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
   )
 })
 
-/** `apply` makes Kafka write a record, with random values in all unspecified fields, and replays that record. */
+/** `apply` makes Kafka write a record, and then replays that record. Unspecified fields get random values. */
 async function checkMetadata(
   { image }: MetadataReplay,
   apply: (name: string, fixed?: Fields) => Promise<Fields>

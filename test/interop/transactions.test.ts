@@ -1,5 +1,5 @@
-// Tests transactions with librdkafka, which adds partitions explicitly, and the Java client, which leaves that to the
-// leaders (KIP-890).
+// Tests transactions with two clients. librdkafka adds partitions explicitly, while the Java client lets the leaders
+// add them (KIP-890).
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { killBroker, type TestCluster, startTestCluster } from '../support/cluster.ts'
@@ -54,11 +54,11 @@ const right = (copied: number) => ({
 })
 
 describe('transactions', () => {
-  test('of librdkafka commit, abort, are fenced and copy exactly once', async () => {
+  test('librdkafka commits, aborts, gets fenced and copies exactly once', async () => {
     expect(await librdkafka(300)).toEqual(right(300))
   })
 
-  test('of librdkafka survive brokers being killed one at a time', async () => {
+  test('librdkafka transactions survive when brokers are killed one at a time', async () => {
     const copied = librdkafka(600)
     const progress = { done: false }
     void copied.catch(() => {}).finally(() => (progress.done = true))
@@ -71,7 +71,7 @@ describe('transactions', () => {
     expect(await copied).toEqual(right(600))
   })
 
-  test('of the Java client commit, and are shown by kafka-transactions', async () => {
+  test('the Java client commits, and kafka-transactions shows the transaction', async () => {
     const server = `--bootstrap-server ${cluster.bootstrap}`
     const perf =
       '--topic java-transactions --num-records 2000 --record-size 100 --throughput -1 --transactional-id perf ' +
@@ -88,12 +88,12 @@ describe('transactions', () => {
     expect((await tool('describe --transactional-id perf')).stdout).toContain('CompleteCommit')
   })
 
-  test.each(['0', '5', '300'])('of the Java client can run back to back with linger.ms %s', async (linger) => {
+  test.each(['0', '5', '300'])('the Java client runs transactions back to back with linger.ms %s', async (linger) => {
     await makeTopics(`ends-${linger}`)
     expect(await java('Ends', `ends-${linger}`, linger, '100')).toEqual([expect.stringMatching(/^equal \d+$/)])
   })
 
-  test('of the Java client process every valid record once when one in ten is aborted and retried', async () => {
+  test('the Java client processes every valid record once when one record in ten causes an abort and a retry', async () => {
     await makeTopics('listened', 'processed')
     const producer = kafkaClient(cluster.bootstrap).producer()
     await producer.connect()
@@ -103,7 +103,7 @@ describe('transactions', () => {
     expect(await java('Skipper', 'listened', 'processed', '500')).toEqual(['processed 450'])
   })
 
-  test('of kafkajs can run back to back and can be empty', async () => {
+  test('kafkajs runs transactions back to back, including empty ones', async () => {
     await makeTopics('kafkajs-ends')
     const kafka = kafkaClient(cluster.bootstrap)
     const producer = kafka.producer({ transactionalId: 'kafkajs-ends', maxInFlightRequests: 1, idempotent: true })
@@ -143,7 +143,7 @@ describe('after a topic is deleted and recreated', () => {
   })
 })
 
-test('an idempotent librdkafka producer continues at the next leader after retention emptied the log', async () => {
+test('an idempotent librdkafka producer continues with a new leader after retention has emptied the log', async () => {
   const producer = startProgram(python, [scriptPath('emptied_log.py'), cluster.bootstrap, 'emptied'])
   programs.push(producer)
   await until('the log is empty', () => producer.lines.length > 0, 90_000)

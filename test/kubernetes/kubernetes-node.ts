@@ -6,7 +6,7 @@ import { run, runOk, type RunResult } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
-/** Bounds every wait. It is reached only if something hangs. */
+/** The timeout for every wait. It is reached only if something hangs. */
 export const TIMEOUT_MS = 400_000
 const namespaces = ['--net', '--mount', '--uts', '--pid', '--fork', '--mount-proc', '--kill-child']
 
@@ -26,7 +26,7 @@ export class KubernetesNode {
 
   static async start(): Promise<KubernetesNode> {
     const directory = await mkdtemp(join(tmpdir(), 'gregor-k8s-'))
-    // The node has no registry from which to pull the image that keeps a pod's namespaces open.
+    // The node has no registry, so build the pause image, which keeps a pod's namespaces open, locally.
     const input = 'FROM gregor:local\nENTRYPOINT ["sleep", "infinity"]\n'
     await runOk('docker', ['build', '--tag', 'gregor:pause', '-'], { input, timeoutMs: TIMEOUT_MS })
     await runOk('docker', ['save', '--output', join(directory, 'images.tar'), 'gregor:local', 'gregor:pause'], {

@@ -14,7 +14,7 @@ let batchCount = 0
 
 const volumeOf = (pod: string) => join(node.directory, 'volumes', pod)
 
-/** Runs a `gregor` command in a pod that, like an application, knows only the name of the service. */
+/** Runs a `gregor` command in a client pod. Like an application, the pod knows only the name of the service. */
 const client = (line: string, input = '') =>
   node.kubectl(`exec -i client -- gregor ${line} --bootstrap gregor:9092`, { input })
 

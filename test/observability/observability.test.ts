@@ -15,7 +15,7 @@ import { queriesOf, readDashboards } from './dashboards.ts'
 import { type ActiveAlert, deployed, program, startPrometheus, type TestPrometheus } from './prometheus.ts'
 
 const topic = 'watched'
-/** Series that exist only in clusters with authentication, as in test/cluster/tls.test.ts, or with quotas. */
+/** Series that exist only in clusters with quotas or with authentication (see test/cluster/tls.test.ts). */
 const onlySecured = /gregor_certificate_days_left|failed_authentication|quota_throttle_time/
 
 let bucket: ForbiddenBucket
@@ -178,7 +178,7 @@ describe('a healthy cluster', () => {
   })
 })
 
-test('a queue without workers raises an alert when its records get old, even after the oldest are deleted', async () => {
+test('a queue without workers raises an alert when its records get old, even after the oldest records are deleted', async () => {
   const kafka = kafkaClient(cluster.bootstrap)
   const configEntries = [{ name: 'retention.ms', value: '36000000' }]
   await withAdmin(kafka, (admin) => admin.createTopics({ topics: [{ topic: 'old', numPartitions: 1, configEntries }] }))

@@ -1,4 +1,4 @@
-// Gives the same value to Prometheus, to `gregor doctor` and to the console, on either side of each alert's threshold.
+// Feeds the same values to Prometheus, `gregor doctor` and the console, one on each side of every alert's threshold.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -69,9 +69,9 @@ const withTier = (change: object): Partial<Facts> => {
 }
 
 interface Case {
-  /** A value that must raise nothing, and a value that must raise the alert. Default: 0 and 1. */
+  /** One value that must not raise the alert and one that must. Defaults to 0 and 1. */
   readonly values?: readonly [quiet: number, raised: number]
-  /** Returns the same state as Prometheus samples and as facts. */
+  /** Returns one state in two forms: as Prometheus samples and as facts. */
   readonly at: (value: number) => readonly [Series[], Partial<Facts>]
 }
 

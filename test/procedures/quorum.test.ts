@@ -169,7 +169,7 @@ test(
 )
 
 test(
-  'a partition with one replica is available again when its broker returns with its volume',
+  'a single-replica partition is available again once its broker returns with the original volume',
   async () => {
     await begin()
     const topic = { topic: 'single', replicaAssignment: [{ partition: 0, replicas: [3] }] }

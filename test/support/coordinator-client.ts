@@ -76,8 +76,9 @@ const alsoRetried: ReadonlySet<number> = new Set([
 ])
 
 /**
- * Uses groups, transactions and share groups on one topic, one request at a time. It retries what a Kafka client retries and
- * throws on any other error. Unlike a client library, it keeps a transaction open while brokers are replaced.
+ * Uses groups, transactions and share groups on one topic, one request at a time. It retries the errors that a Kafka
+ * client retries, and throws on any other error. Unlike a client library, it keeps a transaction open while brokers are
+ * replaced.
  */
 export class CoordinatorClient {
   readonly topic: string
@@ -172,7 +173,7 @@ export class CoordinatorClient {
     return ids.sort()
   }
 
-  /** By default, the producer uses the longest transaction timeout that a broker with default settings allows. */
+  /** The default timeout is the maximum that a broker with default settings allows. */
   async startProducer(transactionalId: string, transactionTimeoutMs = 900_000): Promise<Producer> {
     const message = { transactionalId, transactionTimeoutMs }
     const { producerId, producerEpoch } = await this.request({ transactionalId }, InitProducerIdApi, 4, message)
@@ -209,7 +210,9 @@ export class CoordinatorClient {
     await this.request(producer, EndTxnApi, 3, { ...producer, committed: outcome === 'commit' })
   }
 
-  /** Returns what a read_committed consumer reads from the first partition, once no transaction is open there. */
+  /**
+   * Waits until the first partition has no open transaction, and returns what a read_committed consumer reads from it.
+   */
   async committedValues(): Promise<string[]> {
     const values: string[] = []
     for (let fetchOffset = 0, attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {

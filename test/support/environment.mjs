@@ -14,7 +14,7 @@ AsyncLocalStorage.prototype.run = function (...given) {
   return run.apply(this, given)
 }
 
-/** Keeps one test file from slowing down those that run after it in the same process. */
+/** Keeps one test file from slowing down later files in the same process. */
 export default class extends TestEnvironment {
   #path
 
@@ -25,8 +25,8 @@ export default class extends TestEnvironment {
 
   async teardown() {
     await super.teardown()
-    // Jest creates a storage for each file and leaves it enabled. Node 20 and 22 then visit all of them for every new
-    // promise.
+    // Jest creates an AsyncLocalStorage per file and leaves it enabled. Node 20 and 22 visit every enabled instance for
+    // each new promise.
     for (const storage of used) storage.disable()
     used.clear()
     for (let count = 0; process.getActiveResourcesInfo().includes('Immediate'); count++) {

@@ -7,8 +7,9 @@ import { type Program, startProgram } from './program.ts'
 import { runOk } from './run.ts'
 
 /*
- * The Java programs in test/interop/java cover what Apache Kafka's command-line tools cannot.
- * `scripts/install/interop.sh` downloads the jars listed in their pom.xml, and needs Maven and JDK 17 or newer.
+ * The Java programs in test/interop/java cover cases that Apache Kafka's command-line tools cannot.
+ * `scripts/install/interop.sh` downloads the jars listed in the programs' pom.xml. The script needs Maven and JDK 17 or
+ * newer.
  */
 
 const directory = fileURLToPath(new URL('../../.tmp/java/', import.meta.url))
@@ -37,8 +38,8 @@ async function sourceFiles(): Promise<string[]> {
 let classes = ''
 
 /**
- * Compiles the programs if necessary. Call it before starting one. Concurrent test files are safe, because the
- * directory appears atomically and the first one wins.
+ * Compiles the programs if necessary. Call this before starting a program. Test files can call it concurrently, because
+ * the class directory is created atomically and the first build to finish wins.
  */
 export async function compileJava(): Promise<void> {
   classes = await classesDirectory()

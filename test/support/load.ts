@@ -24,10 +24,11 @@ const batchSize = 10
 const partitions = 6
 
 /**
- * Starts readers of all partitions, and three idempotent writers that each have their own keys and one batch in flight.
+ * Starts readers for all partitions, and three idempotent writers. Each writer has its own keys and one batch in
+ * flight.
  *
- * Each send targets one partition. If a kafkajs 2.2.4 send spans brokers and a leader dies partway, the retry omits
- * partitions that moved to a broker that has already responded, and the send still succeeds.
+ * Each send targets one partition, to avoid a bug in kafkajs 2.2.4. If a send spans several brokers and a leader dies
+ * partway, the retry omits any partition whose new leader has already responded. The send still reports success.
  */
 export function startLoad(kafka: Kafka, layout: Parameters<typeof startTailReader>[0], topic: string): Load {
   const acknowledged = new Map<string, true>()

@@ -17,7 +17,7 @@ const groupFates = {
   'offset-deleted': { 1: 8 }
 }
 
-/** In Kafka, a producer commits offset 3 and leaves a transaction with offset 5 open, unless it is idle. */
+/** In Kafka, every producer commits offset 3. Unless it is idle, it also leaves a transaction with offset 5 open. */
 const producerFates = {
   idle: { values: ['first', 'last'], offset: 3 },
   committing: { values: ['first', 'open'], offset: 5 },
@@ -34,14 +34,16 @@ const prefixes = ['orders', 'Größe', '注文', '😀']
 
 function namesOf<Fate extends string>(fates: Record<Fate, unknown>, kind: string, count: number): [string, Fate][] {
   return (Object.keys(fates) as Fate[]).flatMap((fate) =>
-    // The number must affect all bits of the name's hash, or a whole series of names would hash to the same sign.
+    // The number must affect all bits of the name's hash. Otherwise a whole series of names would have hashes of the
+    // same sign.
     Array.from({ length: count }, (_, n): [string, Fate] => [`${n * 7919}-${prefixes[n % 4]}-${fate}-${kind}`, fate])
   )
 }
 
 /**
  * Groups, transactions and share groups in a cluster that the second release migrated from Kafka. That release looked
- * up about half of them in the wrong partition. The expected results are those of a cluster without that bug.
+ * up about half of them in the wrong partition. The tests expect the results that a cluster without that bug would
+ * give.
  */
 export class MigratedWorkload {
   readonly #client: CoordinatorClient
@@ -105,7 +107,8 @@ export class MigratedWorkload {
     }
     for (const [group, fate] of this.#shareGroups) {
       if (fate === 'untouched') continue
-      // The new group's first state epoch can equal Kafka's, which the second release treats as a retry.
+      // The new group's first state epoch can equal the epoch from Kafka. The second release then treats the request as
+      // a retry.
       await client.setShareOffsets(group, { 0: 5, 1: 6 })
       await client.setShareOffsets(group, { 0: 5, 1: 6 })
       if (fate === 'deleted') await this.#deleteGroup(group)

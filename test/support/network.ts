@@ -10,7 +10,7 @@ export interface Network {
   stop(): Promise<void>
 }
 
-/** Returns whether this process may create a network namespace. If not, it prints what goes untested. */
+/** Returns whether this process may create a network namespace. If not, it prints which checks are skipped. */
 export function networkPossible(unchecked: string): boolean {
   if (spawnSync('unshare', ['--net', 'ip', 'link', 'set', 'lo', 'up']).status === 0) return true
   console.info(`no network can be made here, which takes root, unshare and ip: ${unchecked}`)

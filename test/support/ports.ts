@@ -5,14 +5,14 @@ import { PROCESSES_MAX } from '@gregor/config'
 import { portProblem } from '@gregor/server'
 
 /*
- * Test files run in parallel, and a port looks free to all of them while its broker is starting or dead. So each file
- * takes its ports from its own blocks, and reserves a block by listening on the block's first port.
+ * Test files run in parallel, and a port looks free to all of them while its broker is starting or dead. Each file
+ * therefore takes ports only from its own blocks. A file reserves a block by listening on the block's first port.
  */
 
 /** The range lies below the ports in docker-compose.yml and below the kernel's ephemeral ports. */
 const lowest = 20_000
 const highest = 29_000
-/** Ports this far apart do not collide when the processes of one host count up from them. */
+/** The processes of one host count up from a base port. Base ports that are this far apart cannot collide. */
 const blockSize = PROCESSES_MAX
 const triesMax = 10_000
 

@@ -7,7 +7,7 @@ import { freePorts } from './ports.ts'
 export interface TestStore extends Seaweed {
   /** The whole bucket, for inspection. */
   readonly bucket: S3Bucket
-  /** Unlike `settings`, these leave the intervals of uploads and retention at their defaults. */
+  /** Like `settings`, but leaves the upload and retention intervals at their defaults. */
   readonly connectionSettings: Seaweed['settings']
 }
 

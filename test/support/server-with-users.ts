@@ -23,8 +23,8 @@ const password = 'secret'
 const group = 'a'
 
 /**
- * Returns settings that enable ACLs and let these users authenticate on the listener named PLAINTEXT. They also work
- * for Apache Kafka.
+ * Returns settings that enable ACLs and let these users authenticate on the listener named PLAINTEXT. The settings also
+ * work for Apache Kafka.
  */
 export function settingsFor(users: readonly TestUser[]): Readonly<Record<string, string>> {
   const accounts = [admin, ...users.map(({ name }) => name)].map((name) => `user_${name}="${password}"`)

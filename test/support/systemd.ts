@@ -41,7 +41,7 @@ export interface Systemd {
   stop(): Promise<void>
 }
 
-/** Returns whether this process may start systemd. If not, it prints what goes untested. */
+/** Returns whether this process may start systemd. If not, it prints which checks are skipped. */
 export function systemdPossible(unchecked: string): boolean {
   if (process.getuid?.() === 0 && existsSync(systemd)) return true
   console.info(`no systemd can be started here, which takes root: ${unchecked}`)

@@ -6,7 +6,7 @@ import { repository } from '../support/sources.ts'
 
 const ids = Object.keys(conditions) as ConditionId[]
 
-/** Most rules end with their threshold. These have it elsewhere. */
+/** Most rules end with their threshold. These patterns find the threshold in the remaining rules. */
 const thresholdPatterns: Readonly<Record<string, RegExp>> = {
   GregorDiskFills: /, (\d+) \* 3600\) < 0$/m,
   GregorTransactionHangs: /for: (\d+)m$/m
@@ -40,11 +40,11 @@ test('every runbook that a condition names exists', () => {
   expect(runbooks.filter((name) => !existsSync(join(repository, 'docs/runbooks', `${name}.md`)))).toEqual([])
 })
 
-test('the description of a condition shows its threshold if it has one', () => {
+test("a condition's description shows the threshold, if there is one", () => {
   expect(ids.filter((id) => conditions[id].when.includes('{}') !== conditions[id].threshold > 0)).toEqual([])
 })
 
-// The recorder runs in every broker from its start, so it does not import the table.
+// The recorder does not import the table, because every broker loads the recorder at startup.
 test.each([
   ['slowFlushes', 'flush-slow'],
   ['lateTurns', 'event-loop-delayed']

@@ -3,8 +3,9 @@ import { type ConfigKey, allBrokerKeys, allClientMetricsKeys, allGroupKeys, allT
 import { testFiles } from '../support/sources.ts'
 
 /**
- * Every config key either has a test that shows its effect or is marked as having none. The title of such a test starts
- * with the key and a colon, with commas between several keys: `test('retention.ms: deletes old segments', …)`.
+ * Every config key either has a test that shows its effect or is marked as having no effect. The title of such a test
+ * starts with the key and a colon: `test('retention.ms: deletes old segments', …)`. Multiple keys are separated by
+ * commas.
  */
 const keys: readonly ConfigKey[] = [allBrokerKeys, allTopicKeys, allGroupKeys, allClientMetricsKeys].flatMap(
   (table) => [...table.values()]

@@ -1,4 +1,4 @@
-// Tests the port allocator of the tests. A bug in it would make other tests fail intermittently.
+// Tests the port allocator that other tests use. A bug in it would make those tests fail intermittently.
 import { expect, test } from '@jest/globals'
 import { portProblem } from '@gregor/server'
 import { portStep } from '../../packages/apps/server/src/host/port-step.ts'

@@ -1,4 +1,4 @@
-// A new procedure in docs/operate or a new runbook needs a test in test/procedures, or a reason here.
+// Each procedure in docs/operate and each runbook needs a test in test/procedures, or an exemption in this file.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
@@ -31,7 +31,7 @@ const followed = readdirSync(join(repository, 'test', 'procedures'))
   .flatMap((name) => [...read('test', 'procedures', name).matchAll(/\bprocedure\(\s*\[([^\]]*)\]/g)])
   .flatMap(([, list]) => [...list!.matchAll(/'([^']+)'/g)].map(([, page]) => page!))
 
-test('every procedure in docs/operate and every runbook is followed by a test', () => {
+test('every procedure in docs/operate and every runbook has a test', () => {
   expect(pages.length).toBeGreaterThan(40)
   expect(pages.filter((page) => !followed.includes(page) && !Object.hasOwn(elsewhere, page))).toEqual([])
 })

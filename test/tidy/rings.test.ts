@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { sourceFiles } from '../support/sources.ts'
 
-/** APIs that only adapters in an `io` directory may use, each with the alternative for all other code. */
+/** APIs that only adapters in an `io` directory may use. Each entry names what all other code must use instead. */
 const banned: readonly { readonly pattern: RegExp; readonly instead: string }[] = [
   { pattern: /\bDate\.now\(|\bnew Date\(\)/, instead: 'the Clock port' },
   { pattern: /\bperformance\.now\(/, instead: 'the Clock port' },

@@ -33,7 +33,7 @@ const figures = {
 }
 
 describe('the scaling page', () => {
-  test('and its plots match the stored measurements', () => {
+  test('matches the stored measurements, as do its plots', () => {
     expect(benchScale('--check')).toEqual({ status: 0, errors: '' })
   })
 

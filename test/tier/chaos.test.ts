@@ -91,7 +91,7 @@ function treatInTurn(treatments: readonly Treatment[]): () => number {
 test('brokers serve clients while the bucket is missing, and use it once it exists', async () => {
   await until('the log names the cause', () => said(/cannot use the bucket: the bucket cold does not exist/))
   await writesGoOn()
-  // The marker is written twice, so the store tells its writer that it already exists.
+  // The marker is written twice, so the store reports to the broker that the marker already exists.
   proxy.treat = twice
   await until('a broker has the bucket', () => said(/the bucket is ready/), 90_000)
 })
@@ -134,7 +134,7 @@ test.each<[string, (passage: Passage, kill: () => Promise<void>) => Promise<unkn
   ['after the object is stored but before the response', (passage, kill) => passage.forward().then(kill)],
   ['just after the response', (passage, kill) => pass(passage).then(kill)],
   [
-    'which completes after the next leader has uploaded',
+    'and the upload completes after the next leader has uploaded',
     (passage, kill) =>
       kill()
         .then(uploadsGoOn)
@@ -176,7 +176,7 @@ async function write(to: TieredTopic, name: string, count: number): Promise<stri
   return values
 }
 
-test('after an unclean election, readers see one history and retention deletes both', async () => {
+test('after an unclean election, readers see only one history, and retention deletes the objects of both histories', async () => {
   const configs = { 'min.insync.replicas': 1, 'segment.bytes': 1024, 'unclean.leader.election.enable': true }
   const unclean = await new TieredTopic(cluster, store, 'unclean').create([[1, 2]], {
     ...configs,
@@ -209,7 +209,7 @@ function killAtFirstDeletion(): Promise<number> {
   })
 }
 
-// Every partition has changed leader since the last late upload. Otherwise its leader would find that object only after
+// Every partition has changed leader since the last late upload. Without a leader change, finding such an object takes
 // 15 minutes.
 test('retention deletes every object even if the leader is killed partway through', async () => {
   await killBroker(cluster, 3)

@@ -66,7 +66,7 @@ async function bytesOf(topic: TieredTopic): Promise<Buffer> {
   return Buffer.concat(parts)
 }
 
-/** Each record fills a segment. They are 100, 99, … hours old. */
+/** Each record fills a segment. The records are 100, 99, … hours old. */
 async function filled(
   name: string,
   localBytes = 3000
@@ -224,7 +224,7 @@ describe('retention over both tiers', () => {
     expect((await topic.objects()).map(({ baseOffset }) => baseOffset)).toEqual(offsets.slice(0, -1))
   }
 
-  test('by size counts a segment once if it is in both tiers', async () => {
+  test('counts a segment that is in both tiers only once toward the size limit', async () => {
     const { topic, bytesEach } = await filled('by-size')
     await topic.set({ 'retention.bytes': 12 * bytesEach + 1 })
     await expectStart(topic, 7)
@@ -232,7 +232,7 @@ describe('retention over both tiers', () => {
     await expectStart(topic, 8)
   })
 
-  test('by time uses record timestamps, not the age of the objects', async () => {
+  test('applies the time limit to record timestamps, not to the age of the objects', async () => {
     const { topic } = await filled('by-time')
     expect(await tool('GetOffsetShell', topic.name, '--time', 'max-timestamp')).toEqual(['by-time:0:19'])
     await topic.set({ 'retention.ms': 94.5 * HOUR_MS })
@@ -253,7 +253,7 @@ test('a second cluster with the same prefix is rejected and writes nothing', asy
 })
 
 describe('the S3 adapter against a real store', () => {
-  test('supports large objects, ranges, conditional writes and checksums as the port specifies', async () => {
+  test('supports large objects, ranges, conditional writes and checksums as the interface specifies', async () => {
     const { bucket } = store
     const bytes = randomBytes(9 << 20)
     await bucket.put('other/large', bodyOf(bytes), { ifAbsent: true })

@@ -83,7 +83,7 @@ async function exported(name: string, ...args: readonly string[]): Promise<strin
   return rows.flat().map(({ offset, value }) => `${offset} ${value}`)
 }
 
-test('export writes all committed records in the bucket, or a range of them, and overwrites no file', async () => {
+test('export writes all committed records in the bucket or a range of them, and never overwrites a file', async () => {
   expect(await exported('all')).toEqual(['0 a', '1 b', '5 c'])
   expect(await exported('range', '--uncommitted', '--from', '1', '--to', String(thirdMs))).toEqual(['1 b', '3 aborted'])
   const again = await gregor('export', 'orders', '--parquet', '--out', 'all')
@@ -101,7 +101,7 @@ test("the commands show where a healthy topic's records are stored", async () =>
   expect((await gregor('doctor')).stdout).toMatch(/^ok +bucket: .* in 2 tiered partitions/m)
 })
 
-test('the console includes the bucket when it previews what a lower retention.bytes deletes', async () => {
+test('the console includes tiered data when it previews what a lower retention.bytes would delete', async () => {
   const { json } = await http(`${urlOf(cluster)}/console/api/configs/topic/orders/preview`, {
     headers: { 'x-gregor-console': '1' },
     json: { key: 'retention.bytes', to: '1' }
@@ -159,7 +159,7 @@ test('the reports require Describe on the topic and on the cluster', async () =>
   await until('the cluster is closed', async () => (await ask('')).status === 403)
 })
 
-test('restore requires permission on the cluster, and undelete on the cluster or the topic', async () => {
+test('restore requires permission on the cluster, and undelete requires permission on the cluster or the topic', async () => {
   const posts = ['/restore?from=s3://cold/other', '/undelete?topic=orders', '/undelete?topic=open-to-all']
   const responses = await Promise.all(posts.map((rest) => ask(rest, 'POST')))
   expect(responses.map(({ status }) => status)).toEqual([403, 403, 404])

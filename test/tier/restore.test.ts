@@ -25,7 +25,7 @@ beforeAll(async () => {
   const topic = await new TieredTopic(lost, store, 'orders').create([[1], [1]], { 'segment.bytes': 1024 })
   await write(lost, ['a', 'b'], 'commit')
   await write(lost, ['c', 'd'], 'abort')
-  // The second transaction is therefore still open at the end of the bucket's data, because its marker is only local.
+  // The second transaction's marker stays local, so in the bucket that transaction still appears open.
   await until('the last record is uploaded', async () => (await topic.offset('lastTiered')) === 4)
   await gregor(lost, 'topics', 'create', 'plain')
   next = await start()

@@ -15,7 +15,9 @@ const single = { topic: 'single', records: 2000 }
 const stored = { ...small, records: 3_000_000 }
 const jobs = { ...small, topic: 'jobs', partitions: 64, members: 4 }
 
-/** `measure` returns metrics by name. It receives the result of running `ceiling` against no-op brokers. */
+/**
+ * Each `measure` function returns metrics by name. It receives the result of running `ceiling` against no-op brokers.
+ */
 export const loads = {
   produce100: fullSpeed('100 B', small),
   produce1k: fullSpeed('1 KiB', large),
@@ -91,7 +93,10 @@ export async function warmUpShare({ kafka, gregor }) {
   }
 }
 
-/** Measures a new cluster's startup time and idle memory and, with `failover`, the pause after a leader is killed. */
+/**
+ * Measures a new cluster's startup time and idle memory. With `failover`, also measures the pause after a leader is
+ * killed.
+ */
 export async function lifeOfCluster(start, failover) {
   const cluster = await start()
   try {

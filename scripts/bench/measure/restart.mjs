@@ -1,6 +1,7 @@
-// Measures how soon a cluster accepts writes after all its brokers were down: `node scripts/bench/measure/restart.mjs`. Each
-// round uses a new cluster and times its first start, a restart after SIGTERM, a restart after SIGKILL, and one after
-// SIGKILL in which one broker stays down. The time runs from launching the processes until an acks=all write succeeds.
+// Measures how soon a cluster accepts writes after all its brokers were down: `node scripts/bench/measure/restart.mjs`.
+// Each round uses a new cluster and times four cases: the first start, a restart after SIGTERM, a restart after
+// SIGKILL, and a restart after SIGKILL with one broker left down. The time runs from launching the processes until an
+// acks=all write succeeds.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -83,8 +84,8 @@ async function end(process, signal) {
 }
 
 /**
- * Also records the time since a majority of brokers opened their logs, which is less noisy on a busy machine because it
- * excludes process startup.
+ * Also records the time since a majority of brokers opened their logs. That figure excludes process startup, so it is
+ * less noisy on a busy machine.
  */
 function note(what, startMs) {
   const endMs = performance.now()

@@ -80,7 +80,7 @@ try {
 }
 
 async function measure(args) {
-  // A broker writes to a file synchronously, where the probe sees it. Writes to a pipe would be deferred.
+  // Redirect to a file, because the probe sees synchronous writes immediately. Writes to a pipe would be deferred.
   const output = await open(join(directory, 'output'), 'w+')
   const child = spawn(process.execPath, ['--require', probe, resolve(options.bin), ...args], {
     stdio: ['ignore', output.fd, 'inherit', 'pipe'],

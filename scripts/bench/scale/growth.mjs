@@ -3,7 +3,7 @@ import { rounded } from '../measured.mjs'
 import { startQuietProducer } from './quiet-producer.mjs'
 
 /**
- * Background work continues after a response. It is considered finished when the brokers together use less than this
+ * Background work continues after a response. It counts as finished when all brokers together use less than this
  * fraction of a core.
  */
 const RESTING_CORES = 0.35
@@ -11,10 +11,10 @@ const REST_MS = 400
 const REST_MS_MAX = 60_000
 
 /**
- * Defines an experiment that runs at 1, 3 and 10 times a base size alongside a low-rate producer. `stepsOf` receives
- * the cluster and the size, and returns one function per step, which resolves with the number of wrong responses. For
- * each step, a point records the response time, the brokers' CPU time until they are idle again, and the low-rate
- * producer's worst latency.
+ * Defines an experiment that runs at 1, 3 and 10 times a base size, alongside a low-rate producer. `stepsOf` receives
+ * the cluster and the size, and returns one function per step. Each function resolves with the number of wrong
+ * responses. For each step, a point records the response time, the brokers' CPU time until they are idle again, and the
+ * low-rate producer's worst latency.
  */
 export function growth(sizes, stepsOf) {
   return async function* measure({ startCluster, pick }) {

@@ -10,8 +10,8 @@ const RECORD_BYTES = 100
 const RECORDS_IN_BATCH_MAX = batchOf(RECORD_BYTES).count
 const WARM_RATE = 20_000
 /**
- * A rate is too high if the last record is late by more than both this fraction of the run and the number of seconds
- * below.
+ * A rate is too high if the last record's delay exceeds both this fraction of the run and the constant below, in
+ * seconds.
  */
 const LATE_PART_MAX = 0.05
 const LATE_SECONDS_MAX = 0.5
@@ -69,8 +69,8 @@ async function offer(topic, connections, { rate, seconds }) {
 }
 
 /**
- * Sends to one broker. Records are assigned round-robin, so partition i gets records i, i + partitions and so on. The
- * due records follow from the elapsed time, so no queue is needed.
+ * Sends records to one broker. Records are assigned round-robin, so partition i gets records i, i + partitions and so
+ * on. The elapsed time determines which records are due, so no queue is needed.
  */
 function sender({ topicId }, { connection, partitions, load, latenciesMs }) {
   const dueMs = (record) => load.startMs + (record / load.rate) * 1000
@@ -119,7 +119,7 @@ function sender({ topicId }, { connection, partitions, load, latenciesMs }) {
       await Promise.all(inFlight)
       if (failure !== undefined) throw failure
     },
-    /** Records that were never sent count with their wait so far, which is a lower bound. */
+    /** For a record that was never sent, use its wait so far as a lower bound on its latency. */
     giveUp: () => {
       for (const lane of lanes) note(lane.next, countOf(lane, load.total - 1), performance.now())
     }

@@ -42,7 +42,7 @@ function pageOf(results) {
   return [HEAD, ...chapterOf(CURVES, curves, results), ...chapterOf(AT_ONCE, atOnce, results)].join('\n')
 }
 
-/** The machine is named only once if all results in the chapter come from it. */
+/** If all results in the chapter come from one machine, that machine is named only once. */
 function chapterOf(head, chosen, results) {
   const machines = new Set(chosen.flatMap(({ name }) => (name in results ? [machineOf(results[name])] : [])))
   const common = machines.size === 1 ? [...machines] : []

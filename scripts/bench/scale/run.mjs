@@ -4,8 +4,8 @@ import { startCluster } from '../cluster.mjs'
 import { machine } from '../machine.mjs'
 
 /**
- * Runs one experiment and always stops its brokers afterwards. Returns its points, the machine description and, if it
- * failed or timed out, the reason in `incomplete`. `signal` cancels it.
+ * Runs one experiment and always stops its brokers afterwards. Returns the points and the machine description. If the
+ * experiment failed or timed out, `incomplete` gives the reason. `signal` cancels the experiment.
  */
 export async function runExperiment(experiment, { seconds, idleSeconds, pointsMax, onPoint, signal }) {
   const clusters = []
@@ -44,7 +44,7 @@ export async function runExperiment(experiment, { seconds, idleSeconds, pointsMa
 function stopAfter(seconds, signal) {
   const stop = new AbortController()
   const reached = once(stop.signal, 'abort').then(() => stop.signal.throwIfAborted())
-  // Any waiter still sees the rejection, but there may be no waiter.
+  // Avoid an unhandled rejection if nothing awaits this promise. Code that awaits it still sees the rejection.
   reached.catch(() => {})
   const interrupt = () => stop.abort(new Error('it was interrupted'))
   const timer = setTimeout(() => stop.abort(new Error(`it was stopped after ${seconds} s`)), seconds * 1000)

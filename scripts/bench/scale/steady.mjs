@@ -1,8 +1,8 @@
 const ATTEMPTS_MAX = 3
 
 /**
- * Retries a failed measurement, because a busy machine can delay heartbeats and make leaders move. It passes the
- * attempt number to `measure`, and rejects with the third failure.
+ * Retries a failed measurement, because a busy machine can delay heartbeats and cause leader changes. Passes the
+ * attempt number to `measure`, and rejects after the third failure.
  */
 export async function steady(measure) {
   for (let attempt = 1; ; attempt++) {

@@ -138,7 +138,7 @@ export class Curl {
     return records
   }
 
-  /** Collects server-sent events as they arrive. The stream closes no later than when its broker stops. */
+  /** Collects server-sent events as they arrive. The stream closes at the latest when its broker stops. */
   stream(path: string, options: Options = {}) {
     const child = spawn('curl', ['-N', ...this.#args(path, options)], { stdio: ['ignore', 'pipe', 'ignore'] })
     const events: Parsed[] = []

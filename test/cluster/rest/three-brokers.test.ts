@@ -81,7 +81,7 @@ test.each([{ name: 'chosen' }, {}])(
   }
 )
 
-test("any broker serves jobs from all partitions, and accepts other brokers' receipts only from the same user", async () => {
+test('any broker serves jobs from all partitions, and accepts a receipt from another broker only if the user is the same', async () => {
   const records = [0, 1, 2, 0, 1, 2].map((partition) => ({ partition, value: 1 }))
   const taken: Parsed[] = []
   for (const broker of [1, 2]) {
@@ -102,7 +102,7 @@ test("any broker serves jobs from all partitions, and accepts other brokers' rec
   })
 })
 
-test('killing a leader loses and duplicates no records for writers, streams, instances and queues', async () => {
+test('writers, streams, instances and queues neither lose nor duplicate records when a leader is killed', async () => {
   const curl = at(1)
   expect((await curl.get('/topics/steady/partitions')).json.map(({ leader }: Parsed) => leader)).toContain(3)
   const [instance, doomed] = [await curl.instance('pollers'), await at(3).instance('pollers')]

@@ -100,7 +100,7 @@ describe('writing', () => {
 })
 
 describe('reading', () => {
-  test('resumes after any event, given its id', async () => {
+  test('resumes after any event when given the event id', async () => {
     await curl.createTopic('resumed', 3)
     for (const partition of [0, 1, 2]) await write(`resumed?partition=${partition}`, numbered(2), lines)
     const names = (events: Parsed[]) => events.map(({ data }) => `${data.partition}:${data.offset}`).sort()
@@ -190,7 +190,7 @@ describe('a group', () => {
     expect(await values('work', 'group=a%2Fb')).toEqual([[2]])
   })
 
-  test('shares its partitions, and each member commits only its own', async () => {
+  test('distributes its partitions among members, and each member commits only its own partitions', async () => {
     await curl.createTopic('shared', 2)
     for (const partition of [0, 1]) await write(`shared?partition=${partition}`, 'a')
     const first = curl.stream('/v1/topics/shared?group=team')
@@ -260,7 +260,7 @@ describe('a queue', () => {
     expect((await groupOf('slow')).lag).toBe('1')
   })
 
-  test('waiting workers share one member without partitions, which leaves the group after they disconnect', async () => {
+  test('represents all waiting workers by one member without partitions, which leaves the group after they disconnect', async () => {
     await curl.createTopic('rush', 2)
     const url = `${curl.url}/v1/queues/rush/take?topic=rush&wait=60s`
     const takes = Array.from({ length: 12 }, () => http(url, { method: 'POST' }))
@@ -313,7 +313,7 @@ describe('a queue', () => {
     expect(await curl.post(path, body, 'text/plain')).toMatchObject(refusal)
   })
 
-  test('rejects cross-site requests, and a GET does not take a job', async () => {
+  test('rejects cross-site requests and does not hand out a job on a GET', async () => {
     const path = '/v1/queues/crew/take?topic=jobs&wait=0'
     expect((await curl.call('POST', path, { headers: ['Origin: https://example.com'] })).status).toBe(403)
     expect((await curl.get(path)).status).toBe(405)

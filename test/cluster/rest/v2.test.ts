@@ -41,7 +41,7 @@ describe('writing', () => {
     ['avro', '{"type":"record","name":"R","fields":[{"name":"n","type":"long"}]}', '{"n":9007199254740993}'],
     ['jsonschema', '{"type":"object","properties":{"n":{"type":"integer"}}}', '{"n":9007199254740993}'],
     ['protobuf', 'syntax = "proto3"; message R { int64 n = 1; }', '{"n":"9007199254740993"}']
-  ])('%s round-trips unchanged, also when read through /v1', async (format, schema, value) => {
+  ])('%s round-trips unchanged, including when it is read through /v1', async (format, schema, value) => {
     await curl.createTopic(format)
     const post = (fields: string, given = value) =>
       curl.post(`/topics/${format}`, `{${fields}"records":[{"value":${given}},{"value":null}]}`, v2(format))
@@ -93,7 +93,7 @@ describe('writing', () => {
 })
 
 describe('a consumer instance', () => {
-  test('returns records on its first read, and commits them on the next read or on deletion', async () => {
+  test('returns records on its first read, and commits them on the next read or when the instance is deleted', async () => {
     await curl.createTopic('first')
     await write('first', 1, 2, 3)
     const subscribed = async () => {
@@ -160,7 +160,7 @@ describe('a consumer instance', () => {
     expect((await curl.get(`${instance}/offsets`)).json.offsets).toMatchObject([{ offset: 3 }])
   })
 
-  test('returns records up to a value in a different format, and does not skip that value', async () => {
+  test('stops at a value that is not in the requested format, instead of skipping it', async () => {
     await curl.createTopic('mixed')
     for (const value of ['1', 'oops', '3']) await curl.post('/v1/topics/mixed', value, 'text/plain')
     const instance = await assigned('mixed')
@@ -169,7 +169,7 @@ describe('a consumer instance', () => {
       expect(await read(instance)).toMatchObject(refused(422, 42203, 'continue at offset 2'))
   })
 
-  test('keeps the records of a read whose client disconnected', async () => {
+  test('does not lose records if the client disconnects during a read', async () => {
     await curl.createTopic('kept')
     await write('kept', 1)
     const instance = await assigned('kept', { 'fetch.min.bytes': 2 })

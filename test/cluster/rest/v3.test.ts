@@ -169,7 +169,7 @@ describe('with a lagging group', () => {
     })
   })
 
-  test('lists lags with their member, largest first', async () => {
+  test('lags are listed with their members, largest first', async () => {
     const group = `${v3}/consumer-groups/s%2Flow`
     expect((await curl.get(`${group}/lags`)).json.data).toMatchObject([
       { partition_id: 1, current_offset: 1, log_end_offset: 3, lag: 2 },

@@ -88,7 +88,7 @@ describe('records written by other producers', () => {
       { value: asBytes(`${events} 00`) },
       { value: null },
       { value: asBytes(`${events} 06 04 ff80`) },
-      // The second message with an unknown field, and with its fields out of order.
+      // The schema's second Protobuf message type: once with an unknown field, and once with its fields out of order.
       { value: asBytes(`${protoPrefix} 0202 0807 7801`) },
       { value: asBytes(`${protoPrefix} 0202 1001 0807`) },
       { value: asBytes(prefix(ids['json']!) + Buffer.from('{"a": "\\u00fc"}').toString('hex')) },
@@ -113,7 +113,7 @@ describe('records written by other producers', () => {
     expect(await storedIn('target')).toEqual(await storedIn('source'))
   })
 
-  test('are encoded again when their line was edited', async () => {
+  test('are re-encoded if their line was edited', async () => {
     await fill('edited')
     const padded = (await curl.records('edited'))[4]
     await writeLines('edited?lines=records', [{ ...padded, value: 5 }])
@@ -136,7 +136,7 @@ describe('records written by other producers', () => {
 describe('a schema with rules', () => {
   const hide = { name: 'hide', kind: 'TRANSFORM', mode: 'WRITEREAD', type: 'ENCRYPT', tags: ['PII'] }
 
-  test('is rejected by every encoding route, and records read with it are flagged', async () => {
+  test('is rejected by every route that encodes, and records that use the schema are flagged when read', async () => {
     await curl.createTopic('patients')
     const id = await register('patients-value', '"string"', { ruleSet: { domainRules: [hide] } })
     for (const text of await writeEverywhere('patients', id, '"clear"')) expect(text).toContain('does not run rules')

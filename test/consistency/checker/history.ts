@@ -1,6 +1,6 @@
 /**
- * Every client operation and its result on two topics, one of them transactional. It is plain data, so a history can be
- * written by hand, saved to a file and checked again. Times are milliseconds on one monotonic clock.
+ * Every client operation and its result, on two topics. One of the topics is transactional. A history is plain data, so
+ * it can be written by hand, saved to a file and checked again. Times are milliseconds on one monotonic clock.
  */
 export interface History {
   readonly sends: Send[]
@@ -9,15 +9,16 @@ export interface History {
   readonly commits: Commit[]
   readonly commitReads: CommitRead[]
   /**
-   * The contents of every partition after all faults were healed and writes stopped, both from its leader and from each
-   * disk.
+   * The contents of every partition after all faults were healed and writes stopped. They are read from the leader and
+   * from each disk.
    */
   readonly finals: Poll[]
   /** All transactions that were written to the transactional topic. */
   readonly transactions: Transaction[]
   readonly committedPolls: CommittedPoll[]
   /**
-   * The committed records after all faults were healed, both from the leader and according to the markers on each disk.
+   * The committed records after all faults were healed. They are read from the leader, and derived from the markers on
+   * each disk.
    */
   readonly committedFinals: CommittedPoll[]
   /**
@@ -38,7 +39,7 @@ export interface Send {
   readonly sentMs: number
   /** The number of attempts that were sent. */
   attempts: number
-  /** The number of attempts that may have been appended, which is all except those that were definitely rejected. */
+  /** The number of attempts that may have been appended. Attempts that were definitely rejected do not count. */
   possible: number
   /** The base offset and time of the acknowledgement, or undefined if the batch was never acknowledged. */
   ack: { readonly offset: number; readonly ms: number } | undefined
@@ -64,8 +65,8 @@ export interface ReadRecord {
 }
 
 /**
- * One transaction of a transactional id. Its batches use that id as their producer name, and their numbering continues
- * across restarts.
+ * One transaction of a transactional id. Its batches use that id as their producer name. Batch numbers continue across
+ * restarts.
  */
 export interface Transaction {
   readonly transactionalId: string

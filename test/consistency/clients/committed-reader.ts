@@ -7,10 +7,10 @@ import { followLeaders } from './follow-leaders.ts'
 import { MortalActor } from './mortal-actor.ts'
 
 const lookEveryMs = 1000
-/** The reader crashes in one of this many loop iterations. */
+/** On average, the reader crashes once per this many loop iterations. */
 const restartOneIn = 15
 /**
- * A restarted reader starts up to this many offsets before its predecessor's position, often in the middle of a
+ * A restarted reader rewinds by up to this many offsets from its predecessor's position, often into the middle of a
  * transaction.
  */
 const stepsBackMax = 500

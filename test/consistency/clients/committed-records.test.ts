@@ -43,12 +43,12 @@ describe('a read_committed reader', () => {
     expect(next).toBe(8)
   })
 
-  test('skips an aborted transaction when it starts in the middle of it', () => {
+  test('skips an aborted transaction even if reading starts in the middle of the transaction', () => {
     const { records } = takeCommitted(Buffer.concat(log.slice(1, 7)), { from: 2, aborted })
     expect(valuesOf(records)).toEqual(['b', 'c'])
   })
 
-  test('returns only the rest of a batch when it starts in the middle of it', () => {
+  test('returns only the rest of a batch if reading starts in the middle of the batch', () => {
     const { records } = takeCommitted(batch(1, 10, ['e', 'f', 'g']), { from: 11, aborted: [] })
     expect(records.map(({ offset, value }) => `${offset} ${value}`)).toEqual(['11 f', '12 g'])
   })

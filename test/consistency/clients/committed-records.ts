@@ -11,8 +11,8 @@ import type { ReadRecord } from '../checker/history.ts'
 import { recordsIn } from './fetch.ts'
 
 /**
- * Returns the records that a `read_committed` reader takes from a response, and its next offset. It skips markers,
- * aborted transactions (KIP-98), and records before the fetch offset.
+ * Returns the records that a `read_committed` reader takes from a response, and the reader's next offset. Skips
+ * markers, aborted transactions (KIP-98), and records before the fetch offset.
  */
 export function takeCommitted(
   bytes: Buffer,

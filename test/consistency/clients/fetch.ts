@@ -44,8 +44,7 @@ export async function fetchFrom(
 }
 
 /**
- * Returns all records in the batches without filtering, because a broker has no reason to send records that were not
- * requested.
+ * Returns all records in the batches. Nothing is filtered out, because a broker should send only the requested records.
  */
 export function readRecords(bytes: Buffer): ReadRecord[] {
   return [...batchesOf(bytes)].flatMap((header) => recordsIn(bytes, header))

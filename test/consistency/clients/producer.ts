@@ -6,14 +6,14 @@ import type { Send } from '../checker/history.ts'
 import type { Stage } from './actor.ts'
 import { MortalActor } from './mortal-actor.ts'
 
-/** Maximum batches in flight per producer and partition. A leader remembers the same number of batches. */
+/** Maximum batches in flight per producer and partition. This is also how many batches a leader remembers. */
 const inFlightMax = 5
 const recordsMax = 5
 const pauseMs = 120
 const brokerTimeoutMs = 1500
-/** The producer crashes after one in this many bursts. */
+/** On average, the producer crashes once per this many bursts. */
 const restartOneIn = 150
-/** A non-idempotent producer abandons its batch after one in this many rejections. */
+/** On average, a non-idempotent producer abandons a batch once per this many rejections. */
 const giveUpOneIn = 3
 
 /** Error codes that guarantee that the attempt appended nothing. */
@@ -37,8 +37,8 @@ interface Identity {
 
 /**
  * An acks=all producer that writes to all partitions and resends each batch until it is acknowledged. An idempotent
- * producer has up to five batches in flight per partition. A non-idempotent one has one, and may abandon a batch that
- * was definitely rejected. It occasionally crashes with requests in flight.
+ * producer has up to five batches in flight per partition. A non-idempotent producer has only one, and may abandon a
+ * batch that was definitely rejected. Both kinds occasionally crash with requests in flight.
  */
 export class Producer extends MortalActor {
   readonly #idempotent: boolean

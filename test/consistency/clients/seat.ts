@@ -6,7 +6,7 @@ export class Seat<Client extends MortalActor> {
   #present: Client | undefined
   #open = true
 
-  /** `create` receives the number of the new client, starting at 1, and its predecessor. */
+  /** `create` receives the new client's number, starting at 1, and the previous client. */
   constructor(create: (life: number, before: Client | undefined) => Client) {
     this.#lives = this.#fill(create)
   }

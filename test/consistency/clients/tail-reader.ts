@@ -6,7 +6,7 @@ import { followLeaders } from './follow-leaders.ts'
 import { MortalActor } from './mortal-actor.ts'
 
 const commitEveryMs = 1500
-/** The reader crashes after one in this many commits. */
+/** On average, the reader crashes once per this many commits. */
 const restartOneIn = 12
 
 /**

@@ -3,7 +3,7 @@ import { CommittedReader } from './committed-reader.ts'
 import { Seat } from './seat.ts'
 import { type Begun, TransactionalProducer } from './transactional-producer.ts'
 
-/** Shorter than many faults, so that coordinators abort some transactions on timeout. */
+/** This timeout is shorter than many faults last, so coordinators abort some transactions. */
 const timeoutMs = 5000
 const producers = [
   { transactionalId: 'transactional-1', implicit: true },
@@ -42,7 +42,10 @@ export class TransactionLoad {
     return new Set(fresh.map(({ transactionalId }) => transactionalId)).size === producers.length
   }
 
-  /** Stops starting transactions, and waits until all have completed except those of crashed producers. */
+  /**
+   * Stops starting transactions and waits for the open ones to complete. It does not wait for those of crashed
+   * producers.
+   */
   async stopWriting(): Promise<void> {
     this.#writing = false
     await Promise.all(this.#producers.map((seat) => seat.stop()))

@@ -22,7 +22,7 @@ export interface Delivery {
 export interface Delivered {
   /** True if all batches were acknowledged. */
   readonly delivered: boolean
-  /** True if every attempt got a response, so none can arrive late. */
+  /** True if every attempt got a response, so that no attempt can reach a broker late. */
   readonly certain: boolean
 }
 

@@ -5,7 +5,7 @@ import { type SessionOptions, type Step, TransactionalSession } from './transact
 
 const recordsMax = 4
 const pauseMs = 80
-/** The percentages of transactions that are aborted, that are interrupted by a crash, and that time out. */
+/** The percentages of transactions that are aborted, interrupted by a crash, or left to time out. */
 const abortsOf100 = 20
 const crashesOf100 = 3
 const dawdlesOf100 = 1

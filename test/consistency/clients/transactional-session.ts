@@ -47,8 +47,7 @@ const lostCoordinator: ReadonlySet<Verdict> = new Set([
 /** Fatal EndTxn errors. The producer must exit, and this particular request committed nothing. */
 const endRefusals: ReadonlySet<number> = new Set([
   ErrorCode.PRODUCER_FENCED,
-  // The coordinator aborted the transaction on timeout, with the same epoch that the producer's own EndTxn would have
-  // produced.
+  // The coordinator aborted the timed-out transaction, and bumped the epoch just as the producer's EndTxn would have.
   ErrorCode.INVALID_TXN_STATE
 ])
 
@@ -59,11 +58,11 @@ export class TransactionalSession {
   readonly #coordinator: Coordinator
   #identity: Identity = { producerId: -1, producerEpoch: -1 }
   readonly #sequences = new Map<number, number>()
-  /** The partitions already added at the coordinator. Used only before `transaction.version` 2. */
+  /** The partitions that the coordinator has already added. Used only if `transaction.version` is below 2. */
   readonly #added = new Set<number>()
   /**
-   * Used only before `transaction.version` 2. Set if a request may still be in flight or the sequence has a gap. The
-   * next transaction then needs a new epoch, so that a late request cannot affect it.
+   * Set if a request may still be in flight or the sequence has a gap. The next transaction then needs a new epoch, so
+   * that a late request cannot affect it. Used only if `transaction.version` is below 2.
    */
   #needsEpoch = false
 

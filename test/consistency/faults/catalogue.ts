@@ -43,7 +43,7 @@ async function freeze({ operator, random }: Scene, id: number): Promise<void> {
   operator.thaw(id)
 }
 
-/** Cuts a broker off from the other brokers. Clients can still reach all of them. */
+/** Cuts a broker off from the other brokers. Clients can still reach every broker. */
 async function isolate({ links, random }: Scene, id: number): Promise<void> {
   links.changeAround(id, { held: true })
   await seconds(random, 3, 14)

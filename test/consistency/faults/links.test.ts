@@ -55,7 +55,7 @@ describe('a link between two brokers', () => {
     await until('the response has arrived', () => answers.length === 1)
   })
 
-  test('delivers late in a blocked direction while the other direction keeps working', async () => {
+  test('holds back bytes in a blocked direction while the other direction keeps working', async () => {
     const { links, socket, served, got, answers } = await connected()
     await until('the first answer has arrived', () => answers.length === 1)
     links.change(1, 2, { held: true })
@@ -67,7 +67,7 @@ describe('a link between two brokers', () => {
     await until('what was held has arrived', () => got.includes('late'))
   })
 
-  test('hides a disconnect while it is blocked', async () => {
+  test('does not propagate a disconnect while the link is blocked', async () => {
     const { links, socket, served, answers } = await connected()
     await until('the first answer has arrived', () => answers.length === 1)
     links.changeAround(2, { held: true })

@@ -1,4 +1,4 @@
-// Broker 1 is replaced by a process that reports, on request, what its file operations and its clock return.
+// A stub process stands in for broker 1. On request, it reports what its file operations and its clock return.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

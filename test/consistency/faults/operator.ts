@@ -79,7 +79,9 @@ export class Operator {
     return this.#changeMachine(id, { clockAheadMs: aheadMs })
   }
 
-  /** Makes every sync on a broker's only disk fail, and records a violation unless the broker exits for that reason. */
+  /**
+   * Makes every sync fail on a broker's only disk. Records a violation unless the broker exits because of the failure.
+   */
   async failSyncs(id: number): Promise<void> {
     this.#mayEnd.add(id)
     await this.#changeMachine(id, { syncsFail: true })

@@ -7,7 +7,8 @@ export interface Stretch {
 }
 
 /**
- * Returns the longest gap between two acknowledgements of any partition that overlaps the interval, in milliseconds.
+ * Returns the longest gap between consecutive acknowledgements in any partition, in milliseconds. Only gaps that
+ * overlap the interval count.
  */
 export function longestGap(acknowledged: ReadonlyMap<number, readonly number[]>, { fromMs, toMs }: Stretch): number {
   let longest = 0

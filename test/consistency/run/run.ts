@@ -29,8 +29,8 @@ const healMs = 120_000
 const calmMs = 1000
 
 /**
- * These settings produce many small segments, snapshots and journal files, enable the journal even for few partitions,
- * and expire group members quickly.
+ * These settings produce many small segments, snapshots and journal files. They also enable the journal even with few
+ * partitions, and expire group members quickly.
  */
 export const smallSettings = {
   'log.journal.partitions.min': '2',
@@ -197,8 +197,8 @@ class Run {
   }
 
   /**
-   * Waits until all records are acknowledged and read, lets the groups check their results, then stops the brokers and
-   * reads their disks.
+   * Waits until all records are acknowledged and read, and lets the groups check their results. Then stops the brokers
+   * and reads their disks.
    */
   async #comeToRest({ load, transactions, groups }: Workloads): Promise<void> {
     const healedMs = performance.now()

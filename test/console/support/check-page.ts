@@ -9,7 +9,7 @@ const axeSource = readFileSync(createRequire(import.meta.url).resolve('axe-core/
 const wcag = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']
 const colours = ['color-contrast', 'link-in-text-block']
 
-/** Themes change only colours, so the other rules run once per width. Tests continue in the last variant. */
+/** Themes change only colours, so the other rules run once per width. The page is left in the last variant. */
 const looks = [
   { colorScheme: 'light', width: 320, rules: colours },
   { colorScheme: 'dark', width: 320, rules: wcag },
@@ -26,7 +26,7 @@ const violations = (rules: readonly string[]): string => `
       .map(({ html, failureSummary }) => id + ': ' + html + ' ' + failureSummary)))`
 
 /**
- * Which element a floating notice covers depends on the scroll position, so notices are laid out inline during the
+ * A floating notice covers different elements at different scroll positions, so notices are laid out inline for the
  * check.
  */
 const unstickNotices = `

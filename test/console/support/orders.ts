@@ -44,7 +44,7 @@ export class Orders {
     return this.#nowMs - (10 - offset) * 3_600_000
   }
 
-  /** Commits an offset for each of the first partitions. */
+  /** Commits `offsets[i]` for partition i. */
   async commit(groupId: string, offsets: readonly number[]): Promise<void> {
     const partitions = offsets.map((committedOffset, partitionIndex) => ({
       partitionIndex,

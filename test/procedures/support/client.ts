@@ -11,7 +11,7 @@ export type Configs = Readonly<Record<string, string | number | boolean>>
 type Exchange<Result> = (connection: RawClient) => Promise<Result>
 
 export interface TopicSpec {
-  /** The replicas of each partition, or the number of partitions for the controller to place. */
+  /** The replicas of each partition, or a partition count if the controller should place the replicas. */
   readonly partitions: readonly (readonly number[])[] | number
   readonly configs?: Configs
 }
@@ -121,7 +121,7 @@ export async function atPort<Result>(port: number, exchange: Exchange<Result>): 
   }
 }
 
-/** Repeats `attempt` until it does not throw. After the timeout, the error names its last failures. */
+/** Repeats `attempt` until it does not throw. On timeout, the error lists the most recent failures. */
 export async function retry<Result>(what: string, attempt: () => Promise<Result>, pauseMs = 50): Promise<Result> {
   const deadline = performance.now() + TIMEOUT_MS
   const failures: string[] = []

@@ -30,7 +30,9 @@ const identity = ({ partition, offset, key, value }: Entry): string => `${partit
 export const messages = (label: string, count: number, bytes = 200): Message[] =>
   Array.from({ length: count }, (_, index) => ({ key: `key-${index}`, value: `${label}-${index} `.padEnd(bytes, '.') }))
 
-/** Writes to a topic, remembers what was acknowledged at which offset, and compares that with what the topic serves. */
+/**
+ * Writes to a topic and remembers each acknowledged record and its offset, to compare them with what the topic serves.
+ */
 export class Ledger {
   readonly client: Client
   readonly topic: string

@@ -11,7 +11,7 @@ const PROCEDURE_TIMEOUT_MS = 600_000
 export interface Stage {
   readonly site: Site
   /**
-   * A topic with six partitions and three replicas, for which 100 groups have offsets. All procedures of a cluster
+   * A topic with six partitions and three replicas, for which 100 groups have offsets. All procedures on the cluster
    * share it.
    */
   readonly orders: Ledger
@@ -22,15 +22,15 @@ export interface Stage {
 }
 
 /**
- * `pages` lists the sections in docs/operate and the runbooks that the test follows. `test/tidy` checks that all are
- * covered.
+ * `pages` lists the docs/operate sections and runbooks that the test follows. `test/tidy` checks that each one has a
+ * test.
  */
 export type Procedure = (pages: readonly string[], title: string, steps: (stage: Stage) => Promise<void>) => void
 
 /**
- * Starts a cluster for the enclosing `describe`, and returns the function that declares its tests. Each test carries out a
- * procedure, waits until doctor finds nothing wrong, and kills one more node. The cluster must then take writes, serve every
- * acknowledged record and committed offset, and change its metadata.
+ * Starts a cluster for the enclosing `describe`, and returns the function that declares its tests. Each test carries
+ * out a procedure, waits until doctor finds nothing wrong, and kills one more node. The cluster must then accept writes
+ * and metadata changes, and serve every acknowledged record and committed offset.
  */
 export function proceduresOn(options: () => Promise<SiteOptions> | SiteOptions = () => ({})): Procedure {
   let site: Site

@@ -49,7 +49,7 @@ export class Site {
     return this.cluster.layout.brokers[id - 1]!
   }
 
-  /** The directory that has the config file and the log dirs of a broker. */
+  /** The directory that contains a broker's config file and log dirs. */
   home(id: number): string {
     return dirname(this.broker(id).dataFolder)
   }
@@ -125,7 +125,7 @@ export class Site {
     await retry('gregor doctor', () => this.gregor('doctor'), 500)
   }
 
-  /** Use this instead of `untilHealthy` when doctor has other findings, such as mixed versions. */
+  /** Use this instead of `untilHealthy` when doctor reports unrelated findings, such as mixed versions. */
   async untilInSync(): Promise<void> {
     await this.client.atAny('bringing all replicas in sync', async (connection) => {
       const { topics } = await connection.request(MetadataApi, 12, { topics: null, allowAutoTopicCreation: false })
@@ -170,7 +170,7 @@ export class Site {
     })
   }
 
-  /** Elects a replica of partition 0 that is not in sync, once the partition has no leader. */
+  /** Waits until partition 0 has no leader, and then elects an out-of-sync replica. */
   async electUnclean(topic: string, id: number): Promise<void> {
     await this.untilLeads(-1, [topic])
     await this.kafka('kafka-leader-election', `--election-type unclean --topic ${topic} --partition 0`)

@@ -34,13 +34,15 @@ export interface ObservedNode {
   readonly disk: MemoryFileSystem
   /** The term and vote that would be read from the disk after a power failure. */
   readonly durableVote: HardState | undefined
-  /** How often the operator has wiped the node's disk. */
+  /** How many times the operator has wiped the node's disk. */
   readonly wipes: number
-  /** How often the node has detected the loss of its metadata log and started a new one. */
+  /** How many times the node has detected the loss of its metadata log and started a new one. */
   readonly metadataLosses: number
-  /** Whether a bit was flipped in one of the node's logs, so that a log may be set aside and recreated. */
+  /** Whether a bit was flipped in one of the node's logs. If so, the node may set a log aside and recreate it. */
   readonly damaged: boolean
-  /** Whether one of the node's log directories has failed, so that its logs are recreated in another directory. */
+  /**
+   * Whether one of the node's log directories has failed. If so, the node recreates those logs in another directory.
+   */
   readonly lostDir: boolean
 }
 
@@ -122,7 +124,7 @@ export interface WorkloadShape {
   }[]
 }
 
-/** A set of simulated clients with one purpose, together with the checks of the responses that they received. */
+/** A set of simulated clients with one purpose, and the checks that apply to the responses they receive. */
 export interface Workload {
   readonly name: string
   /** Setup that runs after the topics are created and before any fault. */
@@ -134,7 +136,9 @@ export interface Workload {
   stop(): void
   readonly idle: boolean
   counts(): Readonly<Record<string, number>>
-  /** Called after healing and `stop`. Throws a Violation if the final state contradicts the clients' responses. */
+  /**
+   * Called after healing and `stop`. Throws a Violation if the final state contradicts a response that a client got.
+   */
   check(): Promise<void>
 }
 

@@ -125,7 +125,7 @@ export class BrokerProcess {
     })
   }
 
-  /** Whether this broker is in the ISR of each of its partitions that has a leader. */
+  /** Whether this broker is in the ISR of all its partitions. Partitions without a leader are ignored. */
   readonly isInSync = (image: MetadataImage): boolean => {
     const id = BrokerId(this.#options.config.nodeId)
     for (const { leader, isr } of image.partitionsOf(id)) {

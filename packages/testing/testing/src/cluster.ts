@@ -89,8 +89,8 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Creates a topic, and resolves when every running broker knows about it. Replaces a declared topic that `clear()`
-   * has restored.
+   * Creates a topic, and resolves when every running broker knows about it. If `clear()` has recreated a declared topic
+   * with this name, that topic is replaced.
    */
   async createTopic(name: string, options: TopicOptions = {}): Promise<void> {
     const call = `createTopic('${name}')`
@@ -117,7 +117,7 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Deletes all topics and groups, and recreates the `topics` passed to `createCluster`, empty and with their declared
+   * Deletes all topics and groups. The `topics` passed to `createCluster` are then recreated empty, with their declared
    * settings. A consumer that is still running rejoins its group.
    */
   async clear(): Promise<void> {
@@ -160,7 +160,7 @@ export class TestCluster implements AsyncDisposable {
     return this.#faults.disconnect(api, fault)
   }
 
-  /** Faults that have not triggered as often as planned. This should be empty at the end of a test. */
+  /** Faults that have triggered fewer times than planned. This list should be empty at the end of a test. */
   get pendingFaults(): readonly Fault[] {
     return this.#faults.pending
   }

@@ -3,8 +3,7 @@ import { FindCoordinatorApi } from '../../../../packages/shared/protocol/dist/me
 import { withConnection } from '../../connection.mjs'
 
 /**
- * Error codes that every client retries: a coordinator that is loading or has moved, and a transaction that is
- * completing.
+ * Error codes that every client retries: the coordinator is loading or has moved, or a transaction is still completing.
  */
 const AGAIN = new Set([14, 15, 16, 51])
 const AGAIN_MS = 20

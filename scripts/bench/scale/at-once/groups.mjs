@@ -10,7 +10,7 @@ import { refused } from './refused.mjs'
 const SIZES = [100, 300, 1000]
 const LEAVES = -1
 
-/** Groups of one member each, which joins, commits an offset and leaves. */
+/** Many groups with one member each. Each member joins, commits an offset and leaves. */
 export const groupsAtOnce = growth(SIZES, (cluster, size) =>
   joining(
     cluster,

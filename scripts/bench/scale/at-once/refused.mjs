@@ -1,4 +1,4 @@
-/** Counts the missing or failed responses out of `wanted`, and prints the first error to help diagnosis. */
+/** Counts how many of the `wanted` responses are missing or failed, and prints the first error. */
 export function refused(responses, wanted) {
   const wrong = responses.filter(({ errorCode }) => errorCode !== 0)
   if (wrong.length > 0) {

@@ -3,8 +3,9 @@ import type { EndResponse, Send } from '../history.ts'
 import { describeSend, type PartitionIndex } from '../partition-index.ts'
 
 /**
- * Checks the end offsets that leaders report. A replaced leader may not know it yet and return a stale offset. A leader
- * of the same or a later epoch must not report less than was known before the request.
+ * Checks the end offsets that leaders report. A deposed leader may return a stale offset until it notices. But once an
+ * end offset is known in some epoch, no leader of that epoch or a later one may report less in response to a later
+ * request.
  */
 export function checkEnds(index: PartitionIndex): Anomaly[] {
   return [...checkAnswers(index), ...checkAcknowledged(index)]

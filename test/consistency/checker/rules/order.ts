@@ -2,7 +2,7 @@ import type { Anomaly } from '../anomaly.ts'
 import type { Send } from '../history.ts'
 import { describeSend, type PartitionIndex } from '../partition-index.ts'
 
-/** Checks that batches appear in the log in send order, wherever the producers could know that order. */
+/** Checks that batches appear in the log in send order, in all cases where the producers could know that order. */
 export function checkOrder(index: PartitionIndex): Anomaly[] {
   return [...checkProducers(index), ...checkRealTime(index)]
 }

@@ -30,8 +30,8 @@ export function checkAckOffset({ partition, places, final }: PartitionIndex, sen
 }
 
 /**
- * Checks that a rejected batch is absent, and that a stored batch is contiguous and appears no more often than its
- * attempts allow.
+ * Checks that a rejected batch is absent. A stored batch must be contiguous and have no more copies than possible
+ * appends.
  */
 export function checkPlaces({ partition, places }: PartitionIndex, send: Send): Anomaly[] {
   const { values, idempotent, possible } = send

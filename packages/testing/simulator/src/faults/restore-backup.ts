@@ -11,16 +11,17 @@ import type { SimCluster } from '../world/sim-cluster.ts'
 const LATE_CALLS_MS = 200
 const LIMIT_MS = 60_000
 
-/** Returns how often a run restores one backup. Uses a separate generator, so that other runs are unaffected. */
+/** Returns how many times a run restores its backup. Uses a separate generator, so other runs are unaffected. */
 export function drawRestores(seed: number, hasBucket: boolean): number {
   const random = new SeededRandom(seed ^ 0xbac0)
   return random.chance(hasBucket ? 0.3 : 0.03) ? random.pick([1, 1, 2])! : 0
 }
 
 /**
- * Backs up all nodes, lets the cluster write records that are then discarded, and restores the backup. Workloads and
- * checkers do not see the discarded history: to them it is a full cluster outage, and any of its records that appears
- * later is a violation. Objects uploaded in that period stay in the bucket, and deleted objects are put back.
+ * Backs up all nodes, lets the cluster write more records, and then discards those records by restoring the backup.
+ * Workloads and checkers do not see the discarded history and treat the period as a full cluster outage. If a discarded
+ * record appears later, that is a violation. Objects uploaded during the period stay in the bucket, and deleted objects
+ * are put back.
  */
 export async function restoreBackup(cluster: SimCluster, restores: number): Promise<void> {
   const { nodes, network, bucket, watch } = cluster

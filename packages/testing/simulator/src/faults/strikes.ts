@@ -14,7 +14,7 @@ export interface FaultContext {
   readonly cluster: SimCluster
   readonly random: SeededRandom
   readonly steps: Steps
-  /** Schedules a later phase of this fault. It is skipped once the run starts healing. */
+  /** Schedules a later phase of this fault. The phase is skipped if the run has started healing by then. */
   readonly later: (delayMs: number, run: () => void) => void
 }
 
@@ -216,7 +216,7 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
   }
 }
 
-/** The leaders of these topics are the share coordinators and group coordinators, or receive dead letters. */
+/** The leaders of these topics act as share coordinators or group coordinators, or receive dead letters. */
 const topicsBehindQueues = ['__share_group_state', '__share_group_state', '__consumer_offsets', queueTopics.deadLetters]
 
 /** Clients can still reach the node, so it keeps acting as leader until it learns that it was replaced. */

@@ -8,8 +8,8 @@ export function withAddressSwaps(faults: FaultRates, random: SeededRandom): Faul
 }
 
 /**
- * Two or more nodes restart, each at the previous address of the next. Every host resolves their names to the old addresses until
- * its own DNS cache expires.
+ * Restarts two or more nodes and rotates their addresses. Every host keeps resolving the nodes' names to the old
+ * addresses until its own DNS cache expires.
  */
 export function swapAddresses({
   cluster,

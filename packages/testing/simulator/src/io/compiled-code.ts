@@ -5,7 +5,7 @@ import type { CodeFile } from '../mutants/plant.ts'
 
 export const root = fileURLToPath(new URL('../../../../../', import.meta.url))
 
-/** Returns the compiled sources of every package except this one, skipping stale output whose source was deleted. */
+/** Returns the compiled files of every package except this one. Skips stale files whose source was deleted. */
 export function compiledCode(): CodeFile[] {
   return readdirSync(join(root, 'packages'), { recursive: true, encoding: 'utf8' })
     .filter((path) => /^[^/]+\/(?!simulator\/)[^/]+\/src\/.*\.ts$/.test(path))

@@ -15,7 +15,7 @@ const SEED_MS_MAX = 30_000
 
 process.exitCode = await main()
 
-/** Tests the mutants, and writes the reference page if all of them were tested. Returns the exit code. */
+/** Tests the mutants and returns the exit code. After testing every mutant, it also writes the reference page. */
 async function main(): Promise<number> {
   const { values } = parseArgs({
     options: {

@@ -1,7 +1,7 @@
 import { runSeed } from '../run/run-seed.ts'
 import type { SeedTask, SeedResult } from './seed-messages.ts'
 
-/** One in this many seeds runs twice, to verify that both runs produce the same trace. */
+/** Every Nth seed runs twice, to verify that both runs produce the same trace. */
 const REPEAT_EVERY = 50
 
 // Exit if the parent process dies.

@@ -20,7 +20,7 @@ interface JestReport {
 
 /** Tests a mutant by running one of its package's test files against the mutated compiled code. */
 export class SuiteRunner {
-  /** Whether each test file passes without a mutant. Only such files can catch a mutant. */
+  /** Whether each test file passes without a mutant. A file that fails anyway cannot catch a mutant. */
   readonly #passesClean = new Map<string, Promise<boolean>>()
 
   async try(mutant: Mutant, suite: string): Promise<MutantResult> {

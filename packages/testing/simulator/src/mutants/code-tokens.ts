@@ -22,7 +22,7 @@ const keywords = new Set(
   ).split(' ')
 )
 
-/** Tokenizes compiled code. A template literal is a single token up to any nested template. */
+/** Tokenizes compiled code. A template literal is a single token, unless it contains a nested template. */
 export function tokensOf(code: string): Token[] {
   const tokens: Token[] = []
   for (const { index, 0: text, groups } of code.matchAll(tokenPattern)) {

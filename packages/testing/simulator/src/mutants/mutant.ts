@@ -7,17 +7,17 @@ export interface Mutant {
   readonly name: string
   /** The name of the function, method, constant or field to change. It can be in any file of any package. */
   readonly in: string
-  /** The compiled code to replace. Identifiers in it may have been renamed since (see plant.ts). */
+  /** The compiled code to replace. It still matches if identifiers are renamed later (see plant.ts). */
   readonly find: string
   readonly replace: string
   readonly breaks: string
-  /** The code of the known bug that this mutant reintroduces, from docs/reference/codes.md. */
+  /** The known bug that this mutant reintroduces, identified by its code in docs/reference/codes.md. */
   readonly bug?: string
   /** The codes of the invariants that may detect the bug, from docs/reference/codes.md. */
   readonly violates: readonly string[]
-  /** Set if the bug affects only share groups, so that every seed uses them. */
+  /** Set if the bug affects only share groups. Every seed then uses share groups. */
   readonly queues?: true
-  /** Set if the bug affects only tiered topics, so that every seed uses tiered storage. */
+  /** Set if the bug affects only tiered topics. Every seed then uses tiered storage. */
   readonly tier?: true
   /** Set if the simulator rarely triggers the bug. Otherwise the simulator must find it. */
   readonly outside?: Outside

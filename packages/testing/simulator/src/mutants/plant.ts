@@ -22,9 +22,9 @@ interface Match {
 /**
  * Returns the mutated version of the file that a mutant targets.
  *
- * A mutant survives most refactoring: its function may move to another file, the code may be reformatted, and up to
- * half of its identifiers may be consistently renamed, in which case the replacement is renamed too. If there are
- * several matches, the one with the most unchanged identifiers is used, and it must be unique.
+ * A mutant tolerates most refactoring: its function may move to another file, the code may be reformatted, and up to
+ * half of its identifiers may be consistently renamed. Renames are also applied to the replacement. If there are
+ * several matches, the one with the most unchanged identifiers is used. A tie is an error.
  */
 export function plant(mutant: Mutant, files: readonly CodeFile[]): CodeFile {
   const matches = matchesOf(mutant, files, mutant.in)

@@ -4,7 +4,7 @@ import type { Backoff, GroupSettings, QueueSettings } from '../workloads/queues/
 import { SeededRandom } from '../world/random.ts'
 import type { Draw } from './drawn.ts'
 
-/** With clocks that are minutes apart, every job could be due or expired on one leader but not on the next. */
+/** If clocks were minutes apart, every job could be due or expired on one leader but not on the next. */
 const CLOCK_ERROR_SHARE = 1 / 2_000
 
 /** Uses a separate generator, so that runs without queues are unaffected. */

@@ -4,8 +4,8 @@ import { perfectClock } from '../world/sim-process.ts'
 import type { Draw } from './drawn.ts'
 
 /**
- * In some runs, a new broker starts during the fault phase. If a client reassigns partitions, it also uses the new
- * broker. Otherwise an existing broker is drained, so that the balancer moves its partitions.
+ * In some runs, a new broker starts during the fault phase. If the run has a client that reassigns partitions, that
+ * client also uses the new broker. Otherwise an existing broker is drained, so that the balancer moves its partitions.
  */
 export function withScaling(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x5ca1e)
@@ -16,7 +16,7 @@ export function withScaling(draw: Draw, seed: number): Draw {
     ...draw,
     addedAfterMs: random.between(0, draw.safetyMs / 2),
     clockErrors: [...draw.clockErrors, perfectClock()],
-    // Otherwise the balancer would move replicas to the new broker a minute after it starts, during the final log
+    // Disable the balancer. A minute after the new broker starts, it would move replicas during the final log
     // comparison.
     properties: [...draw.properties, 'gregor.balance.enable=false']
   }

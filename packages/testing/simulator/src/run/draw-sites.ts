@@ -14,9 +14,9 @@ export function withDistances(draw: Draw, seed: number): Draw {
 export const hasSteadyLoad = (seed: number): boolean => new SeededRandom(seed ^ 0x57ead).chance(0.05)
 
 /**
- * Uses one partition whose producers never pause for as long as a round trip to the single distant node, while links
- * between its replicas are cut in one direction. Everything else is fast and healthy, so the cuts last long enough to
- * change the ISR.
+ * Sets up one partition and one distant node. The producers' pauses are always shorter than a round trip to that node.
+ * Links between the replicas are cut in one direction. Everything else is fast and healthy, so the cuts last long
+ * enough to change the ISR.
  */
 export function withSteadyLoad(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x57eae)

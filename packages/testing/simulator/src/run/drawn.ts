@@ -22,7 +22,7 @@ export interface Draw extends WorkloadDraw {
   readonly calm: boolean
   /** Simulated time during which clients run before the faults begin. */
   readonly warmUpMs: number
-  /** How often the cluster is restored from a backup after the warm-up. Undefined means never. */
+  /** How many times the cluster is restored from a backup after the warm-up. Undefined means never. */
   readonly restores?: number
   /** Simulated duration of the fault phase. */
   readonly safetyMs: number

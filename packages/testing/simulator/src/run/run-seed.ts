@@ -188,7 +188,9 @@ class Run {
     await this.#await(() => cluster.watch.atEnd(), 'check of checkers')
   }
 
-  /** L3: every replica rejoins the ISR under load. If it does not rejoin even after producers stop, L1 is violated. */
+  /**
+   * L3: every replica rejoins the ISR under load. A replica that stays out even after the producers stop violates L1.
+   */
   async #healUnderLoad(): Promise<void> {
     const cluster = this.#cluster
     const writing = this.#workloads.filter((workload) => workload.stopAllButProducers !== undefined)

@@ -16,8 +16,8 @@ const ATTEMPTS_MAX = 200
 const SILENCES_MAX = 10
 
 /**
- * Creates the topics of the shape, retrying until it succeeds. The workload is idle once a majority of brokers report
- * leaders for all of them. At the end, every topic whose creation was acknowledged must still exist (B9).
+ * Creates the topics in `shape`, retrying until they exist. The workload is idle once a majority of brokers report
+ * leaders for all topics. At the end, every topic whose creation was acknowledged must still exist (B9).
  */
 export const createTopicsWorkload: CreateWorkload = (world, shape) => new TopicsWorkload(world, shape)
 

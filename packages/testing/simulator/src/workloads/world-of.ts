@@ -1,4 +1,6 @@
 import type { ClientWorld } from '../types.ts'
 
-/** Returns the environment of the named client host, which shares the clock but has its own place in the network. */
+/**
+ * Returns the environment of the named client host. Hosts share the clock but are separate endpoints in the network.
+ */
 export type WorldOf = (host: string) => ClientWorld

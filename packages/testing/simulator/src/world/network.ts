@@ -16,7 +16,7 @@ export interface NetworkProfile {
 
 interface Route {
   cut: boolean
-  /** Counts the cuts, so that a timer can detect whether the cut it was set for is still in effect. */
+  /** Counts the cuts, so that a timer can detect whether the cut that started the timer is still in effect. */
   cuts: number
   extraDelayMs: number
   /** The route's extra latency in the absence of faults, on top of the base latency. */
@@ -41,7 +41,7 @@ export class SimNetwork {
   readonly #time: WorldTime
   readonly #random: SeededRandom
   readonly #routes = new Map<number, Route>()
-  /** Stale DNS entries: the host that each host actually reaches when it connects to a node's name. */
+  /** Stale DNS entries. Maps a connecting host and a node's name to the host that the connection actually reaches. */
   readonly staleNames = new Map<`${number}>${number}`, number>()
   readonly #pipes = new Set<Pipe>()
   readonly #conversations = new Set<Conversation>()
@@ -113,7 +113,9 @@ export class SimNetwork {
     this.#route(from, to).extraDelayMs = extraDelayMs
   }
 
-  /** Breaks the open connections that match `concerned` when their keepalives time out, if `still` returns true. */
+  /**
+   * Breaks each open connection that matches `concerned` when its keepalive times out, provided that `still()` is true.
+   */
   afterKeepalive(concerned: (conversation: Conversation) => boolean, still: () => boolean): void {
     const present = [...this.#conversations].filter(concerned)
     for (const conversation of present) {

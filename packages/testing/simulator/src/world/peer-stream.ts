@@ -16,7 +16,10 @@ interface EndOptions {
   readonly outgoing: Codec
   readonly incoming: Codec
   readonly windowBytes: number
-  /** Splits a message into parts that are lost, duplicated or delayed separately, if the receiver tolerates that. */
+  /**
+   * Splits a message into parts that are lost, duplicated or delayed separately. Set only if the receiver tolerates
+   * this.
+   */
   readonly scatter?: (message: unknown, deliver: (part: unknown, extraDelayMs: number | undefined) => void) => void
 }
 

@@ -51,7 +51,7 @@ export interface PeerWorldOptions {
   readonly onRaftSent: (process: SimProcess, message: RaftMessage) => void
 }
 
-/** The peer listeners by node id, which is the only kind of address in the simulated network. */
+/** The peer listeners by node id. Node ids are the only addresses in the simulated network. */
 export class PeerWorld {
   readonly #options: PeerWorldOptions
   readonly #servers = new Map<number, Listening>()
@@ -198,7 +198,7 @@ export class PeerWorld {
     const { network, onRaftSent } = this.#options
     const { random, profile } = network
     for (const message of batch) if (message.type !== 'snapshotChunk') onRaftSent(process, message)
-    // An empty batch acknowledges a snapshot, whose stream is an ordinary reliable connection.
+    // An empty batch acknowledges a snapshot, and snapshots use an ordinary reliable connection.
     if (
       batch.length === 0 ||
       (profile.raftLoss === 0 && profile.raftDuplication === 0 && profile.raftReordering === 0)

@@ -20,8 +20,8 @@ const EARLIER_MAX = 8
 
 /**
  * Models the metadata log as a database with one sequential write-ahead file, like LevelDB. A power failure keeps the
- * synced data and a prefix of the unsynced data. Damage at the tail leaves an earlier state that is internally
- * consistent, so only the marker stored next to the log reveals the loss.
+ * synced data and a prefix of the unsynced data. Damage at the tail rolls the database back to an earlier, consistent
+ * state. Only the marker stored next to the log reveals that loss.
  */
 export class RaftDisk {
   #content = nothing
@@ -43,7 +43,7 @@ export class RaftDisk {
     return this.#content
   }
 
-  /** Describes how durable data was lost, or is undefined if none was. */
+  /** A description of how durable data was lost, or undefined if nothing was lost. */
   get lost(): string | undefined {
     if (this.#unreadable) return 'the metadata log is damaged'
     return this.#content.number < this.#mark ? 'the metadata log has lost durable entries' : undefined
@@ -159,7 +159,7 @@ export class SimRaftStorage implements RaftStorage {
   async close(): Promise<void> {}
 }
 
-/** The first of `entries` overwrites the stored entries from its index onward. */
+/** `entries` overwrites the stored entries, starting at the index of its first entry. */
 function appended(stored: readonly Entry[], entries: readonly Entry[]): readonly Entry[] {
   const first = entries[0]
   if (first === undefined) return stored

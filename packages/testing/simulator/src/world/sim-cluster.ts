@@ -53,7 +53,7 @@ export class SimCluster implements ObservedCluster {
   readonly logDirs: readonly string[]
   /** Set once all nodes are up, and cleared by the first fault other than a slow process. */
   onlySlow = false
-  /** The only node of this run whose disk may be lost. */
+  /** The only node that may lose its disk in this run. */
   lossyNode: SimNode | undefined
 
   constructor(options: SimClusterOptions) {

@@ -89,7 +89,7 @@ export class SimDisk {
     this.fileSystem = memoryFileSystem({ content: await this.#contentOf([mainDir]) })
   }
 
-  /** Copies the disk while the node is down. Returns a function that restores the copy, any number of times. */
+  /** Copies the disk while the node is down. Returns a function that restores the copy and can be called repeatedly. */
   async backUp(): Promise<() => void> {
     const content = await this.#contentOf([mainDir, spareDir])
     const restoreRaft = this.raft.backUp()

@@ -2,7 +2,7 @@ import { Violation } from '../types.ts'
 import { EventQueue, type SimEvent } from './event-queue.ts'
 import type { PlannedEvent, WorldTime } from './world-time.ts'
 
-/** More events than this without time advancing indicates an infinite loop. */
+/** If more events than this run while time stands still, the simulation is considered to be in an infinite loop. */
 const EVENTS_PER_MOMENT_MAX = 20_000
 /** After this many events, control returns to Node so that it can report unhandled rejections. */
 const EVENTS_PER_BURST = 200
@@ -50,7 +50,7 @@ export class SimTime implements WorldTime {
     event.cancelled = true
   }
 
-  /** Runs events until `done` returns true or simulated time reaches `untilMs`. Returns whether `done` did. */
+  /** Runs events until `done` returns true or simulated time reaches `untilMs`. Returns the last result of `done`. */
   async run(untilMs: number, done: () => boolean = () => false): Promise<boolean> {
     for (;;) {
       const reached = await this.#options.inCallback(() => this.#burst(untilMs, done))

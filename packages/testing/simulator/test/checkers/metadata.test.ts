@@ -100,7 +100,7 @@ describe('the metadata consistency checker', () => {
     checkers[0].atEnd()
   })
 
-  test('compares a restarted node starting from the state that it loaded', () => {
+  test('checks a restarted node against the state that it loaded at startup', () => {
     const { nodes, checkers } = scenario()
     for (const node of nodes) apply(checkers, node, 2, start)
     nodes[1]!.incarnation++
@@ -119,7 +119,7 @@ describe('the metadata consistency checker', () => {
     expect(outcome).toBe('R8')
   })
 
-  test('reports a P2 violation at the end of the run for a difference that no delta contains', () => {
+  test('reports a P2 violation at the end of the run if the images differ although their deltas match', () => {
     const outcome = brokenBy(() => {
       const { nodes, checkers } = scenario()
       for (const node of nodes) node.image.replay(2, [...start, { type: 'producerIds', nextProducerId: node.id }])

@@ -69,7 +69,7 @@ class Scenario {
     return this
   }
 
-  /** Restarts a process, which then opens its log in the state that `work` leaves it in. */
+  /** Restarts a process. `work` changes the log before the new process opens it. */
   restarts(id: number, work: (log: FakeLog) => void = () => {}): this {
     const node = this.node(id)
     this.checker.stopped(node)
@@ -158,7 +158,7 @@ describe('the partition checker accepts', () => {
     expect(outcome).toBe('none')
   })
 
-  test('a deposed leader that commits records which its successor also has', () => {
+  test('a commit by a deposed leader if the new leader also has the records', () => {
     const outcome = ends((scenario) => {
       scenario.leads(1, 0).logs([1, 2, 3], (log) => log.append(0, 'a'))
       apply([scenario.checker], scenario.node(2), 9, [

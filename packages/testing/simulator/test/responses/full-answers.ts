@@ -1,4 +1,4 @@
-// A request per API that gets a fully populated response. Fields that a version lacks are removed before sending.
+// For each API, a request that gets a fully populated response. Fields that a version lacks are removed before sending.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { buildRecordBatch, type ErrorCode } from '@gregor/protocol'
 import { ShareFetchApi } from '@gregor/protocol/messages/share-fetch'
@@ -96,7 +96,8 @@ export const questions: Readonly<Record<string, Question>> = {
         }
       ]
     }),
-    // These fields are for followers and snapshots, which do not use this API, or require deleted records.
+    // Some of these fields are for followers and snapshots, which do not use this API. The rest require deleted
+    // records.
     empty: [
       'responses.partitions.logStartOffset',
       'responses.partitions.divergingEpoch.epoch',

@@ -48,7 +48,7 @@ interface Link {
 /** A partition with a non-zero index. */
 const partition = 1
 const startMsMax = 60_000
-/** The partition is first led by the broker that dies, so that it has had two leaders. */
+/** The partition's first leader is the broker that dies, so the partition ends up with a second leader. */
 const assignments = [
   [1, 2, 3],
   [3, 1, 2],
@@ -154,7 +154,7 @@ export class FullCluster {
     })
   }
 
-  /** Returns a log directory of the broker that does not contain its replica of partition 1. */
+  /** Returns the broker's log directory that does not hold partition 1 of the topic. */
   async otherDirOf(topic: string, broker: number): Promise<string> {
     const request = { topics: [{ topic, partitions: [partition] }] }
     const { results } = await this.links.get(broker)!.request(DescribeLogDirsApi, 4, request)
@@ -305,7 +305,7 @@ export class FullCluster {
   async #fill(): Promise<void> {
     for (const { id } of this.cluster.nodes) this.links.set(id, this.#linkTo(id))
     this.topicId = await this.topic('full', { 'retention.ms': '-1' })
-    // With one replica fewer than min.insync.replicas, this topic has an eligible leader replica (KIP-966).
+    // This topic's ISR is one short of min.insync.replicas, so it has an eligible leader replica (KIP-966).
     await this.topic('thin', { 'min.insync.replicas': '3' })
     const subscription = { name: 'metrics', configOperation: 0, value: '*' }
     await this.#any.request(IncrementalAlterConfigsApi, 1, {

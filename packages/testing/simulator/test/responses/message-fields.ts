@@ -56,7 +56,7 @@ export function placesIn(fields: readonly Field[], above: FieldPath = { path: ''
   })
 }
 
-/** Yields the paths of all fields with a meaningful value: neither the default, nor -1 or 0 for "unknown". */
+/** Yields the paths of all fields with a meaningful value. Defaults do not count, nor do -1 and 0 meaning "unknown". */
 export function* filledIn(fields: readonly Field[], message: Message, above = ''): Generator<string> {
   for (const field of fields) {
     const value = message[field.name]

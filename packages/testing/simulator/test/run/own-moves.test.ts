@@ -14,7 +14,7 @@ const waitLimitMs = 240_000
 
 const isMoving = (stage: Stage): boolean => stage.cluster.active!.controller.image.reassignments.size > 0
 
-/** Each step returns whether the move of t-0 away from `source` has reached that point. */
+/** Each function returns whether the move of t-0 away from `source` has reached that step. */
 type Steps = Readonly<Record<string, (stage: Stage, source: BrokerId) => boolean>>
 
 const moveSteps: Steps = {

@@ -72,7 +72,7 @@ const allVote = ({ cluster }: Stage): boolean =>
   cluster.nodes.every(({ running }) => running!.controller.quorumStatus!.confState.voters.length === 3)
 
 test.each(['were stopped', 'kept running'])(
-  'a quorum recovery keeps the records, logs and epochs of nodes that %s',
+  'quorum recovery keeps the records, logs and epochs of nodes that %s',
   async (how) => {
     const stage = await survivorBehind()
     const { cluster } = stage

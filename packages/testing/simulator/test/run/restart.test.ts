@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { SimNode } from '../../src/world/sim-node.ts'
 import { Stage } from '../support/stage.ts'
 
-/** How much longer a full restart may take than the first start, measured until a record is acknowledged. */
+/** How much longer a full restart may take than the first start. Both are timed until a record is acknowledged. */
 const laterMsMax = 300
 
 /** Starts the brokers together, and resolves with the time until one of them acknowledges a record. */

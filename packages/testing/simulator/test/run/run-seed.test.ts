@@ -34,7 +34,7 @@ describe('a run with tiered storage', () => {
 })
 
 describe('the random run parameters', () => {
-  test('enable each kind of fault in some seeds and disable it in most', () => {
+  test('enable each kind of fault for some seeds, but not for most', () => {
     const draws = Array.from({ length: 500 }, (_, seed) => drawRun(seed))
     for (const kind of faultKinds) {
       const having = draws.filter(({ faults }) => faults.has(kind)).length

@@ -32,7 +32,7 @@ describe('old records', () => {
     ['file', 'log.retention.hours', '1']
   ]
   test.each(places)(
-    'retention.ms, log.retention.ms, log.retention.minutes, log.retention.hours: are deleted after that time (%s: %s=%s)',
+    'retention.ms, log.retention.ms, log.retention.minutes, log.retention.hours: are deleted after the retention time (%s: %s=%s)',
     async (...place) => {
       const stage = await stageWith(place)
       await stage.produce('t', { ageMs: 2 * hour })
@@ -79,7 +79,7 @@ const sizes: Setting[] = [
   ['running', 'log.retention.bytes', '3000']
 ]
 test.each(sizes)(
-  'retention.bytes, log.retention.bytes: are deleted when the log exceeds that size (%s: %s=%s)',
+  'retention.bytes, log.retention.bytes: are deleted when the log exceeds the retention size (%s: %s=%s)',
   async (...place) => {
     const stage = await stageWith(place, { 'log.segment.bytes': '1000' })
     for (let record = 0; record < 10; record++) await stage.produce('t', { bytes: 900 })

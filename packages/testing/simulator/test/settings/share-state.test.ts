@@ -41,7 +41,7 @@ async function keyIn(stage: Stage): Promise<SharePartitionKey> {
   }
 }
 
-/** Starts a cluster with one share partition state that a leader has read. */
+/** Starts a cluster with one share partition, whose state has been read by a leader. */
 async function inUse(settings: Readonly<Record<string, number>>, nodeCount: number) {
   const stage = await Stage.start(settings, nodeCount)
   const key = await keyIn(stage)
@@ -79,7 +79,7 @@ test('share.coordinator.state.topic.num.partitions, share.coordinator.state.topi
   ])
 })
 
-test('with too few brokers, the error names the config key, and describe and delete find no state', async () => {
+test('with too few brokers, the error names the config key, and the describe and delete calls find no state', async () => {
   const stage = await Stage.start()
   const key = await keyIn(stage)
   const refusal = {

@@ -33,7 +33,7 @@ describe('a network cut between leader and follower, while the controller can re
     expect(writer.errorCodes).toEqual(new Set())
   })
 
-  test('stops writes for less than 3 s if it existed before the partition was created', async () => {
+  test('stops writes for less than 3 s if the cut is older than the partition', async () => {
     const sites = await Sites.start()
     const [leader, follower] = sites.others
     sites.cut([leader!], [follower!])
@@ -43,7 +43,7 @@ describe('a network cut between leader and follower, while the controller can re
     expect(writer.longestPauseMs(nowMs)).toBeLessThan(3_000)
   })
 
-  test('does not change the ISR if it lasts only a second', async () => {
+  test('does not change the ISR if the cut lasts only a second', async () => {
     const sites = await Sites.start()
     const [leader, follower] = sites.others
     await sites.write([leader!, follower!, sites.controller], { gapMs })
@@ -159,23 +159,26 @@ describe('after two nine-second outages', () => {
     ['frozen', 0]
   ]
 
-  test.each(cases)('in which a node was %s, writes resume within 4 s when replica %i fails', async (how, victim) => {
-    const sites = await Sites.start()
-    const replicas = [...sites.others, sites.controller]
-    await sites.write(replicas, { gapMs: 1_000 })
-    const away = sites.stage.cluster.node(replicas[1]!)
-    for (let outage = 0; outage < 2; outage++) {
-      outages[how]!(sites, away.id)
-      await sites.stage.pass(9_000)
-      away.thaw()
-      await sites.heal()
-      await sites.stage.pass(3_500)
+  test.each(cases)(
+    'in which a node was %s, writes resume within 4 s of a failure of replica %i',
+    async (how, victim) => {
+      const sites = await Sites.start()
+      const replicas = [...sites.others, sites.controller]
+      await sites.write(replicas, { gapMs: 1_000 })
+      const away = sites.stage.cluster.node(replicas[1]!)
+      for (let outage = 0; outage < 2; outage++) {
+        outages[how]!(sites, away.id)
+        await sites.stage.pass(9_000)
+        away.thaw()
+        await sites.heal()
+        await sites.stage.pass(3_500)
+      }
+      const failing = replicas[victim]!
+      sites.stage.cluster.node(failing).freeze()
+      await sites.stage.until(() => !sites.partition.isr.includes(failing as never), 4_000)
+      expect(await sites.stage.produce('t', { node: sites.partition.leader })).toBe(ErrorCode.NONE)
     }
-    const failing = replicas[victim]!
-    sites.stage.cluster.node(failing).freeze()
-    await sites.stage.until(() => !sites.partition.isr.includes(failing as never), 4_000)
-    expect(await sites.stage.produce('t', { node: sites.partition.leader })).toBe(ErrorCode.NONE)
-  })
+  )
 })
 
 test.each([0, 1, 2])('replica %i stays in the ISR while its machine gets increasingly busy', async (index) => {

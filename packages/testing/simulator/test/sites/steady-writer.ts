@@ -19,8 +19,8 @@ export interface WriterOptions {
 const timeoutMs = 30_000
 
 /**
- * Writes at a fixed rate and discovers leaders as librdkafka does: only after NOT_LEADER_OR_FOLLOWER or a closed
- * connection, and through its current broker until that broker closes the connection.
+ * Writes at a fixed rate. Like librdkafka, it looks up the leader only after NOT_LEADER_OR_FOLLOWER or a closed
+ * connection. It sends the lookup to its current broker for as long as that connection stays open.
  */
 export class SteadyWriter {
   readonly acknowledged: { readonly atMs: number; readonly tookMs: number; readonly by: number }[] = []

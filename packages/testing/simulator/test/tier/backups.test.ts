@@ -1,4 +1,4 @@
-// Restores a tiered cluster from a disk backup while its bucket still contains the history written after it.
+// Restores a tiered cluster from a disk backup while the bucket still contains data that was written after the backup.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
@@ -36,7 +36,7 @@ async function withMistake(nodes = 1, configs: Record<string, string> = shortLoc
   const stage = await startTiered({}, nodes)
   await stage.createTopic('t', configs, nodes)
   await write(stage, named('early', 3))
-  // This record stays on the brokers, so it is in the backup and the discarded history uploads it.
+  // This record stays on the brokers, so the backup contains it. It is uploaded later, in the discarded history.
   await write(stage, ['last'], 0)
   await stage.pass(1000)
   const restore = await backUp(stage)
@@ -149,7 +149,7 @@ test('an undelete after the restore does not bring back records of the discarded
   await expectHistory(stage, [...early, ...named('new', 2), 'after'])
 })
 
-test('deleting records in the discarded history does not hide new records when restoring from the bucket', async () => {
+test('a record deletion in the discarded history does not hide new records from a bucket restore', async () => {
   const { stage, restore } = await withMistake()
   const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 9 }] }]
   const trimmed = await stage.ask(DeleteRecordsApi, { topics, timeoutMs: 10_000 })

@@ -79,9 +79,7 @@ export async function restoreElsewhere(stage: Stage): Promise<Stage> {
   return next
 }
 
-/**
- * Rewrites the bucket as earlier versions would have written it, without stamps and history notes. Returns its keys.
- */
+/** Rewrites the bucket in the format of earlier versions, without stamps and history notes. Returns the object keys. */
 export function asEarlierVersion({ cluster: { bucket } }: Stage): string[] {
   for (const [key, bytes] of Array.from(bucket.objects)) {
     bucket.objects.delete(key)

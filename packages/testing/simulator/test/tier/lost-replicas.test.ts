@@ -115,7 +115,7 @@ test("three replicas that lose their directories continue from the bucket's end 
   expect(await keysIn(stage)).toEqual([...old, 'new'])
 })
 
-test('a restored topic that loses its replica keeps what was uploaded after the restore', async () => {
+test('a restored topic that loses its replica keeps the records uploaded after the restore', async () => {
   const stage = await restoreElsewhere(await withRecords(1, 1))
   await write(stage, ['later'])
   await stage.until(() => stage.log('t').tierEndOffset === 5, 600_000)

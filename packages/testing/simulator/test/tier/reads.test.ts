@@ -56,7 +56,7 @@ describe('a fetch', () => {
     expect(responses[0]!.abortedTransactions).toEqual([{ producerId: aborted.producerId, firstOffset: 0 }])
   })
 
-  test('returns a local partition immediately while the bucket is unreachable, with no error for the tiered partition', async () => {
+  test('returns data for a local partition immediately while the bucket is unreachable, and no error for the tiered partition', async () => {
     const stage = await twoTiers(await startTiered())
     await stage.createTopic('local')
     await fill(stage, 'local', [0])
@@ -118,7 +118,7 @@ describe('a fetch', () => {
     expect((await consume(stage, 2)).flatMap(offsetsIn)).toEqual([0, 1])
   })
 
-  test('gets OFFSET_MOVED_TO_TIERED_STORAGE only with the replica id of kafka-replica-verification', async () => {
+  test('gets OFFSET_MOVED_TO_TIERED_STORAGE only if it uses the replica id of kafka-replica-verification', async () => {
     const stage = await twoTiers(await startTiered())
     const codeOf = async (offset: number, replicaId: number) =>
       (await fetch(stage, { t: offset }, { replicaId }))[0]!.errorCode
@@ -126,7 +126,7 @@ describe('a fetch', () => {
     expect([await codeOf(3, -2), await codeOf(0, -1)]).toEqual([ErrorCode.NONE, ErrorCode.NONE])
   })
 
-  test('is redirected to a follower only for records not in the bucket, and back to the leader for records that the follower has deleted (KIP-392)', async () => {
+  test('is redirected to a follower only for untiered records, and back to the leader for records that the follower has deleted (KIP-392)', async () => {
     const selector = { 'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector' }
     const stage = await twoTiers(await startTiered(selector, 3), 3)
     const { leader, replicas } = partitionOf(stage, 't')
@@ -163,7 +163,7 @@ describe('ListOffsets', () => {
     expect(await offsetsAt(stage, [...times, -3])).toEqual([0, 1, 2, 3, -1, 4])
   })
 
-  test('finds the largest timestamp (-3) in the bucket too, and fails rather than return a wrong result', async () => {
+  test('also searches the bucket for the largest timestamp (-3), and fails instead of returning a wrong result', async () => {
     const stage = await startTiered()
     await stage.createTopic('t', { ...shortLocally, 'local.retention.ms': '-2', 'local.retention.bytes': '1' })
     await fill(stage, 't', [2 * hour, hour, 3 * hour])
@@ -175,7 +175,7 @@ describe('ListOffsets', () => {
   })
 })
 
-test('a share group reads records from the bucket and copies a dead letter from it', async () => {
+test('a share group reads tiered records and copies one of them to the dead-letter topic', async () => {
   const stage = await twoTiers(await startTiered())
   await stage.createTopic('dlq.t', { 'errors.deadletterqueue.group.enable': 'true' })
   const configs = {

@@ -47,7 +47,7 @@ test('followers delete local segments that are in the bucket, and delete nothing
 })
 
 test.each(['new', 'wiped'])(
-  'a %s replica copies only the records not in the bucket, and as leader has all records, producers and open transactions',
+  'a %s replica copies only the untiered records, but knows all records, producers and open transactions when it becomes leader',
   async (kind) => {
     const stage = await startTiered({ 'min.insync.replicas': 1 }, 3)
     await stage.createTopic('t', tiered, kind === 'new' ? 1 : 3)

@@ -59,7 +59,7 @@ function undelete(stage: Stage, node = 1, more = {}): Promise<RecoveredTopic | u
   return recovery.undelete(recovery.deletedTopics()[0]!, { ...options, ...more })
 }
 
-/** Returns the offsets that a read_committed consumer receives, each with whether its record is large. */
+/** Returns the offsets that a read_committed consumer receives, and marks the ones whose record is large. */
 async function read(stage: Stage, from = 0): Promise<string[]> {
   const got: string[] = []
   for (let fetchOffset = from, end = Infinity, attempts = 0; fetchOffset < end && attempts < 50; attempts++) {
@@ -82,7 +82,7 @@ async function read(stage: Stage, from = 0): Promise<string[]> {
 const uploaded = ['0 old', '1 old', '2 old', '3 old']
 
 describe('deleting objects', () => {
-  test('gregor.tier.undelete.ms: objects are kept that long, and then deleted despite a failing bucket, a failover and a late upload', async () => {
+  test('gregor.tier.undelete.ms: objects are kept that long, and then deleted despite bucket errors, a failover and a late upload', async () => {
     const { stage, topicId } = await withTopic({ 'gregor.tier.undelete.ms': 10_000 }, { nodes: 3 })
     const { bucket } = stage.cluster
     const late = keysOf(stage, `${topicId}/0/`)[0]!
@@ -145,7 +145,7 @@ describe('undelete', () => {
   })
 
   test.each([0, 1, 3, 6, 10])(
-    'survives a power failure on all brokers %i ms after the controller has accepted it',
+    'survives a power failure on all brokers %i ms after the controller has accepted the request',
     async (ms) => {
       const { stage } = await withTopic({}, { nodes: 3 })
       await remove(stage)
@@ -222,7 +222,7 @@ describe('restore', () => {
     expect(await read(stage)).toEqual([...uploaded, '4 new'])
   })
 
-  test('does not delete records whose retention has expired in the meantime', async () => {
+  test('does not delete records that have exceeded their retention since the upload', async () => {
     const { stage: old } = await withTopic({ 'log.retention.ms': 2 * minuteMs })
     const stage = await successor(old, { 'log.retention.ms': 2 * minuteMs })
     await stage.pass(3 * minuteMs)

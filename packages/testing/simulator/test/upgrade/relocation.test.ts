@@ -1,6 +1,6 @@
-// Tests the repair of a cluster whose internal topics use Kafka's key placement, but which looks up keys by masked
-// hashes. test/interop/placement.test.ts does the same with real Kafka and the second release, on one node and without
-// faults.
+// Tests the repair of a cluster that stores keys in its internal topics where Kafka does, but looks them up by masked
+// hashes. test/interop/placement.test.ts tests the same repair with real Kafka and the second release, on one node and
+// without faults.
 import { LeaderEpoch, type Random } from '@gregor/base'
 import { partitionFor } from '@gregor/coordinator'
 import { coordinatorVersion, finalizedLevel, internalTopics } from '@gregor/metadata'
@@ -58,7 +58,10 @@ async function restartAs(stage: Stage, version: keyof typeof versions): Promise<
   await stage.until(() => stage.cluster.allServe)
 }
 
-/** Raises the leader epoch of broker 1's partitions, and thus their markers' coordinator epoch, far above the rest. */
+/**
+ * Raises the leader epoch of broker 1's partitions far above the others. This also raises the coordinator epoch in
+ * their markers.
+ */
 async function raiseEpochs(stage: Stage): Promise<void> {
   const { image, client } = stage.node(1).controller
   const changes = image
@@ -78,7 +81,7 @@ async function raiseEpochs(stage: Stage): Promise<void> {
 type Relocation = RunningNode['groups']['relocation']
 const relocationPrototype = (stage: Stage) => Object.getPrototypeOf(stage.node().groups.relocation) as Relocation
 
-/** Each crash follows a request that releases state, when some state has been copied but not yet deleted. */
+/** Each crash follows a request that releases state. At that point, some state has been copied but not yet deleted. */
 async function upgradeWithCrashes(stage: Stage, random: Random): Promise<void> {
   const { mock } = jest.spyOn(relocationPrototype(stage), 'serve')
   const releaseCount = (): number => mock.calls.filter(([{ releases }]) => releases.length > 0).length
@@ -129,7 +132,7 @@ test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
 test('a transaction whose producer has died times out after the repair, and its offsets are discarded', async () => {
   const { stage, client } = await start(1)
   await client.createTopic(2)
-  // Kafka's hash and the masked hash map both names to different partitions.
+  // For each of these names, Kafka's hash and the masked hash give different partitions.
   const [id, group] = ['my-group', 'orders-consumer']
   for (const key of [id, group]) expect(partitionFor(key, 6, 'kafka')).not.toBe(partitionFor(key, 6, 'masked'))
   await client.commit(group, { 0: 3 })

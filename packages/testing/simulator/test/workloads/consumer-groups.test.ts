@@ -22,7 +22,7 @@ const assign = (
 }
 
 describe('member epochs (C1)', () => {
-  test('a joining member gets an epoch at least as high as earlier ones, and a new member gets a higher one', () => {
+  test('a joining member never gets a lower epoch than earlier members, and a new member gets a higher epoch', () => {
     const history = newHistory()
     history.joined('a', { epoch: 4, before: 0, isNew: true })
     expect(() => history.joined('b', { epoch: 4, before: history.highestEpoch, isNew: false })).not.toThrow()

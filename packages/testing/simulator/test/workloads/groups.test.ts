@@ -66,7 +66,7 @@ describe('the commit check (C3)', () => {
     expect(() => newHistory().commits('orders-0').readFinally(1)).toThrow(/C3/)
   })
 
-  test('allows a later commit without a response to take effect, but not a rejected one', () => {
+  test('allows a later commit to take effect if it got no response, but not if it was rejected', () => {
     const history = newHistory()
     const commits = history.commits('orders-0')
     commit(history, 1).acked()
@@ -96,7 +96,7 @@ describe('the commit check (C3)', () => {
     expect(() => commits.readFinally(1)).toThrow(/C3/)
   })
 
-  test('allows a deposed coordinator to return a stale offset, but none older than its own acknowledgements', () => {
+  test('allows a deposed coordinator to return a stale offset, unless it has acknowledged a newer one itself', () => {
     const history = newHistory()
     const commits = history.commits('orders-0')
     commit(history, 1, NODE).acked()

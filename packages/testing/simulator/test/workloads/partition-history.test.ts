@@ -208,7 +208,7 @@ describe('the final check', () => {
     expect(violation(() => checkFinal(scenario.history, { start: 0, end: 2 }))).toBeUndefined()
   })
 
-  test("rejects a producer's batches in a different order than they were created (T1)", () => {
+  test("rejects a producer's batches that are not in creation order (T1)", () => {
     const scenario = new Scenario()
     const later = scenario.send('idempotent', { number: 9 })
     const earlier = scenario.send('idempotent', { number: 8 })

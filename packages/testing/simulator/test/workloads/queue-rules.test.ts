@@ -28,7 +28,7 @@ describe('Q1: nothing is lost', () => {
     ['none', 2, undefined],
     ['references', 2, 'Q1']
   ] as const)(
-    'with dead letters set to %s, one delivery and %d fetches without a response, the violation is %s',
+    'with dead letters set to %s, a record with one delivery and %d lost fetch responses gives the violation %s',
     (deadLetters, lost, code) => {
       const outcome = broken({ deadLetters }, (scenario, job) => {
         scenario.deliver(job)

@@ -98,7 +98,7 @@ async function injectIntoRequest(call: Call, fault: PlannedFault, next: Next): P
   }
 }
 
-/** Used for requests that can cover more topics than they list. All such requests are read-only. */
+/** Used for requests that can apply to topics that they do not list. All such requests are read-only. */
 async function injectIntoResponse(call: Call, fault: PlannedFault, next: Next): Promise<Response> {
   const { api, request, handler, context } = call
   const list = topicsInResponse(api)!

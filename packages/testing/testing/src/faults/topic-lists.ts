@@ -23,7 +23,10 @@ const inRequests: Partial<Record<ApiName, TopicList>> = {
   DescribeProducers: { topics: 'topics', partitions: 'partitionIndexes' }
 }
 
-/** These requests can cover unlisted topics (all topics, or a fetch session's), so the response is used instead. */
+/**
+ * These requests can apply to unlisted topics (all topics, or those in a fetch session), so the topic list comes from
+ * the response.
+ */
 const inResponses: Partial<Record<ApiName, TopicList>> = {
   Fetch: { topics: 'responses', partitions: 'partitions' },
   Metadata: { topics: 'topics' }
@@ -45,7 +48,9 @@ export function scopesOf(api: ApiName): { readonly topic: boolean; readonly part
   return { topic: list !== undefined, partition: list?.partitions !== undefined }
 }
 
-/** Splits a message into the selected topics and partitions, and the rest. An empty part is undefined. */
+/**
+ * Splits a message into two parts: the selected topics and partitions, and everything else. An empty part is undefined.
+ */
 export function divide(
   message: Message,
   { topics, partitions }: TopicList,

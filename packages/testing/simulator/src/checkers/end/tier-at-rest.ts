@@ -5,7 +5,7 @@ import { keyOf } from '../partitions/histories.ts'
 import { coveredFrom, segmentOf } from '../segment-objects.ts'
 import { eventually } from './eventually.ts'
 
-/** A leader that is re-elected may learn of its new epoch this much later than the first node does. */
+/** A re-elected leader may learn its new epoch up to this long after the first node that learns it. */
 const HANDOVER_MS = 500
 
 /** O4: after healing, the bucket has every closed segment from the log start offset on. O5: it has nothing older. */
@@ -14,7 +14,7 @@ export class TierAtRest implements Checker {
   readonly #cluster: ObservedCluster
   /** The upload that created each existing object, by key. */
   readonly #arrivals = new Map<string, BucketChange>()
-  /** Each partition's latest leader epoch, and when the first node learned of it. */
+  /** Each partition's latest leader epoch, and the earliest time at which any node knew that epoch. */
   readonly #leaderships = new Map<string, { readonly epoch: number; readonly sinceMs: number }>()
 
   constructor(cluster: ObservedCluster) {

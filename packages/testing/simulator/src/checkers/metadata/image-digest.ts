@@ -6,8 +6,8 @@ import { digestOfText } from '../digest.ts'
 type ResourceType = (typeof ConfigResourceType)[keyof typeof ConfigResourceType]
 
 /**
- * An incremental hash of a metadata image. It is the sum of the hashes of the image's parts, so it is independent of
- * order, and applying a delta costs only as much as the parts that it touches.
+ * An incremental hash of a metadata image. It is the sum of the hashes of the image's parts, so their order does not
+ * matter. Applying a delta rehashes only the parts that the delta changes.
  */
 export class ImageDigest {
   readonly #parts = new Map<string, number>()

@@ -10,15 +10,15 @@ import { type Checker, type ObservedNode, Violation } from '../../types.ts'
 import { minInsyncReplicasOf } from './min-insync-replicas.ts'
 
 /**
- * P16, checked on the controller's decisions: replicas are removed only if the remaining ones have every committed
- * record and are enough for writes, or if the reassignment that added them is cancelled. A removal always bumps the
- * leader epoch.
+ * P16, checked on the controller's decisions: replicas may be removed only in two cases. Either the remaining replicas
+ * have every committed record and are enough to accept writes, or the reassignment that added the replicas is
+ * cancelled. A removal always bumps the leader epoch.
  */
 export class MoveRules implements Checker {
   readonly name = 'moves'
   /** The highest metadata index checked so far. Each index is checked on the first node that applies it. */
   #index = 0
-  /** The reassignments in progress at that index. */
+  /** The reassignments that are in progress at `#index`. */
   readonly #moving = new Map<string, Reassignment>()
 
   applied(_node: ObservedNode, { partitions }: MetadataDelta, image: MetadataImage): void {

@@ -5,7 +5,7 @@ import { minInsyncReplicasOf } from './min-insync-replicas.ts'
 
 /**
  * P1, checked on the controller's decisions: a leader epoch has one leader, and leader and partition epochs only
- * increase. P9: the ELR is empty while the ISR has min.insync.replicas members, and a fenced broker is in no ISR.
+ * increase. P9: the ELR is empty while the ISR has min.insync.replicas members, and no ISR contains a fenced broker.
  */
 export class PartitionStates implements Checker {
   readonly name = 'partition states'

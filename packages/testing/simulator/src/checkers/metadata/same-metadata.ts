@@ -14,8 +14,8 @@ interface Known {
 }
 
 /**
- * R8 and P2: every broker's metadata corresponds to a prefix of the same history, whether it was built from entries or
- * snapshots, and a process never rolls back metadata that it has applied.
+ * R8 and P2: every broker's metadata corresponds to a prefix of the same history, whether the broker built it from
+ * entries or from snapshots. A process never rolls back metadata that it has applied.
  */
 export class SameMetadata implements Checker {
   readonly name = 'same metadata'

@@ -3,9 +3,9 @@ import { type HostedLog, type LogPosition, mayHaveBeenRecreated, type PartitionH
 import type { PartitionRule } from './rule.ts'
 
 /**
- * P5: a leader's high watermark advances only while enough replicas are in sync, and only as far as every member of the
- * maximal ISR has flushed. P6: therefore every ISR or ELR member has all committed records, including at the moment it
- * joins.
+ * P5: a leader's high watermark advances only while enough replicas are in sync, and only up to the offset that every
+ * member of the maximal ISR has flushed. P6: therefore every ISR or ELR member has all committed records from the
+ * moment it joins.
  */
 export class CommittedIsDurable implements PartitionRule {
   readonly #cluster: ObservedCluster
@@ -34,8 +34,7 @@ export class CommittedIsDurable implements PartitionRule {
       throw new Violation('P5', `${whereOf(hosted)}: the high watermark moved to ${highWatermark} ${members}`)
     }
     if (!history.strict) return
-    // A leader that has not yet learned that a replica was removed still relies on what that replica had flushed
-    // before.
+    // Until a leader learns that a replica was removed, it still relies on the data that the replica had flushed.
     const isStale = leaderEpoch < history.state.leaderEpoch
     const mayBeGone = (member: number): boolean => isStale && mayHaveBeenRecreated(this.#cluster.node(member), history)
     const holders = led.maximalIsr.filter((member) => !mayBeGone(member))

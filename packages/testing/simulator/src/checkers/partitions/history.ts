@@ -30,7 +30,7 @@ export interface Copy {
 /** What the leader of one epoch has exposed as committed. */
 export interface Exposure {
   readonly leaderEpoch: number
-  /** The highest high watermark in that epoch. */
+  /** The maximum high watermark in the epoch. */
   end: number
   lastBatch: Batch | undefined
 }
@@ -40,7 +40,7 @@ export interface PartitionHistory {
   /** The latest partition state that any node has applied. */
   state: PartitionImage
   readonly leaders: Map<number, number>
-  /** The highest high watermark that a leader has ever exposed. */
+  /** The maximum high watermark that any leader has exposed. */
   committedEnd: number
   /** The highest log start offset that a leader has ever exposed. */
   logStart: number
@@ -53,9 +53,9 @@ export interface PartitionHistory {
   readonly objects: Map<string, TierObject>
   /** The batches that were ever uploaded to the bucket, by base offset. */
   readonly uploaded: Map<number, Batch>
-  /** Nodes that stopped being a replica at some point, so that a later replica started with an empty log. */
+  /** Nodes that were removed as a replica at some point. If such a node is added again, its log starts empty. */
   readonly left: Set<number>
-  /** True if unclean elections and acks before flush were never enabled, so no committed record may be lost. */
+  /** True if the topic never allowed unclean elections or acks before flush. No committed record may then be lost. */
   strict: boolean
 }
 
@@ -84,8 +84,8 @@ export interface HostedLog {
 export type LogPosition = Readonly<Pick<HostedLog, 'logStart' | 'localStart' | 'highWatermark' | 'flushed' | 'logEnd'>>
 
 /**
- * Whether a node may legitimately have lost its replica: the log was damaged, its log directory failed or the partition
- * was reassigned, and the controller no longer considers it electable.
+ * Whether a node may legitimately have lost its replica. This requires a damaged log, a failed log directory or a
+ * reassignment, and the controller must no longer consider the replica electable.
  */
 export function mayHaveBeenRecreated(
   { id, damaged, lostDir }: ObservedNode,
@@ -94,7 +94,7 @@ export function mayHaveBeenRecreated(
   return (damaged || lostDir || left.has(id)) && ![...state.isr, ...state.elr].some((broker) => broker === id)
 }
 
-/** Returns the highest exposure by any leader before `leaderEpoch`. */
+/** Returns the exposure with the highest end offset among the leaders before `leaderEpoch`. */
 export function exposedBefore({ exposures }: PartitionHistory, leaderEpoch: number): Exposure | undefined {
   let most: Exposure | undefined
   for (const exposure of exposures.values()) {

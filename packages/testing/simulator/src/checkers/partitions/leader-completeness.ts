@@ -5,7 +5,7 @@ import type { PartitionRule } from './rule.ts'
 /**
  * P7: the winner of a clean election has every record that any earlier leader exposed as committed. P12: within a
  * leader epoch the high watermark only increases, and a leader never serves less than its predecessors did. P14: a
- * leader steps down in the same event in which it learns of its successor.
+ * leader steps down as soon as it learns of its successor, within the same event.
  */
 export class LeaderCompleteness implements PartitionRule {
   leads(hosted: HostedLog): void {

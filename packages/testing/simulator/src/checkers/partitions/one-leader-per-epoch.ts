@@ -3,8 +3,8 @@ import { type HostedLog, type PartitionHistory, whereOf } from './history.ts'
 import type { PartitionRule } from './rule.ts'
 
 /**
- * P1: in each leader epoch, only one process leads a partition, on the broker that the metadata names. A restarted
- * process must not resume its earlier leadership (B1).
+ * P1: in each leader epoch, only one process leads a partition, and it runs on the broker named in the metadata. A
+ * restarted process must not resume its earlier leadership (B1).
  */
 export class OneLeaderPerEpoch implements PartitionRule {
   readonly #leaders = new WeakMap<

@@ -3,13 +3,13 @@ import { Violation } from '../../types.ts'
 import type { Member, QuorumRule } from './rule.ts'
 
 /**
- * R7: an entry that a member has acknowledged is on its disk, and a leader advances the commit index only to an entry
- * of its own term that is on a majority of disks (Raft §5.4.2).
+ * R7: an entry that a member has acknowledged is on that member's disk. A leader advances the commit index only to an
+ * entry from its own term that is on a majority of disks (Raft §5.4.2).
  *
- * An acknowledgement from a term older than the disk's may refer to an entry that was written together with a later
- * leader's replacement. This is equivalent to the acknowledgement having been sent earlier: the member had the entry in
- * its log when it voted or learned of the later leader, so any majority that acknowledged it still intersects every
- * later majority.
+ * An acknowledgement may carry an older term than the one on disk. The entry may then have been overwritten by a later
+ * leader's entry in the same disk write. This is equivalent to sending the acknowledgement earlier, because the member
+ * had the entry in its log when it voted or learned of the later leader. Any majority that acknowledged the entry
+ * therefore still intersects every later majority.
  */
 export class CommitOnMajority implements QuorumRule {
   readonly #members: ReadonlyMap<number, Member>
@@ -35,11 +35,11 @@ export class CommitOnMajority implements QuorumRule {
     if (now.commitIndex <= this.#committed) return
     this.#committed = now.commitIndex
     const led = now.role === 'leader' && before?.role === 'leader' && before.term === now.term
-    // If the membership changed together with the commit index, it is unknown which membership applied.
+    // Skip the check if the membership changed in the same event, because either membership may have applied.
     if (led && sameMembers(now.confState, before.confState)) this.#checkCommit(member, now)
   }
 
-  /** A leader announces a commit before it can be observed, so check here that the entry is from the leader's term. */
+  /** A leader announces a commit before the checker can observe it, so the entry's term is checked here. */
   #checkAnnounced({ node, log }: Member, { commit, term }: { readonly commit: number; readonly term: number }): void {
     const isNew = commit > Math.max(this.#reported, this.#committed)
     this.#reported = Math.max(this.#reported, commit)

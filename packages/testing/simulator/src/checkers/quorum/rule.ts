@@ -8,7 +8,7 @@ export interface Member {
   readonly node: ObservedNode
   /** The log on the member's disk. It is replaced after a wipe. */
   readonly log: StoredLog
-  /** Identifies the log by how often the node has lost its log before, with or without its disk. */
+  /** Identifies the log by the number of earlier logs that the node has lost, whether or not it also lost its disk. */
   readonly wipes: number
   readonly incarnation: number
   /** The status at the last observation of this process, or undefined before the first. */

@@ -17,7 +17,7 @@ export class StoredLog {
   #baseTerm: number | undefined
   #entries: StoredEntry[] = []
 
-  /** The initial members start as if they had an entry 1 in term 1 that contains the membership. */
+  /** The initial members start with an implicit entry at index 1, term 1, which contains the membership. */
   constructor(base: { readonly index: number; readonly term: number } = { index: 1, term: 1 }) {
     this.#baseIndex = base.index
     this.#baseTerm = base.term

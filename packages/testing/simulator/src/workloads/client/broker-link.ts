@@ -86,7 +86,9 @@ export class BrokerLink {
     for (const { fail } of lost.values()) fail()
   }
 
-  /** A single timer covers all requests. It fires at the earliest known deadline and then checks them again. */
+  /**
+   * One timer covers all requests. It fires at the earliest known deadline, and then all deadlines are checked again.
+   */
   #watch(delayMs: number): void {
     this.#timer ??= this.#world.scheduler.after(delayMs, () => {
       this.#timer = undefined

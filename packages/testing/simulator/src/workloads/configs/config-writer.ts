@@ -7,7 +7,7 @@ import { Client } from '../client/client.ts'
 import { checkCode } from '../history/codes.ts'
 
 const SET_OPERATION = 0
-/** Attempts in the final check before a broker is considered unresponsive, which other checks report. */
+/** The final check gives up on an unresponsive broker after this many attempts. Other checks report such brokers. */
 const ATTEMPTS_MAX = 20
 
 /** Sets one config to 1, 2, 3 and so on, one request at a time, through random brokers. */

@@ -6,7 +6,7 @@ import { ConfigWriter } from './config-writer.ts'
 /** Topic configs for which any value is harmless during a run. Each writer uses one. */
 const keys = ['delete.retention.ms', 'min.compaction.lag.ms', 'file.delete.delay.ms', 'segment.jitter.ms']
 
-/** Creates writers that keep the metadata log busy and know which values it must contain at the end. */
+/** Creates writers that keep the metadata log busy. Each writer tracks which values are valid at the end of the run. */
 export function createConfigsWorkload(worldOf: WorldOf, shape: WorkloadShape): Workload {
   const world = worldOf('configs')
   const topic = shape.topics[0]!.name

@@ -8,7 +8,7 @@ export interface Holder {
   readonly owned: ReadonlySet<string>
   /** When the member last received a new partition. */
   readonly ownedSinceMs?: number
-  /** The time until which the coordinator on that node cannot expire or remove the member. */
+  /** The coordinator on `nodeId` cannot expire or remove the member before `untilMs`. */
   readonly lease: { readonly nodeId: number; readonly untilMs: number }
 }
 
@@ -37,7 +37,9 @@ export class ConsumerGroupHistory {
     return this.#commits.get(partition)!
   }
 
-  /** C1: a joining member's epoch is at least the highest assigned before its request, and higher if it is new. */
+  /**
+   * C1: a joining member's epoch is at least the highest epoch assigned before its request. A new member's is higher.
+   */
   joined(who: string, options: { readonly epoch: number; readonly before: number; readonly isNew: boolean }): void {
     const { epoch, before, isNew } = options
     if (epoch > before || (epoch === before && !isNew)) return this.hasEpoch(epoch)
@@ -49,9 +51,9 @@ export class ConsumerGroupHistory {
   }
 
   /**
-   * C2: within an epoch, each partition has one owner, and a partition is never assigned while another member that
-   * cannot have been removed yet still owns it. `owner` is the instance id for a static member, because its successors
-   * take over under that id.
+   * C2: within an epoch, each partition has one owner. A partition is never assigned while another member still owns
+   * it, unless the coordinator may have removed that member. For a static member, `owner` is the instance id, because
+   * the member's successors take over under that id.
    */
   assigned(
     holder: Holder,
@@ -62,8 +64,7 @@ export class ConsumerGroupHistory {
       readonly nodeId: number
       readonly nowMs: number
       /**
-       * When the member sent the request. Assignments that others received since then are newer than a delayed
-       * response.
+       * When the member sent the request. A delayed response is older than assignments that other members got since.
        */
       readonly sentMs?: number
     }

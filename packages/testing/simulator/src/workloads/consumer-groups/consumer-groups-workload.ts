@@ -123,7 +123,9 @@ class ConsumerGroupsWorkload implements Workload {
     }
   }
 
-  /** C5: new members form a stable group in time, with each partition assigned to one of them. They then leave. */
+  /**
+   * C5: new members form a stable group in time, and every partition is assigned to a member. The members then leave.
+   */
   async #checkStable(process: ClientProcess, coordinator: CoordinatorLink): Promise<void> {
     const limitMs = Math.max(this.#settings.sessionTimeoutMs, this.#rebalanceTimeoutMs) + GRACE_MS
     const deadlineMs = process.nowMs + limitMs

@@ -156,7 +156,7 @@ export class ConsumerMember implements Holder {
     this.#intervalMs = response.heartbeatIntervalMs
     this.#sendsAllFields = false
     this.#sendsOwned = false
-    // The next response may revoke partitions and then be lost, leaving only the rebalance timeout to comply.
+    // The next response may revoke partitions and get lost. The member then has only the rebalance timeout to comply.
     const leaseMs = Math.min(this.#options.sessionTimeoutMs, rebalanceTimeoutMs) * SESSION_SHARE
     this.lease = { nodeId, untilMs: sentMs + leaseMs }
     this.#takeEpoch(response, { joins, before, isNew })

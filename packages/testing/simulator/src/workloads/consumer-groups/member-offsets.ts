@@ -69,7 +69,10 @@ export async function commitAs(
   return errorCode
 }
 
-/** Verifies a committed offset, as a non-member if there is no identity. `isFinal` means the cluster has healed. */
+/**
+ * Fetches and verifies a committed offset, as a non-member if no identity is given. `isFinal` means that the cluster
+ * has healed.
+ */
 export async function readAs(
   { process, coordinator, history }: OffsetsContext,
   options: { readonly identity?: MemberIdentity; readonly partition: string; readonly isFinal?: boolean }

@@ -19,8 +19,7 @@ export interface CommitSnapshot {
 
 /**
  * All commits of one group for one partition, each with a unique offset. Commits take effect in generation order, and
- * within a generation in the order sent. A commit without a response may take effect later, as long as its generation
- * lasts.
+ * within a generation in the order sent. A commit that got no response may still take effect until its generation ends.
  */
 export class Commits {
   readonly #name: string
@@ -51,16 +50,15 @@ export class Commits {
   }
 
   /**
-   * Checks an offset returned by the coordinator (-1 for none), and returns whether it was stale. A coordinator that
-   * does not yet know it was replaced may return a stale offset, but none older than what it acknowledged itself. An
-   * offset that has been read is treated as acknowledged, because clients must never see a commit that can still be
-   * lost.
+   * Checks an offset returned by the coordinator (-1 for none), and returns whether it was stale. A deposed coordinator
+   * may return a stale offset, but not one older than the last commit that it acknowledged itself. An offset that has
+   * been read is treated as acknowledged, because clients must never see a commit that can still be lost.
    */
   read(asked: CommitSnapshot, offset: number): 'current' | 'stale' {
     if (!this.#mayBe(offset, asked.there)) throw this.#regress(offset, asked.there)
     if (!this.#mayBe(offset, asked.anywhere)) return 'stale'
     const attempt = this.#attempts[offset - 1]
-    // A delayed commit can overwrite a newer one, so reading it must not move the acknowledged position backwards.
+    // A delayed commit can overwrite a newer one. Reading the delayed commit must not rewind the acknowledged position.
     if (attempt !== undefined && !this.#isBeforeLast(attempt)) this.acknowledged(attempt, asked.nodeId)
     return 'current'
   }

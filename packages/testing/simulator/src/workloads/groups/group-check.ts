@@ -34,7 +34,7 @@ function readWithRetries(
   })
 }
 
-/** C5: new members form a stable group in time, with each partition assigned to one of them. They then leave. */
+/** C5: new members form a stable group in time, and every partition is assigned to a member. The members then leave. */
 export function checkStable(
   world: ClientWorld,
   options: {

@@ -12,7 +12,7 @@ import { commitOffset, readOffset } from './group-offsets.ts'
 
 export interface MemberOptions {
   readonly name: string
-  /** Set for a static member (KIP-345), whose next process takes over its membership. */
+  /** Set for a static member (KIP-345). The member's next process takes over the membership. */
   readonly instanceId: string | null
   readonly topics: readonly string[]
   readonly sessionTimeoutMs: number

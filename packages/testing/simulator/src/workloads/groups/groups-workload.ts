@@ -101,7 +101,8 @@ function createGroup(
   return {
     history,
     members: create('member', true),
-    // The group waits twice for a dead static member: during the join, and then for its SyncGroup or session expiry.
+    // The group waits twice for a dead static member: first in the join phase, and then until its SyncGroup arrives or
+    // its session expires.
     settleMs: rebalanceTimeoutMs + (isStatic ? sessionTimeoutMs : 0),
     newcomers: () => create('newcomer', false)
   }

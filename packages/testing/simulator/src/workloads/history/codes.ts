@@ -3,8 +3,8 @@ import type { MetadataResponse } from '@gregor/protocol/messages/metadata'
 import { Violation } from '../../types.ts'
 
 /**
- * The error codes that a broker may return to a well-behaved client, per API. Clients can recover from each of these,
- * but they mishandle UNKNOWN_SERVER_ERROR and codes that the API does not document (B24).
+ * The error codes that a broker may return to a well-behaved client, per API. Clients can recover from each of these
+ * codes. They mishandle UNKNOWN_SERVER_ERROR and any code that the API does not document (B24).
  */
 const E = ErrorCode
 const COORDINATOR = [E.COORDINATOR_LOAD_IN_PROGRESS, E.COORDINATOR_NOT_AVAILABLE, E.NOT_COORDINATOR]
@@ -151,8 +151,8 @@ export const EXPECTED_CODES = {
   ShareSession: new Set<number>([E.NONE, E.SHARE_SESSION_NOT_FOUND, E.INVALID_SHARE_SESSION_EPOCH]),
   ShareFetch: new Set<number>([E.NONE, ...LEADER]),
   // COORDINATOR_NOT_AVAILABLE: the acknowledgements are not saved yet. COORDINATOR_LOAD_IN_PROGRESS: a new leader has
-  // not yet read an ordered record whose lock it inherits. The Java share consumer retries both, like all retriable
-  // errors.
+  // inherited the lock on an ordered record but has not read the record yet. The Java share consumer retries both, as
+  // it does all retriable errors.
   ShareAcknowledge: new Set<number>([
     E.NONE,
     ...LEADER,

@@ -4,7 +4,7 @@ export class Deletions {
   asked = 0
   /** Records below this offset have been deleted, because a deletion was acknowledged. */
   done = 0
-  /** Whether the topic has a retention size limit, so that its leader deletes records on its own. */
+  /** Whether the topic has a retention size limit. If so, the leader deletes records without a request. */
   hasRetention = false
 
   /** The highest possible log start offset. */

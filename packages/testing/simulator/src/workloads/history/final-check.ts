@@ -8,7 +8,7 @@ export interface FinalRange {
 }
 
 /**
- * Runs the final checks on a partition. It must first have been read completely through `take`, which compares its
+ * Runs the final checks on a partition. The caller must first pass the whole partition to `take`, which compares the
  * contents with all client responses.
  */
 export function checkFinal(history: PartitionHistory, range: FinalRange): void {
@@ -24,7 +24,7 @@ export function checkFinal(history: PartitionHistory, range: FinalRange): void {
   history.claims.check((send) => epochOf(history, send))
 }
 
-/** P3: every record acknowledged with acks=all is present. P13: so is every record that was ever read. */
+/** P3: every record acknowledged with acks=all is present. P13: every record that was ever read is present. */
 function checkNothingLost(history: PartitionHistory, { start, end }: FinalRange): void {
   for (const send of history.sends) {
     const { kind, ackedAt, places } = send
@@ -88,8 +88,8 @@ function hasUnanswered(history: PartitionHistory, { producer, number }: Send): b
 }
 
 /**
- * T1: an idempotent producer's batches appear in the order in which it created them. An abandoned batch may still be in
- * flight when the producer continues with a new id, which does not fence the old one.
+ * T1: an idempotent producer's batches appear in the order in which they were created. An abandoned batch may still be
+ * in flight when the producer continues with a new id, because a new id does not fence the old one.
  */
 function checkOrder(history: PartitionHistory, batches: readonly ServedBatch[]): void {
   const last = new Map<string, number>()

@@ -6,7 +6,7 @@ interface Acked {
   readonly end: number
 }
 
-/** An end offset from a leader that is below what had been acknowledged before the request. */
+/** A case in which a leader reported an end offset below the offset already acknowledged before the request. */
 interface Shortfall {
   readonly leaderEpoch: number
   readonly claimed: number
@@ -29,8 +29,9 @@ export interface EndOffsetQuery {
 
 /**
  * Checks the end offsets that leaders report for one partition (P12). The end offset never decreases within a leader
- * epoch. A deposed leader may still report a stale offset, but a leader in or after the epoch in which a record was
- * acknowledged may not. That epoch is known only once the record has been read.
+ * epoch. A deposed leader may still report a stale offset. However, once a record has been acknowledged in some epoch,
+ * the leaders of that epoch and later ones must include the record. The record's epoch is known only after it has been
+ * read.
  */
 export class OffsetClaims {
   readonly #name: string
@@ -43,12 +44,14 @@ export class OffsetClaims {
     this.#name = name
   }
 
-  /** How often a leader reported less than had been acknowledged. Only deposed leaders may do so. */
+  /** How many times a leader reported an end offset below the acknowledged offset. Only deposed leaders may do so. */
   get shortfallCount(): number {
     return this.#shortfalls.length
   }
 
-  /** Records a send acknowledged with acks=all on its only attempt, and thus in the epoch in which it was appended. */
+  /**
+   * Records a send whose only attempt was acknowledged with acks=all, so the append and the ack share a leader epoch.
+   */
   acknowledged(send: Send, end: number): void {
     this.#acked.push({ send, end })
     this.#ackedEnd = Math.max(this.#ackedEnd, end)
@@ -68,7 +71,7 @@ export class OffsetClaims {
   }
 
   /**
-   * Records a high watermark from the leader of `leaderEpoch`, which may initially lag behind the previous leader's.
+   * Records a high watermark from the leader of `leaderEpoch`. It may initially be lower than the previous leader's.
    */
   highWatermark(asked: EndOffsetQuery, { leaderEpoch, claimed, who }: Claim): void {
     const before = asked.ends.get(leaderEpoch) ?? 0

@@ -25,7 +25,7 @@ export class PartitionHistory {
   readonly name: string
   readonly #sends = new Sends()
   readonly #served = new Map<number, ServedBatch>()
-  /** The send that permanently owns each offset, because it was consumed or acknowledged with acks=all. */
+  /** The permanent owner of each offset: a send that was consumed there, or acknowledged there with acks=all. */
   readonly #owners = new Map<number, Send>()
   /** Maps the last offset of each served batch to its base offset. */
   readonly #bases = new Map<number, number>()
@@ -154,14 +154,16 @@ export class PartitionHistory {
   }
 
   /**
-   * Returns the offsets of a send, excluding those that may have been deleted. A replica that restarted its log after
-   * them does not know the producer, and accepts a retry of an unacknowledged batch again.
+   * Returns the offsets of a send, excluding those that may have been deleted. A replica that restarted its log past
+   * the deleted offsets does not know the producer, so it appends a retry of an unacknowledged batch a second time.
    */
   #offsetsLeft({ places, recordCount }: Send): readonly number[] {
     return places.filter((place) => place + recordCount > this.deletions.most)
   }
 
-  /** Checks that a send is in the log no more often than it may have been appended, and at most once if idempotent. */
+  /**
+   * Checks that the log has no more copies of a send than possible appends, and at most one copy of an idempotent send.
+   */
   #checkPlaces(send: Send, event: string): void {
     const { kind, possible } = send
     const places = this.#offsetsLeft(send)
@@ -171,7 +173,9 @@ export class PartitionHistory {
     if (places.length > possible) throw this.#violation('duplicate', message)
   }
 
-  /** Checks that a send that was attempted once, or is deduplicated, is at the offset in its acknowledgement. */
+  /**
+   * Checks that a send is at its acknowledged offset. This applies only if it was attempted once or is deduplicated.
+   */
   #checkAckedOffset(send: Send): void {
     const { kind, attempts, ackedAt } = send
     if (ackedAt === undefined || (kind !== 'idempotent' && attempts > 1)) return

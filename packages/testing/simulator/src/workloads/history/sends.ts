@@ -13,7 +13,7 @@ export interface Send {
   readonly bytes: Buffer
   readonly recordCount: number
   attempts: number
-  /** The number of attempts that may have been appended, which excludes those that were definitely rejected. */
+  /** The number of attempts that may have been appended. Attempts that were definitely rejected do not count. */
   possible: number
   ackedAt: number | undefined
   /** The base offsets at which consumers found the batch. */
@@ -39,7 +39,7 @@ export class Sends {
     return send
   }
 
-  /** Finds the send with these bytes, ignoring the base offset, leader epoch and compression set by the leader. */
+  /** Finds the send with these bytes. Ignores what the leader sets: the base offset, leader epoch and compression. */
   find(batch: Buffer): Send | undefined {
     const plain = unpacked(batch)
     return this.#byCrc.get(crcOf(plain))?.find(({ bytes }) => sameExceptOffset(bytes, plain))

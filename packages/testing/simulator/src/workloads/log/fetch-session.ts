@@ -13,7 +13,7 @@ const MAX_BYTES = 64 * 1024
 
 /**
  * The client side of an incremental fetch session (KIP-227) with one broker. A request lists only the partitions whose
- * fetch parameters have changed, and those to remove.
+ * fetch parameters have changed, and the partitions to remove from the session.
  */
 export class ClientFetchSession {
   readonly #view: ClusterView

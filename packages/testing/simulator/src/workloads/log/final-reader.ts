@@ -12,7 +12,7 @@ import { advance, ask, startOf, type ReadPosition } from './read-position.ts'
 /** Attempts per partition before the reader reports it as unreadable. */
 const ATTEMPTS_MAX = 200
 
-/** Reads one partition from its leader, from the start to at least the end offset that the leader first reports. */
+/** Reads one partition from its leader. It reads from the start until it reaches the first reported end offset. */
 class FinalReader {
   readonly #client: Client
   readonly #position: ReadPosition

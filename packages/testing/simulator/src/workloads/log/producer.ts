@@ -29,15 +29,15 @@ interface RequestBatch {
   readonly batch: QueuedBatch
 }
 
-/** One in this many times, the producer gets a new id instead of bumping its epoch, as after a restart. */
+/** Odds (1 in N) that the producer gets a new id, as it would after a restart, instead of bumping its epoch. */
 const NEW_ID_ONE_IN = 3
 const RECORDS_MAX = 5
 const BROKER_TIMEOUT_MS = 1500
 
 /**
- * Models a real producer: batches are ordered per partition, several can be in flight, and each is resent unchanged
- * until it is acknowledged or times out. After abandoning a batch, an idempotent producer waits for all other batches
- * and continues with a new epoch or id, because it cannot know which sequence the leader expects.
+ * Models a real producer. Batches are ordered per partition, and several can be in flight. Each batch is resent
+ * unchanged until it is acknowledged or times out. After abandoning a batch, an idempotent producer cannot know which
+ * sequence the leader expects. It therefore waits for all other batches and continues with a new epoch or id.
  */
 export class Producer {
   readonly client: Client
@@ -100,7 +100,7 @@ export class Producer {
   #mayMake(queue: BatchQueue): boolean {
     if (queue.batches.length >= IN_FLIGHT_MAX) return false
     if (this.#options.kind !== 'idempotent') return true
-    // A leader remembers only the last five batches, so no batch may be further ahead of the oldest unacknowledged one.
+    // A leader remembers only the last five batches, so stay within five batches of the oldest unacknowledged one.
     const oldest = queue.batches[0]?.send.number ?? queue.made
     return this.#identity !== undefined && !this.#draining && queue.made - oldest < IN_FLIGHT_MAX
   }
@@ -240,8 +240,9 @@ export class Producer {
   }
 
   /**
-   * B23: a batch may be out of order while earlier batches are in flight. The oldest batch cannot be, unless a leader
-   * without state for the producer accepted a later batch first, as Kafka also does (KIP-360).
+   * B23: a batch may get an out-of-order error while earlier batches are in flight. The oldest batch must not get one,
+   * unless a leader with no state for the producer accepted a later batch first. Kafka has the same exception
+   * (KIP-360).
    */
   #checkOutOfOrder(queue: BatchQueue, batch: QueuedBatch, first: boolean): void {
     const { history } = queue
@@ -274,7 +275,10 @@ export class Producer {
     if (late !== undefined) this.#giveUp(queue, late)
   }
 
-  /** The batch may or may not be in the log. If the producer is idempotent, later batches are there only if it is. */
+  /**
+   * The batch may or may not be in the log. For an idempotent producer, a missing batch means that later ones are
+   * missing too.
+   */
   #giveUp(queue: BatchQueue, batch: QueuedBatch): void {
     const idempotent = this.#options.kind === 'idempotent'
     for (const lost of idempotent ? [...queue.batches] : [batch]) {

@@ -41,10 +41,11 @@ export function ask(
 }
 
 /**
- * Checks a fetch response for one partition and advances the position. The leader is at least as recent as any that
- * this consumer used before, so the position can neither be out of range (B32), unless records were deleted, nor
- * diverge (P13). A follower leaves both checks to the leader. Returns false if a batch has a bad checksum because of a
- * bit flip on the broker's disk, in which case it is fetched again as real clients do.
+ * Checks a fetch response for one partition and advances the position. The leader is at least as recent as any leader
+ * that this consumer used before. The position therefore cannot diverge (P13), and cannot be out of range unless
+ * records were deleted (B32). A follower must never report either condition; it leaves that to the leader. Returns
+ * false if a bit flip on the broker's disk has caused a bad checksum. Like a real client, the consumer then fetches the
+ * batch again.
  */
 export function advance(position: ReadPosition, asked: Asked, data: PartitionData): boolean {
   const { history } = position

@@ -16,7 +16,7 @@ export interface LogWorkloadSettings {
   readonly deliveryTimeoutMs: number
 }
 
-/** Draws the default settings, with enough load to hit every fault while keeping runs cheap. */
+/** Draws the default settings. The load is high enough for every fault to affect clients, but keeps runs cheap. */
 export function drawLogSettings(random: Random): LogWorkloadSettings {
   const pick = (values: readonly number[]): number => values[random.int(values.length)]!
   return {

@@ -7,7 +7,7 @@ import type { LogHistory } from '../history/log-history.ts'
 import { ClientFetchSession } from './fetch-session.ts'
 import { advance, ask, startOf, type Asked, type ReadPosition } from './read-position.ts'
 
-/** One in this many fetches rewinds to an earlier offset. */
+/** Odds (1 in N) that a fetch rewinds to an earlier offset. */
 const REREAD_ONE_IN = 20
 
 /** The fetch loop for one broker. It has one fetch in flight, covering all partitions read from that broker. */

@@ -6,7 +6,7 @@ import { type ClientWorld, Violation, type Workload } from '../../types.ts'
 import { ClientProcess } from '../client/client-process.ts'
 import { checkCode } from '../history/codes.ts'
 
-/** The broker to drain, and the delay after the clients have started. */
+/** Which broker to drain, and how long after the clients start. */
 export interface DrainSettings {
   readonly brokerId: number
   readonly afterMs: number

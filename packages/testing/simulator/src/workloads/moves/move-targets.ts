@@ -25,7 +25,9 @@ export class MoveTargets {
     return this.#last
   }
 
-  /** Records concurrent reassignments and cancellations (null) that were accepted and take effect in any order. */
+  /**
+   * Records concurrent reassignments and cancellations (null) that were accepted. They may take effect in any order.
+   */
   accepted(requests: readonly (readonly number[] | null)[]): void {
     const targets = requests.filter((replicas) => replicas !== null)
     for (const replicas of targets) this.#note(replicas)

@@ -42,14 +42,14 @@ interface MoveOutcome extends ReassignmentRequest {
 }
 
 const PARTITIONS_MAX = 3
-/** One in this many requests is followed by another for the same partitions while they are still being reassigned. */
+/** Odds (1 in N) that a second request for the same partitions follows while they are still being reassigned. */
 const REDIRECT_ONE_IN = 2
 const REDIRECT_MS_MAX = 25
-/** Frequencies per ten initial requests for a partition, and per ten follow-up requests. */
+/** How many out of ten requests are cancellations, for initial requests and for follow-up requests. */
 const CANCELLATIONS_OF_10 = { first: 1, second: 5 }
 const ROLLBACKS_OF_10 = 1
 const OTHER_FACTORS_OF_10 = 3
-/** Attempts in the final check before a broker is considered unresponsive, which other checks report. */
+/** The final check gives up on an unresponsive broker after this many attempts. Other checks report such brokers. */
 const ATTEMPTS_MAX = 200
 
 /** Keeps reassigning partitions without waiting for earlier reassignments, and checks their final replicas. */

@@ -46,7 +46,7 @@ export interface Delivery {
 export interface Round {
   /** Undefined in the first round, where `share.auto.offset.reset` determines the start offset. */
   readonly resetTo: number | undefined
-  /** Whether a reset request got no response, so that it may take effect again at any time. */
+  /** Whether a reset request got no response. Such a request may still reset the group again at any time. */
   readonly mayRestart: boolean
   readonly deliveries: Delivery[]
 }

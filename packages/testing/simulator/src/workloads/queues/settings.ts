@@ -46,7 +46,9 @@ export interface QueueSettings {
 export const queueSteps = ['join', 'fetch', 'delivered', 'acknowledge', 'reject', 'confirmed', 'reset'] as const
 export type QueueStep = (typeof queueSteps)[number]
 
-/** The minimum and maximum offset of a wall clock from the clients' clock. Negative values mean that it was behind. */
+/**
+ * The range of a wall clock's offset from the clients' clock. A negative offset means that the wall clock was behind.
+ */
 export interface ClockRange {
   readonly leastMs: number
   readonly mostMs: number

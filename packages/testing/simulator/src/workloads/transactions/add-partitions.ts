@@ -6,7 +6,9 @@ import type { ProducerState, Step } from './producer-state.ts'
 import { describeTransaction, type Transaction } from './transaction.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
-/** Sends AddPartitionsToTxn before the first batch for a partition, as clients that add partitions explicitly do. */
+/**
+ * Sends AddPartitionsToTxn before the first batch for a partition. Only clients that add partitions explicitly do this.
+ */
 export async function addPartitions(
   client: ProducerState,
   transaction: Transaction,

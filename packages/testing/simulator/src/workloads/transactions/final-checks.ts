@@ -17,8 +17,8 @@ interface Open {
 
 /**
  * Checks the final contents of a partition. T1: sequences have no gaps. T2: epochs never decrease. T5: a producer's
- * batches between two markers belong to one transaction, and none of its batches comes later. T7: every transaction has
- * ended.
+ * batches between two markers belong to one transaction, and no batch of that transaction follows the second marker.
+ * T7: every transaction has ended.
  */
 export function checkLog(history: TransactionHistory, log: TransactionLog, items: readonly ServedItem[]): LogVerdict {
   const open = new Map<number, Open>()
@@ -58,8 +58,8 @@ export function checkLog(history: TransactionHistory, log: TransactionLog, items
 }
 
 /**
- * T4: a transaction has the same outcome in all its partitions, matching the response to its producer. P3: no
- * acknowledged batch is lost.
+ * T4: a transaction has the same outcome in all its partitions, and that outcome matches the response to the producer.
+ * P3: no acknowledged batch is lost.
  */
 export function checkTransactions(
   history: TransactionHistory,
@@ -107,7 +107,9 @@ export function checkView(log: TransactionLog, view: CommittedView, { committed 
   }
 }
 
-/** T8: the committed copies contain exactly the committed input records below the committed offset, once each. */
+/**
+ * T8: each committed input record below the committed offset has exactly one committed copy, and no other copies exist.
+ */
 export function checkCopy(
   input: TransactionLog,
   options: {

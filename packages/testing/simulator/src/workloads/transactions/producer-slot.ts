@@ -14,15 +14,15 @@ export interface ProducerSlotOptions extends TransactionalClientOptions {
   readonly life: Life
 }
 
-/** Percentage of transactions in which the process is killed, or a second one with its transactional id starts. */
+/** Percentage of transactions during which the process is killed or a second process starts with the same id. */
 const KILLED_OF_100 = 8
 const RIVAL_OF_100 = 6
 const KILL_MS_MAX = 800
 const RESTART_MS_MAX = 1500
-/** One in this many processes is killed when the workload stops, so the coordinator must end its transaction. */
+/** Odds (1 in N) that a process is killed when the workload stops. The coordinator must then end its transaction. */
 const ABANDON_ONE_IN = 3
 
-/** A transactional id that is used by successive processes. Sometimes two of them believe that they own it. */
+/** A transactional id that successive processes use. Sometimes two processes each believe that they own the id. */
 export class ProducerSlot {
   readonly options: ProducerSlotOptions
   readonly #world: ClientWorld

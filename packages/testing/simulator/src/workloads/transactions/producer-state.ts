@@ -4,8 +4,8 @@ import type { CoordinatorLink } from '../client/coordinator-link.ts'
 import type { TransactionHistory } from './transaction-history.ts'
 
 /**
- * 'abort': the transaction can no longer commit, so the producer aborts it and continues. 'fenced': another process
- * owns the transactional id, or the coordinator has fenced this one, so the process must exit.
+ * 'abort': the transaction can no longer commit, so the producer aborts it and continues. 'fenced': the process must
+ * exit, because another process owns the transactional id or the coordinator has fenced this process.
  */
 export type Step = 'done' | 'abort' | 'fenced'
 
@@ -27,6 +27,6 @@ export interface ProducerState {
   readonly coordinator: CoordinatorLink
   /** Old protocol only: a new epoch is needed, because a request may still be in flight or the sequence has a gap. */
   needsEpoch: boolean
-  /** Whether a broker's clock has jumped backwards, so that it may keep rejecting client writes. */
+  /** Whether a broker's clock has jumped backwards. That broker may keep rejecting client writes. */
   clockRefuses: boolean
 }

@@ -47,7 +47,7 @@ export async function sendAll(
   const { process, options } = client
   const { view } = process.client
   const deadlineMs = process.nowMs + options.deliveryTimeoutMs
-  // A retry can be acknowledged because of its first attempt, which may have arrived before the producer was fenced.
+  // A retry can be acknowledged as a duplicate of a first attempt that arrived before the producer was fenced.
   const fencedBefore = client.history.newest(options.transactionalId)
   let left = batches
   for (let failures = 0; process.nowMs < deadlineMs; failures++) {

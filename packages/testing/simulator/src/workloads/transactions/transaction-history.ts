@@ -10,7 +10,7 @@ export class TransactionHistory {
   /** The latest producer id and epoch that InitProducerId returned, by transactional id. */
   readonly #newest = new Map<string, ProducerIdentity>()
 
-  /** The number of InitProducerId requests per transactional id, and how many have an unknown outcome. */
+  /** Per transactional id, the number of InitProducerId requests and how many of them have an unknown outcome. */
   readonly #takeovers = new Map<string, { asked: number; unanswered: number }>()
 
   constructor({ topics }: WorkloadShape) {

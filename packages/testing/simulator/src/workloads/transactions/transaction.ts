@@ -1,7 +1,7 @@
 import type { Send } from '../history/sends.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
-/** The id and epoch by which the coordinator knows one process of a transactional id. */
+/** The producer id and epoch that identify one process of a transactional id to the coordinator. */
 export interface ProducerIdentity {
   readonly producerId: number
   readonly producerEpoch: number
@@ -19,8 +19,8 @@ interface CopiedInput {
 }
 
 /**
- * The transaction's outcome as known to the producer. 'asked' means that a commit was requested without a definite
- * response. 'aborted' also applies as long as no commit has been requested.
+ * The transaction's outcome as known to the producer. 'asked' means that a commit was requested but got no definite
+ * response. A transaction counts as 'aborted' until a commit is requested.
  */
 type Outcome = 'committed' | 'asked' | 'aborted'
 

@@ -25,7 +25,7 @@ export class TransactionalClient implements ProducerState {
   readonly options: TransactionalClientOptions
   readonly coordinator: CoordinatorLink
   #identity: ProducerIdentity = { producerId: -1, producerEpoch: -1 }
-  /** The history's number for this producer's last InitProducerId request. */
+  /** The number that the history assigned to this producer's last InitProducerId request. */
   #takeover = 0
   readonly #sequences = new Map<TransactionLog, number>()
   needsEpoch = false
@@ -113,8 +113,8 @@ export class TransactionalClient implements ProducerState {
         if (implicit) this.#proceed(response)
         return 'done'
       }
-      // After a timeout, an old-protocol producer is fenced, whereas a KIP-890 producer gets an error about the
-      // different outcome.
+      // After a transaction timeout, an old-protocol producer is fenced. A KIP-890 producer instead gets an error that
+      // reports the conflicting outcome.
       if (implicit && errorCode === ErrorCode.PRODUCER_FENCED) this.history.fenced(transaction, this.#takeover)
       const refusal = refusals.get(errorCode ?? -1)
       if (refusal !== undefined) {
@@ -139,8 +139,7 @@ export class TransactionalClient implements ProducerState {
 /** Errors that definitely end a transaction, unless an earlier request has already ended it. */
 const refusals: ReadonlyMap<number, Step> = new Map<number, Step>([
   [ErrorCode.PRODUCER_FENCED, 'fenced'],
-  // The coordinator aborted the transaction after its timeout, using the epoch that the producer's own EndTxn would
-  // have produced.
+  // The coordinator aborted the timed-out transaction, and bumped the epoch just as the producer's EndTxn would have.
   [ErrorCode.INVALID_TXN_STATE, 'fenced'],
   [ErrorCode.TRANSACTION_ABORTABLE, 'abort']
 ])

@@ -35,7 +35,9 @@ export class SentAcknowledgements {
     return [...this.#decisions.keys()]
   }
 
-  /** Adjacent offsets form one batch, with a single type if they all agree and otherwise with one type per offset. */
+  /**
+   * Adjacent offsets form one batch. It has a single type if all its offsets share one, and otherwise one per offset.
+   */
   batchesOf(partition: number): AcknowledgementBatch[] {
     const runs: { firstOffset: number; lastOffset: number; types: number[] }[] = []
     for (const { delivery, verdict } of this.#decisions.get(partition) ?? []) {

@@ -25,7 +25,10 @@ export class GroupAdmin {
     this.#coordinator = new CoordinatorLink(process, { kind: CoordinatorKind.group, key: group.groupId })
   }
 
-  /** Sets the group's configs and waits for all brokers, because the first member determines the start offset. */
+  /**
+   * Sets the group's configs and waits until all brokers have them, because the start offset is fixed when the first
+   * member joins.
+   */
   async configure(): Promise<void> {
     const process = this.#process
     const resource = { resourceType: ConfigResourceType.group, resourceName: this.#group.groupId }

@@ -111,7 +111,7 @@ export class Worker {
     this.#serving.delete(nodeId)
   }
 
-  /** Processes the held records, and removes from `held` those that it has decided on or forgotten. */
+  /** Processes the held records. Removes a record from `held` once the worker has decided on it or forgotten it. */
   async #work(session: ShareSession, held: Map<string, Held>): Promise<Decision[]> {
     const { activeMember, group, counts } = this.#options
     const fault = activeMember ? this.#drawFault() : undefined
@@ -137,7 +137,10 @@ export class Worker {
     return decisions
   }
 
-  /** Releases a record that only other workers received. This must have no effect, so the history omits it. */
+  /**
+   * Releases a record that this worker never received but others did. This must have no effect, so the history omits
+   * it.
+   */
   async #releaseForeignRecord(session: ShareSession, partition: number): Promise<void> {
     const { name, histories } = this.#options
     const { deliveries } = histories[partition]!.round

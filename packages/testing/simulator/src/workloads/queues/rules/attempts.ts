@@ -6,8 +6,9 @@ import { byRecord, CERTAIN_SHARE, certainDeliveries, type Evidence, heldUntilMs,
 const JITTER_SHARE = 0.8
 
 /**
- * Checks the successive deliveries of each record. They are ordered by leader epoch rather than time, because a leader
- * that does not yet know it was deposed may deliver each record once more, although it cannot save anything.
+ * Checks the successive deliveries of each record. Deliveries are ordered by leader epoch rather than by time. The
+ * reason is that a deposed leader may deliver each record once more before it notices, although it cannot save
+ * anything.
  */
 export function checkAttempts(evidence: Evidence, round: Round): void {
   const all = byRecord(round.deliveries)

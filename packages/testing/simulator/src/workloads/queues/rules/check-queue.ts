@@ -5,7 +5,7 @@ import { checkKeyOrder } from './key-order.ts'
 import { checkNothingLost } from './nothing-lost.ts'
 import { checkAttempts } from './attempts.ts'
 
-/** Throws a Q1 to Q9 Violation if the responses to a group's workers, who finished at `endMs`, are inconsistent. */
+/** Throws a Violation (Q1 to Q9) if a group's workers got inconsistent responses. The workers finished at `endMs`. */
 export function checkQueue(evidence: Evidence, endMs: number): void {
   for (const round of evidence.history.rounds) {
     for (const delivery of round.deliveries) checkDelivery(evidence, delivery)

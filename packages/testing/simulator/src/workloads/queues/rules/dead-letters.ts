@@ -18,7 +18,7 @@ export function lettersByRecord({ history, deadLetters }: Evidence): Map<number,
   return groupBy(letters, (letter) => Number(text(letter, 'offset')))
 }
 
-/** Q9: each dead letter belongs to a record that had to be dead-lettered, and describes it correctly. */
+/** Q9: each dead letter correctly describes its original record, and there was a reason to dead-letter that record. */
 export function checkDeadLetters(evidence: Evidence): void {
   const { history } = evidence
   const rounds = history.rounds.map(({ deliveries, mayRestart }) => ({ mayRestart, tries: byRecord(deliveries) }))

@@ -23,8 +23,8 @@ export function byRecord(deliveries: readonly Delivery[]): Map<number, Delivery[
 }
 
 /**
- * Returns the deliveries that certainly belong to this round. After a reset, a leader may keep using its old state
- * until it tries to save something. A confirmed acknowledgement proves that it has the new state.
+ * Returns the deliveries that definitely belong to this round. After a reset, a leader may keep using its old state
+ * until it tries to save something. A confirmed acknowledgement proves that the leader has the new state.
  */
 export function certainDeliveries(evidence: Evidence, { resetTo, mayRestart, deliveries }: Round): Delivery[] {
   if (mayRestart) return []
@@ -54,7 +54,7 @@ export function mayBeExpired(evidence: Evidence, record: LogRecord, atMs: number
   return expiresAtMs !== undefined && [...evidence.clocks.values()].some(({ mostMs }) => atMs + mostMs >= expiresAtMs)
 }
 
-/** Returns undefined if the record does not have the header, or the group ignores it. */
+/** Returns undefined if the record does not have the header, or if the group ignores the header. */
 export function timeHeader(
   { history }: Evidence,
   record: LogRecord,
@@ -64,13 +64,13 @@ export function timeHeader(
   return text === undefined ? undefined : Number(text)
 }
 
-/** Returns the time until which the worker certainly held the lock, assuming that the leader is correct. */
+/** Returns the time until which the worker definitely held the lock, assuming that the leader behaves correctly. */
 export function heldUntilMs(evidence: Evidence, delivery: Delivery): number {
   const { fetch, acknowledgements } = delivery
   const lockMs = evidence.history.group.lockMs * CERTAIN_SHARE
   let untilMs = fetch.requestedMs + lockMs
   for (const { verdict, outcome, sentMs, respondedMs } of acknowledgements) {
-    // Only the lock holder gets a confirmation, however late it arrives.
+    // A confirmation proves that the worker held the lock, even if the response arrives late.
     const isProof = outcome === 'confirmed' && !mayBeDeleted(evidence, delivery, respondedMs)
     if (isProof) untilMs = verdict === 'renew' ? sentMs + lockMs : sentMs
     else if (verdict !== 'renew' && outcome !== 'refused') untilMs = Math.min(untilMs, sentMs)

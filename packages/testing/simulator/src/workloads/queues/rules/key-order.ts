@@ -2,7 +2,7 @@ import { groupBy } from '@gregor/base'
 import { type Delivery, describeDelivery, type Round } from '../history.ts'
 import { certainDeliveries, type Evidence, heldUntilMs, mayBeDeleted, mayBeExpired } from './evidence.ts'
 
-/** Q6: when a record is delivered, no earlier record with the same key is in flight or is delivered afterwards. */
+/** Q6: a record is never delivered before an earlier record with the same key, or while that record is in flight. */
 export function checkKeyOrder(evidence: Evidence, round: Round): void {
   const { history, records } = evidence
   if (!history.group.orderedByKey) return
