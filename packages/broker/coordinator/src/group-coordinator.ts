@@ -71,10 +71,10 @@ interface GroupCoordinatorOptions extends TopicLayout {
   readonly cluster: ClusterView
   /** The partitions of __consumer_offsets that this broker leads. */
   readonly log: CoordinatorLog
-  /** Access to partition leaders. Without it, group lag is not measured. */
+  /** Provides access to partition leaders. If undefined, group lag is not measured. */
   readonly lag?: LagPorts
   readonly shareStates: ShareStates
-  /** Without it, state that a migration left in the wrong partition stays there. */
+  /** If undefined, state that a migration left in the wrong partition is not relocated. */
   readonly relocation?: RelocationPorts
   readonly clock: Clock
   readonly scheduler: Scheduler
@@ -84,10 +84,10 @@ interface GroupCoordinatorOptions extends TopicLayout {
 }
 
 /**
- * Coordinates the groups whose partition of __consumer_offsets this broker leads: classic groups, consumer groups
- * (KIP-848), share groups (KIP-932) and their committed offsets. Every method resolves with a complete response, which
- * may carry an error (NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE). No method rejects.
- * Callers check authorization and translate topic ids into names.
+ * Coordinates classic groups, consumer groups (KIP-848) and share groups (KIP-932), and stores their committed offsets.
+ * This broker coordinates a group if it leads the group's partition of __consumer_offsets. No method rejects: each
+ * resolves with a complete response, which may carry an error (NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS,
+ * COORDINATOR_NOT_AVAILABLE). Callers check authorization and translate topic ids into names.
  */
 export class GroupCoordinator {
   readonly shareGroups: ShareGroupRequests
@@ -255,8 +255,8 @@ export class GroupCoordinator {
 
   /**
    * TxnOffsetCommit (key 28), v0-6. Completes once the offsets are stored, but they take effect only when the
-   * transaction commits. `guard` is the value that the log of the group's partition returned during verification, or
-   * undefined if the transaction was already open there.
+   * transaction commits. `guard` is the value that the log of the group's partition returned during verification. It is
+   * undefined if the transaction was already open in that partition.
    */
   commitTransactionalOffsets(
     request: TxnOffsetCommitRequest,
@@ -364,7 +364,7 @@ export class GroupCoordinator {
     return { ...observer, event }
   }
 
-  /** Offsets are unstable while a transaction in the partition that Kafka used before the migration may change them. */
+  /** Offsets are unstable while an open transaction in the group's pre-migration partition may still change them. */
   private checkOffsetFetch(groupId: string, requireStable: boolean): ErrorCode {
     const isAwaited = requireStable && this.relocation.awaits(this.partitionOf(groupId) ?? -1, groupId)
     return isAwaited ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : checkOffsetsGroupId(groupId)

@@ -23,7 +23,7 @@ import type {
 interface ShareCoordinatorOptions extends ShareCoreOptions, TopicLayout {
   /** The partitions of __share_group_state that this broker leads. */
   readonly log: PrunableLog
-  /** Without it, state that a migration left in the wrong partition stays there. */
+  /** If undefined, state that a migration left in the wrong partition is not relocated. */
   readonly relocation?: RelocationPorts
   readonly clock: Clock
   readonly scheduler: Scheduler
@@ -32,8 +32,8 @@ interface ShareCoordinatorOptions extends ShareCoreOptions, TopicLayout {
 }
 
 /**
- * Stores the state of share partitions that map to partitions of __share_group_state led by this broker. For other
- * share partitions it returns NOT_COORDINATOR. No method rejects.
+ * Stores the state of share partitions. Each share partition maps to a partition of __share_group_state. If this broker
+ * does not lead that partition, calls return NOT_COORDINATOR. No method rejects.
  */
 export class ShareCoordinator implements ShareStates {
   readonly relocation: Relocation<ShareStateRecord>

@@ -43,7 +43,7 @@ interface TransactionCoordinatorOptions extends TopicLayout {
   /** Returns a producer id that was never used. Rejects if the controller cannot be reached. */
   readonly takeProducerId: () => Promise<number>
   readonly markers: MarkerPorts
-  /** Without it, state that a migration left in the wrong partition stays there. */
+  /** If undefined, state that a migration left in the wrong partition is not relocated. */
   readonly relocation?: RelocationPorts
   readonly clock: Clock
   readonly scheduler: Scheduler
@@ -70,9 +70,10 @@ interface EndTransaction extends ProducerClaim {
 }
 
 /**
- * Coordinates the transactions whose partition of __transaction_state this broker leads. Every method resolves, with an
- * error code if necessary (NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE …). No method
- * rejects. Callers check that partitions exist, and translate errors that older request versions do not support.
+ * Coordinates transactions. This broker coordinates a transaction if it leads the transaction's partition of
+ * __transaction_state. No method rejects: each resolves, with an error code if necessary (NOT_COORDINATOR,
+ * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE …). Callers check that partitions exist, and translate errors
+ * that older request versions do not support.
  */
 export class TransactionCoordinator {
   readonly relocation: Relocation<TransactionRecord>
@@ -177,7 +178,7 @@ export class TransactionCoordinator {
     })
   }
 
-  /** Resolves with each partition's error code, which is TRANSACTION_ABORTABLE if it is not in the transaction. */
+  /** Resolves with an error code for each partition. Partitions outside the transaction get TRANSACTION_ABORTABLE. */
   verifyPartitions(claim: ProducerClaim): Promise<(topic: string, partition: number) => number> {
     return this.ask<(topic: string, partition: number) => number>(claim.transactionalId, {
       input: (requestId) => ({ type: 'verify-partitions', requestId, ...claim }),
@@ -232,7 +233,10 @@ export class TransactionCoordinator {
     return response(ErrorCode.NONE, lists.flat())
   }
 
-  /** Passes a request to the core, and resubmits it with a new producer id in the rare case that the core needs one. */
+  /**
+   * Passes a request to the core. In the rare case that the core needs a new producer id, resubmits the request with
+   * one.
+   */
   private async submitWithId(
     transactionalId: string,
     input: (

@@ -122,7 +122,7 @@ describe('a group coordinator that cannot serve', () => {
     })
   })
 
-  test('returns COORDINATOR_NOT_AVAILABLE while __consumer_offsets does not exist, and after it has closed', async () => {
+  test('returns COORDINATOR_NOT_AVAILABLE while __consumer_offsets does not exist, and after being closed', async () => {
     const story = await CoordinatorStory.leading()
     story.partitionCount = 0
     expect(story.coordinator.partitionOf('g')).toBeUndefined()
@@ -237,7 +237,7 @@ describe('a group coordinator', () => {
     expect((await story.coordinator.listGroups({ statesFilter: [], typesFilter: [] })).groups).toEqual([])
   })
 
-  test('returns a separate result for each of several groups', async () => {
+  test('returns a separate result for each group in a request', async () => {
     const story = await CoordinatorStory.leading()
     const [led, lost] = groupIdsByPartition() as [string, string]
     story.coordinator.onLeadership(1, false, 2)

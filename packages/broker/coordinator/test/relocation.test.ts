@@ -11,7 +11,7 @@ import { CoordinatorStory, loaded, PARTITIONS } from './support/coordinator-stor
 import { MemoryLog } from './support/memory-log.ts'
 
 const names = Array.from({ length: 2000 }, (_, n) => `${n * 7919}-readers`)
-/** Kafka stores these in partition 0, and the cluster looks for them in partition 2. */
+/** Kafka stores these groups in partition 0, but this cluster looks for them in partition 2. */
 const misplaced = names.filter((name) => misplacedIn(name, PARTITIONS) === 0)
 const group = misplaced[0]!
 const [source, target] = [0, 2]
@@ -30,7 +30,7 @@ class Migrated {
   leader = 1
   isUpgraded = true
   requestCount = 0
-  /** Requests for which this is true get no response. */
+  /** Requests that match this predicate get no response. */
   drops: (request: MisplacedStateRequest) => boolean = () => false
   #epoch = 0
 
@@ -135,7 +135,7 @@ describe('offsets that Kafka left in another partition', () => {
     ])
   })
 
-  test('do not reappear if the group is deleted between the copy and a coordinator change', async () => {
+  test('do not reappear after a coordinator change if the group was deleted after they were copied', async () => {
     const cluster = new Migrated()
     cluster.store(source, [offset(0, 7)])
     cluster.drops = ({ releases }) => releases.length > 0
@@ -164,15 +164,18 @@ describe('offsets that Kafka left in another partition', () => {
   test.each([
     [true, 9],
     [false, 7]
-  ])('wait for an open transaction in their own partition (commits: %s)', async (commits, expected) => {
-    const cluster = new Migrated()
-    cluster.store(source, [offset(0, 7)])
-    cluster.store(target, [offset(0, 9)], 9)
-    await cluster.load()
-    expect(await cluster.offsets()).toBe(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
-    await cluster.endTransaction(target, commits)
-    expect([await cluster.offsets(), await cluster.leftInSource()]).toEqual([{ 0: expected }, 0])
-  })
+  ])(
+    "are not copied until an open transaction in the group's own partition ends (commits: %s)",
+    async (commits, expected) => {
+      const cluster = new Migrated()
+      cluster.store(source, [offset(0, 7)])
+      cluster.store(target, [offset(0, 9)], 9)
+      await cluster.load()
+      expect(await cluster.offsets()).toBe(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
+      await cluster.endTransaction(target, commits)
+      expect([await cluster.offsets(), await cluster.leftInSource()]).toEqual([{ 0: expected }, 0])
+    }
+  )
 
   test.each([
     [true, 9],
@@ -234,7 +237,7 @@ describe('while the other partition is unreachable', () => {
     expect(await cluster.offsets()).toEqual({ 0: 7 })
   })
 
-  test('a broker that was not migrated delays nothing', async () => {
+  test('a broker that was not migrated does not delay requests', async () => {
     const cluster = new Migrated({ wasMigrated: false })
     cluster.store(target, [offset(0, 7)])
     cluster.leader = -1

@@ -37,8 +37,8 @@ async function leading(): Promise<CoordinatorStory> {
 }
 
 /**
- * A member reads the topic t. Its first three partitions start at 8, 8 and 50. The fourth has no start offset yet, and
- * the fifth has a failing coordinator.
+ * Sets up a member that reads the topic t. The first three partitions start at offsets 8, 8 and 50. The fourth has no
+ * start offset yet, and the coordinator of the fifth is failing.
  */
 async function working(): Promise<CoordinatorStory> {
   const story = await leading()
@@ -131,7 +131,7 @@ test('with share.version 0, every request returns an error and nothing is writte
   expect(story.log.pending).toEqual([])
 })
 
-test('a held heartbeat redirects the member to the next coordinator', async () => {
+test('a held heartbeat gets a response that redirects the member to the next coordinator', async () => {
   const story = await leading()
   const joined = story.coordinator.shareGroups.heartbeat(joining, client)
   story.resign(2)

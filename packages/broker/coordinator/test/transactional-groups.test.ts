@@ -48,7 +48,7 @@ async function fetched(story: CoordinatorStory, requireStable = false) {
 }
 
 describe('transactional offsets in the log', () => {
-  test("are written as their producer's batches, and markers as control batches, in order with other records", async () => {
+  test("are written in batches with their producer's id, and stay in order with markers and other records", async () => {
     const story = await CoordinatorStory.leading()
     const partition = story.coordinator.partitionOf('g')!
     const responses = [

@@ -40,7 +40,7 @@ export interface BrokerOptions {
   /** Accepts connections. This is `createKafkaListener` from `io/`, except in the simulator. */
   readonly createListener: CreateClientListener
   readonly memory: BrokerMemory
-  /** The number of client connections that the process has file descriptors for. Unlimited by default. */
+  /** The number of file descriptors available for client connections. Unlimited by default. */
   readonly connectionDescriptors?: number
   /** The node's HTTP address, or undefined if it does not serve HTTP. */
   readonly admin?: HostPort | undefined
@@ -49,7 +49,7 @@ export interface BrokerOptions {
   readonly ports: BrokerPorts
 }
 
-/** Broker internals for serving clients that do not use a Kafka listener, under the same rules. */
+/** Broker internals for serving clients that do not use a Kafka listener. The same rules apply to these clients. */
 export interface BrokerInside {
   readonly dispatcher: Dispatcher
   /** Dispatches the broker's own requests, without ACLs or quotas. */
@@ -80,7 +80,7 @@ export interface KafkaBroker {
   peerLost(broker: BrokerId, alive: Promise<boolean>): void
   readonly serveBrokerRequest: ServeBrokerRequest
   inside(): BrokerInside
-  /** Reports on share groups for the partitions that this broker leads. */
+  /** Provides share group reports for the partitions that this broker leads. */
   readonly shares: ShareReports
   /** The listeners, with their actual ports. */
   readonly addresses: readonly ListenerAddress[]
@@ -89,13 +89,13 @@ export interface KafkaBroker {
   readonly isOutOfDescriptors: boolean
 }
 
-/** Responses that name other leaders are delayed this long, so that this broker can notice a dying leader first. */
+/** Responses that name other brokers as leaders are delayed this long, giving this broker time to notice a crash. */
 const NOTICE_MS = 10
 
 /**
- * The accept backlog when `socket.listen.backlog.size` is not set. Kafka's default suits a dedicated acceptor thread.
- * Here a thousand clients may connect within one event-loop iteration, and the kernel drops those that do not fit, so
- * they retry only after 1, 3, 7 and 15 s.
+ * The accept backlog when `socket.listen.backlog.size` is not set. Kafka's default assumes a dedicated acceptor thread.
+ * In Gregor, a thousand clients may connect within one event-loop iteration. The kernel drops connection attempts that
+ * overflow the backlog, and those clients retry only after 1, 3, 7 and 15 s.
  */
 const BACKLOG_BY_DEFAULT = 4096
 

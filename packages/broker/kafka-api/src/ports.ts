@@ -63,20 +63,21 @@ export interface TransactionWrite {
   /** The partitions whose log has no open transaction for this producer and epoch. */
   readonly partitions: readonly { readonly topic: string; readonly partition: PartitionIndex }[]
   /**
-   * Whether the coordinator adds the partitions to the transaction, and starts it if necessary (Produce from v12 on,
-   * TxnOffsetCommit from v5 on, KIP-890). Otherwise it only checks that they were added before (AddPartitionsToTxn).
+   * If true, the coordinator adds the partitions to the transaction, starting the transaction if necessary. This
+   * applies to Produce from v12 on and TxnOffsetCommit from v5 on (KIP-890). If false, the coordinator only checks that
+   * AddPartitionsToTxn has already added them.
    */
   readonly adds: boolean
 }
 
 /**
- * Verifies a transactional write with the transaction coordinator, on any broker, before the append. These steps
- * prevent a late batch from opening a transaction that is never ended (KIP-890):
+ * Verifies a transactional write before the append, by asking the transaction coordinator, which may be on any broker.
+ * These steps prevent a late batch from opening a transaction that never ends (KIP-890):
  * 1. Call `Replicas.transactionOf` for each partition. If a transaction is open, append the batch without verification.
  * 2. `verify` the other partitions, with one call per transactional id.
- * 3. Append the allowed batches, passing the `guard` from step 1 as `transactionGuard`. The log rejects them with
- *   INVALID_TXN_STATE if one of the producer's transactions ended there in between. In that case, start over with the
- *   new guard.
+ * 3. Append the allowed batches, passing the `guard` from step 1 as `transactionGuard`. The log rejects a batch with
+ *   INVALID_TXN_STATE if one of the producer's transactions has ended in that partition since step 1. In that case,
+ *   start over with the new guard.
  */
 export interface TransactionVerifier {
   /**
@@ -136,7 +137,7 @@ export interface LogDirDescription {
     readonly highWatermark: Offset
     readonly logEndOffset: Offset
   }[]
-  /** Logs that are being moved to it from another log dir. */
+  /** Logs that are being moved into this log dir from another one. */
   readonly futures: readonly {
     readonly identity: { readonly topic: string; readonly partition: PartitionIndex }
     readonly sizeBytes: number
@@ -147,7 +148,7 @@ export interface LogDirDescription {
   readonly isCordoned: boolean
 }
 
-/** The log dirs of this broker; the log manager implements it. */
+/** The log dirs of this broker. Implemented by the log manager. */
 export interface LogDirs {
   /** The absolute paths from `log.dirs`. */
   readonly paths: readonly string[]
@@ -164,7 +165,9 @@ export interface SchemaRule {
   readonly strategy: string
 }
 
-/** Resolves with the reason to reject a batch, if any. Rejects if the schema registry cannot check it now. */
+/**
+ * Resolves with the reason for rejecting the batch, if any. The promise rejects if the schema registry is unavailable.
+ */
 export type CheckSchemas = (batch: Buffer, rules: readonly SchemaRule[]) => Promise<RecordsFault | undefined>
 
 /** Everything that the broker needs from the rest of the process. A handler gets only the ports it declares. */

@@ -25,7 +25,7 @@ async function withKeys(count: number) {
   return { harness, keys, states: harness.ports.shareStates }
 }
 
-test('calls in one event-loop iteration share a request per group and kind, and each gets its own result', async () => {
+test('calls in one event-loop iteration are batched by group and kind, and each call gets its own result', async () => {
   const { harness, keys, states } = await withKeys(64)
   await Promise.all(keys.map((key) => states.initialize(key, { stateEpoch: 1, startOffset: 100 + key.partition })))
   const [other, deleted, ...summaries] = await Promise.all([

@@ -1,5 +1,5 @@
-// Runs in a group's own partition, and adopts the state that Kafka left for the group in another partition. Anything
-// already written here is newer and takes precedence.
+// Adopts the state that Kafka left for a group in another partition. This code runs in the group's own partition.
+// Anything already written to that partition is newer and takes precedence.
 import { type Adoption, COPIED, type Misplaced } from '../relocation/inputs.ts'
 import { committedResponse, type RequestId } from '../runtime/core.ts'
 import { union } from './consumer/assignment.ts'
@@ -23,7 +23,8 @@ interface Adopting {
 export function adoptGroup(adopting: Adopting, requestId: RequestId<Adoption | number>): void {
   const { context, misplaced, superseded } = adopting
   const missing = missingRecords(adopting, 'newest')
-  // Writing an offset would discard a newer pending one. If that transaction aborts, a later round writes it.
+  // Skip partitions with a pending transactional offset, which is newer and would be discarded by the write. If the
+  // transaction aborts, a later round writes the skipped offset.
   const records = missing.filter((record) => record.type !== 'offset' || !context.state.pendingOffsets.has(record.key))
   const isUndecided = misplaced.isUndecided && !superseded.hasGroup(misplaced.key, 'newest')
   const isAwaited = isUndecided || records.length < missing.length
@@ -63,11 +64,14 @@ function isOffsetMissing({ context, superseded }: Adopting, { key, value }: Offs
   if (superseded.hasOffset(key, view) || context.cluster.topics.byName(key.topic) === undefined) return false
   const { offsets } = context.state
   const own = view === 'newest' ? offsets.get(key) : offsets.committed(key)
-  // An older offset here must be an earlier copy, made before one of Kafka's transactions committed.
+  // If this partition's offset is older, it must have been copied before one of Kafka's transactions committed.
   return own === undefined || own.commitTimestampMs < value!.commitTimestampMs
 }
 
-/** Adds only topics for which the share group never had state here. Adding others would reset their progress. */
+/**
+ * Adds only topics that the share group has never had state for in this partition. Adding any other topic would reset
+ * its progress.
+ */
 function missingShareStates(
   { context: { state, cluster }, superseded }: Adopting,
   { group, value }: Extract<GroupRecord, { readonly type: 'share-states' }>,

@@ -3,7 +3,7 @@ export interface TopicView {
   readonly partitionCount: number
 }
 
-/** The current topics of the cluster, as this broker knows them. The input 'topics-changed' reports changes. */
+/** This broker's view of the cluster's topics. Changes are reported through the 'topics-changed' input. */
 export interface TopicsView {
   byName(name: string): TopicView | undefined
   nameOf(topicId: string): string | undefined

@@ -27,7 +27,7 @@ export interface GroupCoreOptions extends RelocationCoreOptions {
   readonly cluster: ClusterView
 }
 
-/** After an append, the responses are sent and then `whenComplete` is called, with 0 if it was committed. */
+/** After an append, the responses are sent first. Then `whenComplete` is called, with 0 if the append committed. */
 export interface GroupCompletion {
   readonly answers?: readonly CommittedResponse[]
   readonly whenComplete?: (context: GroupContext, errorCode: number) => void
@@ -105,7 +105,7 @@ export class GroupContext {
     this.effects.push({ type: 'event', event: task })
   }
 
-  /** Returns a function that runs a step later, in a new context, and returns its effects. */
+  /** Wraps a step so that it can run later in a new context. The wrapper returns the step's effects. */
   later<Result>(
     step: (context: GroupContext, result: Result) => void
   ): (result: Result, now: Now) => readonly GroupEffect[] {

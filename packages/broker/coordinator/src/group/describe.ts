@@ -61,7 +61,7 @@ export function describeFailure(groupId: string, errorCode: number, errorMessage
   }
 }
 
-/** Member metadata belongs to the selected protocol, which only a stable group has. */
+/** Member metadata is specific to the selected protocol, and only a stable group has a selected protocol. */
 function describeMembers(group: ClassicGroup): readonly DescribedGroupMember[] {
   const stable = group.state === GroupStateName.stable
   return Array.from(group.members.values(), (member) => ({

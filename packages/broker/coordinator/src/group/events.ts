@@ -65,7 +65,7 @@ export type GroupEvent =
       /** The reason that the client gave, if any (KIP-800). */
       readonly reason: string | null
     }
-  /** The group was converted to the other protocol, with its members. */
+  /** The group and its members were converted to the other protocol. */
   | {
       readonly type: 'group-migrated'
       readonly group: string

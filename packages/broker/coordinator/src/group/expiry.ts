@@ -57,7 +57,7 @@ function expiredOffsets(
       const end = expireTimestampMs === -1 ? (start ?? 0) + retentionMs : expireTimestampMs
       const key = { group, topic, partition }
       const isOver = start !== undefined && context.now.wallMs >= end
-      // An offset that an open transaction may replace stays until the transaction ends.
+      // Keep an offset while an open transaction may still replace it.
       if (isOver && !context.state.pendingOffsets.has(key)) expired.push({ type: 'offset', key, value: null })
       else remaining++
     }
@@ -66,9 +66,9 @@ function expiredOffsets(
 }
 
 /**
- * If the group has members, only offsets of unsubscribed topics expire, measured from their commit time. If the group
- * is empty, all offsets expire, measured from when it became empty, or from their commit time if it never had members.
- * Consumer groups (KIP-848) are always treated as having members.
+ * If the group has members, only offsets of unsubscribed topics expire, and retention starts at their commit time. If
+ * the group is empty, all offsets expire, and retention starts when the group became empty. If the group never had
+ * members, retention starts at the commit time. Consumer groups (KIP-848) are always treated as having members.
  */
 function retentionStart(context: GroupContext, groupId: string): RetentionStart {
   const sinceCommit: RetentionStart = (_topic, { commitTimestampMs }) => commitTimestampMs

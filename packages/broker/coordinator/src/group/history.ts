@@ -37,8 +37,8 @@ export interface HeldPartition {
 const EVENTS_MAX = 5000
 
 /**
- * Each group's most recent events since the coordinator partition was loaded. The number of events is limited per group
- * and in total. When the total is exceeded, the least recently active group loses its history.
+ * Keeps each group's most recent events since the coordinator partition was loaded. The number of events is limited per
+ * group and in total. When the total limit is exceeded, the least recently active group loses its history.
  */
 export class GroupHistories {
   private readonly groupEventsMax: number

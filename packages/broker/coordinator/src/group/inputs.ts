@@ -26,7 +26,7 @@ export interface GroupClient {
   readonly clientId: string
   /** In Kafka's format, such as "/127.0.0.1". */
   readonly clientHost: string
-  /** Whether the client's regular expression may match a topic. If undefined, it may match any topic. */
+  /** Whether the client's regular expression is allowed to match a topic. If undefined, all topics are allowed. */
   readonly seesTopic?: (topic: string) => boolean
 }
 
@@ -71,7 +71,9 @@ export interface TxnOffsetCommitInput {
   readonly type: 'txn-offset-commit'
   readonly requestId: RequestId<TxnOffsetCommitResponse>
   readonly request: TxnOffsetCommitRequest
-  /** The guard that the log returned during verification, or undefined if the transaction was already open there. */
+  /**
+   * The guard that the log returned during verification, or undefined if the transaction was already open in the log.
+   */
   readonly guard: number | undefined
 }
 
@@ -143,7 +145,7 @@ export interface ConsumerGroupHeartbeatInput {
   readonly version: number
   readonly clientId: string
   readonly clientHost: string
-  /** Whether the member's regular expression may match a topic. If undefined, it may match any topic. */
+  /** Whether the member's regular expression is allowed to match a topic. If undefined, all topics are allowed. */
   readonly seesTopic?: ((topic: string) => boolean) | undefined
   /** A random uuid, in case the member needs an id. */
   readonly newMemberUuid: string

@@ -22,7 +22,7 @@ interface GroupCounts {
   readonly offsets: number
 }
 
-/** Visits every group of the loaded partitions, so use it only for scrapes. */
+/** Iterates over every group in the loaded partitions, so call this only for metric scrapes. */
 export function countGroups(runtime: GroupRuntime): GroupCounts {
   const byType = {
     classic: new Map<string, number>(),

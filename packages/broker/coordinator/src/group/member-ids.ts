@@ -10,11 +10,11 @@ const MEMBER_ID_REQUIRED_VERSION = 4
 export const memberIdFor = ({ request, clientId, newMemberUuid }: JoinInput): string =>
   `${(request.groupInstanceId ?? clientId).slice(0, MEMBER_ID_PREFIX_MAX)}-${newMemberUuid}`
 
-/** Whether the member is only given an id, and must then join again with it. */
+/** Whether the response only assigns a member id, with which the member must then join again. */
 export const needsMemberId = ({ request, version }: JoinInput): boolean =>
   request.memberId === '' && request.groupInstanceId === null && version >= MEMBER_ID_REQUIRED_VERSION
 
-/** Returns a random uuid (version 4, RFC 9562) for the end of a member id, as in Kafka. */
+/** Returns a random uuid (version 4, RFC 9562) to use as the suffix of a member id, as in Kafka. */
 export function newMemberUuid(random: Random): string {
   const bytes = Buffer.from(random.bytes(16))
   bytes[6] = (bytes[6]! & 0x0f) | 0x40

@@ -6,7 +6,7 @@ interface Timers<Input> {
   cancelTimer(timer: number | undefined): void
 }
 
-/** When a member's session expires unless it sends something. A timer that fires earlier is rescheduled. */
+/** The time at which the session expires if the member stays silent. A timer that fires earlier is rescheduled. */
 interface Session {
   deadlineMs: number
   readonly timer: number
@@ -26,7 +26,7 @@ export class MemberSessions<Input> {
     return this.sessions.get(memberId)?.deadlineMs
   }
 
-  /** Usually this only moves the deadline, which the active timer checks when it fires. */
+  /** Usually this only moves the deadline. The active timer checks the deadline when it fires. */
   extend(context: Timers<Input>, memberId: string, timeoutMs: number): void {
     const deadlineMs = context.now.monotonicMs + timeoutMs
     const session = this.sessions.get(memberId)

@@ -1,4 +1,4 @@
-// Runs in the partition where Kafka left a group. Lists the group for its proper partition, then deletes it.
+// Runs in the partition where Kafka left a group. Offers the group to the correct partition, then deletes the original.
 import { ErrorCode } from '@gregor/protocol'
 import type { Misplaced } from '../relocation/inputs.ts'
 import { committedResponse, type RequestId } from '../runtime/core.ts'
@@ -30,13 +30,13 @@ export function listMisplacedGroups(
   })
 }
 
-/** Members send no heartbeats to this partition, so their sessions will expire. */
+/** A misplaced group eventually becomes empty, because its members send no heartbeats to this partition. */
 function isFinal({ state }: GroupContext, group: string): boolean {
   const isBusy = state.pendingOffsets.isAnyUndecided(group) || state.shareSoftState.get(group)?.job !== undefined
   return !isBusy && groupStateOf(state, group) === GroupStateName.empty
 }
 
-/** Returns the group's records without its members, which will rejoin at their new coordinator. */
+/** Returns the group's records, omitting the members. The members will rejoin at their new coordinator. */
 function emptyGroupRecords({ state, cluster, now }: GroupContext, group: string): GroupRecord[] {
   const consumerGroup = state.consumerGroups.get(group)
   if (consumerGroup !== undefined) {
@@ -62,7 +62,7 @@ function emptyGroupRecords({ state, cluster, now }: GroupContext, group: string)
   return [{ type: 'group', group, value: stored.members.length === 0 ? stored : emptied }]
 }
 
-/** Deletes only the group's records. The states of a share group now belong to its copy. */
+/** Deletes only the group's records. A share group's partition states now belong to the relocated copy of the group. */
 export function releaseGroup(context: GroupContext, group: string, requestId: RequestId<number>): void {
   if (!isFinal(context, group)) return context.respond(requestId, ErrorCode.NONE)
   const answers = [committedResponse(requestId, ErrorCode.NONE, (errorCode) => errorCode)]

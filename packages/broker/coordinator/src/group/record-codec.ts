@@ -16,13 +16,19 @@ import { decodeShareRecord, encodeShareRecord } from './share/record-codec.ts'
 /** The int16 record type at the start of each key in __consumer_offsets. Kafka before 0.9 used type 0 for offsets. */
 const KeyType = { legacyOffset: 0, offset: 1, group: 2 } as const
 
-/** Version 3 of both values is the newest that every Kafka since 2.1 can read. Version 4 adds the topic id. */
+/**
+ * For both value types, version 3 is the newest that all Kafka releases since 2.1 can read. Version 4 adds the topic
+ * id.
+ */
 const GROUP_VALUE_VERSION = 3
 const OFFSET_VALUE_VERSION = 3
 const OFFSET_VALUE_VERSION_WITH_TOPIC_ID = 4
 const OFFSET_VALUE_VERSION_WITH_EXPIRY = 1
 
-/** Kafka's formats for offsets and classic, consumer and share groups. Others, such as streams groups, are ignored. */
+/**
+ * Kafka's record formats for offsets and for classic, consumer and share groups. Other records, such as those of
+ * streams groups, are ignored.
+ */
 export const groupRecordCodec: RecordCodec<GroupRecord> = {
   encode(record) {
     switch (record.type) {

@@ -13,7 +13,7 @@ export function checkGroupId(groupId: string): ErrorCode {
   return groupId !== '' && fits(groupId) ? ErrorCode.NONE : ErrorCode.INVALID_GROUP_ID
 }
 
-/** The empty group id is also valid for offsets, because clients without a group have always used it. */
+/** Offsets may use the empty group id, because clients without a group have always done so. */
 export function checkOffsetsGroupId(groupId: string): ErrorCode {
   return fits(groupId) ? ErrorCode.NONE : ErrorCode.INVALID_GROUP_ID
 }

@@ -20,7 +20,10 @@ export interface GroupsState {
   readonly groupMetadata: VersionedMap<string, GroupMetadataValue>
   /** Hard state: the consumer groups (KIP-848). No group id is both a classic group and a consumer group. */
   readonly consumerGroups: GroupStore<ConsumerRecord, ConsumerGroup>
-  /** Hard state: the share groups (KIP-932). Their ids have no committed offsets and belong to no other group type. */
+  /**
+   * Hard state: the share groups (KIP-932). A share group's id has no committed offsets and is not used by any other
+   * type of group.
+   */
   readonly shareGroups: GroupStore<ShareRecord, ShareGroup>
   /** Hard state: the newest record of each offset. */
   readonly offsets: OffsetStore

@@ -11,7 +11,7 @@ export type View = 'newest' | 'committed'
 export class Superseded {
   readonly #facts: VersionedMap<string, true>
   readonly #offsets: OffsetStore
-  /** The group whose offset was deleted most recently, if only tombstones have followed. */
+  /** The group whose offset was deleted most recently. Cleared by any record that is not a tombstone. */
   #deletingGroup: string | undefined
 
   constructor(undoLog: UndoLog, offsets: OffsetStore) {
@@ -32,7 +32,7 @@ export class Superseded {
     } else if (record.type === 'share-group') this.#add(`group ${record.group}`)
     else if (record.type === 'group' || record.type === 'consumer-group') {
       // A group tombstone without offset tombstones means that the group changed type, or expired without ever
-      // committing. Neither implies that its offsets from Kafka are unwanted.
+      // committing. In both cases, the offsets that Kafka stored for the group may still be needed.
       const isDeletion = this.#deletingGroup === record.group && !this.#offsets.hasAny(record.group)
       this.#add(`${isDeletion ? 'group' : 'record'} ${record.group}`)
     }

@@ -22,8 +22,8 @@ interface Lag {
 }
 
 /**
- * Measures the lag of groups, in records and in time. Each scrape shows the last result and starts the next
- * measurement, unless one is still running. Without scrapes nothing is measured.
+ * Measures the lag of groups, in records and in time. Each scrape returns the last result and starts a new measurement,
+ * unless one is still running. If there are no scrapes, nothing is measured.
  */
 export class LagMeter {
   private readonly options: LagMeterOptions

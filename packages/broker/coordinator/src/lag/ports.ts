@@ -7,11 +7,11 @@ interface LagPartition {
 
 export interface CommittedPosition extends LagPartition {
   readonly offset: number
-  /** The number of records after the offset that a share group has already completed. */
+  /** The number of records beyond this offset that the share group has already completed. */
   readonly doneCount?: number
 }
 
-/** Queries to partition leaders. They reject if the leader is unreachable. */
+/** Queries to partition leaders. A query rejects if the leader is unreachable. */
 export interface LagPorts {
   /** Undefined if the partition has no leader or does not exist. */
   leaderOf(topic: string, partition: number): number | undefined
@@ -19,7 +19,10 @@ export interface LagPorts {
   stableEnds(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
   /** Like `stableEnds`, but returns the high watermarks. */
   ends(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
-  /** The timestamp of the batch at an offset, or of the oldest batch if that one was deleted. Undefined if unknown. */
+  /**
+   * Returns the timestamp of the batch at an offset. Falls back to the oldest batch if that offset was deleted. Returns
+   * undefined if the timestamp is unknown.
+   */
   timestampAt(broker: number, position: LagPartition & { readonly offset: number }): Promise<number | undefined>
   /** Returns a topic's retention time, or Infinity if it is unlimited. */
   retentionMs(topic: string): number

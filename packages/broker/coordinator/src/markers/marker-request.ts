@@ -53,7 +53,8 @@ export function responseCodes(response: WriteTxnMarkersResponse): (marker: Marke
 
 /**
  * The meaning of a marker's error code. 'superseded' means that the partition has a later producer epoch, so the
- * transaction has already ended there. 'fenced' means that a later coordinator is in charge of the transaction.
+ * transaction has already ended in that partition. 'fenced' means that a later coordinator has taken over the
+ * transaction.
  */
 type MarkerOutcome = 'written' | 'superseded' | 'fenced' | 'retry'
 

@@ -6,9 +6,11 @@ import { markerOutcome, responseCodes, type Marker, markerRequest } from './mark
 
 export interface MarkerPorts {
   /**
-   * Returns a partition's leader, 'none' if it currently has none, or 'gone' if it was deleted. A partition that is
-   * missing from the metadata must have been deleted, not just created. A coordinator adds only partitions that it
-   * knows, and a successor's leadership is recorded later in the metadata log than the partition.
+   * Returns a partition's leader, 'none' if it currently has no leader, or 'gone' if it was deleted.
+   *
+   * A partition that is missing from the metadata must have been deleted, and cannot be too new. A coordinator adds
+   * only partitions that it knows about. Its successor knows them too, because the metadata log records the leadership
+   * change after those partitions.
    */
   leaderOf(topic: string, partition: number): number | 'none' | 'gone'
   /** Sends a request to a broker, which may be this one. Rejects if there is no response. */
@@ -54,7 +56,7 @@ export class MarkerWriter {
   private readonly destinations = new Map<number, Destination>()
   /** One response may complete hundreds of transactions and unblock their producers, so this is time-sliced. */
   private readonly completions: TimeSlicedQueue<() => void>
-  /** Markers to retry because their partitions had no leader or rejected them. */
+  /** Markers to retry because the partition had no leader or the write was rejected. */
   private stranded: Item[] = []
   private retry: Timer | undefined
   private flushDeferred = false
@@ -89,7 +91,7 @@ export class MarkerWriter {
     for (const item of items) this.route(item)
   }
 
-  /** Drops the markers of a partition of __transaction_state that this broker no longer leads or is about to reload. */
+  /** Drops the markers for a __transaction_state partition when this broker loses its leadership or reloads it. */
   forget(statePartition: number): void {
     for (const ending of this.endings.values()) if (ending.statePartition === statePartition) this.drop(ending)
   }
@@ -138,7 +140,7 @@ export class MarkerWriter {
     })
   }
 
-  /** Waits until the end of this event-loop iteration, so that its markers are batched into one request. */
+  /** Waits until the end of the event-loop iteration, so that all markers queued by then go into one request. */
   private flushLater(): void {
     if (this.flushDeferred) return
     this.flushDeferred = true

@@ -8,7 +8,7 @@ const RETRY_MS_MIN = 20
 /** The maximum backoff while requests are waiting for the result. */
 const URGENT_RETRY_MS_MAX = 500
 const RETRY_MS_MAX = 10_000
-/** How long requests wait for the partner partition's first response before they are served without its state. */
+/** How long requests wait for the partner partition's first response. After that, they are served without its state. */
 const LOADING_MS_MAX = 30_000
 /** A failure is logged as a warning after this many attempts, which is about two minutes. */
 const ATTEMPTS_BEFORE_WARNING = 70
@@ -26,11 +26,13 @@ interface AdoptionJobOptions<Record> extends RelocationOptions<Record> {
 
 type Entry = MisplacedStateResponse['entries'][number]
 
-/** Copies one partition's misplaced state from its partner partition. A job ends when the leadership does. */
+/** Copies one partition's misplaced state from its partner partition. The job ends when leadership is lost. */
 export class AdoptionJob<Record> {
   readonly #options: AdoptionJobOptions<Record>
   #isStopped = false
-  /** Set while the partner has no leader, or runs an earlier version. Only new metadata can change that. */
+  /**
+   * Set while the partner has no leader, or its leader runs an earlier version. Only a metadata update can unblock it.
+   */
   #blocked: 'offline' | 'earlier version' | undefined
   #timer: Timer | undefined
   #retryMs = RETRY_MS_MIN
@@ -91,7 +93,7 @@ export class AdoptionJob<Record> {
   async #attempt(): Promise<void> {
     this.#blocked = this.#whyBlocked()
     if (this.#blocked !== undefined) {
-      // An earlier version would never report that the awaited state is final.
+      // A broker running an earlier version would never report the awaited state as final.
       if (this.#blocked === 'earlier version') this.#awaited = new Set()
       return
     }

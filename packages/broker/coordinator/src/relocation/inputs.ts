@@ -1,6 +1,6 @@
 import type { RequestId } from '../runtime/core.ts'
 
-/** The state of a key that Kafka stored in one partition, while this cluster looks for it in another. */
+/** The state of a key that Kafka stored in a different partition than the one this cluster expects. */
 export interface Misplaced<Record> {
   readonly key: string
   /** The committed state, as records for the key's own partition. */
@@ -11,7 +11,7 @@ export interface Misplaced<Record> {
   readonly isFinal: boolean
 }
 
-/** What the key's own partition did with misplaced state. */
+/** The result of offering misplaced state to the key's own partition. */
 export interface Adoption {
   /** Whether records were appended and committed. */
   readonly wasCopied: boolean
@@ -41,7 +41,7 @@ export type RelocationInput<Record> =
   /** No state is left to adopt, so the core can stop tracking deletions. */
   | { readonly type: 'relocation-done' }
 
-/** Options of a core that may have misplaced state, or adopt some. */
+/** Options for a core that may hold misplaced state or adopt it from another partition. */
 export interface RelocationCoreOptions {
   /** If true, the core remembers its partition's tombstones, so that adopted state does not undo a deletion. */
   readonly mayAdopt?: boolean

@@ -7,7 +7,7 @@ import type { RelocationPorts } from './ports.ts'
 
 export interface RelocationOptions<Record> extends TopicLayout {
   readonly topic: string
-  /** Without it, nothing is relocated. */
+  /** If undefined, nothing is relocated. */
   readonly relocation?: RelocationPorts | undefined
   readonly codec: RecordCodec<Record>
   readonly submit: <Response>(
@@ -16,8 +16,8 @@ export interface RelocationOptions<Record> extends TopicLayout {
   ) => Promise<Response>
   readonly inject: (partition: number, input: RelocationInput<Record>) => void
   /**
-   * True for transaction state. Two coordinators must never end the same transaction, and partitions reject markers
-   * with a lower coordinator epoch than they have seen for the producer.
+   * True for transaction state, which has two constraints. Two coordinators must never end the same transaction. And a
+   * partition rejects a marker whose coordinator epoch is lower than one it has already seen for that producer.
    */
   readonly writesMarkers?: boolean
   readonly clock: Clock

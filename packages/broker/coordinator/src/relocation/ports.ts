@@ -30,7 +30,7 @@ export interface RelocationPorts {
   /** Rejects if the broker does not respond. */
   ask(broker: number, request: MisplacedStateRequest): Promise<MisplacedStateResponse>
   /**
-   * Asks the controller to raise the epoch of a partition that this broker leads to at least this value. May reject.
+   * Asks the controller to raise the leader epoch to at least this value. This broker must be the leader. May reject.
    */
   raiseLeaderEpoch(partition: number, leaderEpoch: number): Promise<void>
 }

@@ -5,20 +5,20 @@ import type { RelocationOptions } from './options.ts'
 import { misplacedIn, partnerOf } from './partners.ts'
 import type { MisplacedStateRequest, MisplacedStateResponse } from './ports.ts'
 
-/** A response ends with the first entry that takes it past this size. */
+/** No more entries are added to a response once it exceeds this size. */
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024
 
 /**
- * Repairs a cluster that was migrated from Kafka at `gregor.coordinator.version` 0, where about half of Kafka's keys
- * are in a partition that gets no requests for them. Each partition copies its keys from its partner, which then
- * deletes them. Every step is idempotent, so progress is not stored. In other clusters at that level, the partner has
- * no such keys, and a single request completes the work.
+ * Repairs a cluster that was migrated from Kafka at `gregor.coordinator.version` 0. In such a cluster, about half of
+ * Kafka's keys are stored in the wrong partition, where requests never look for them. Each partition copies its keys
+ * from its partner, and the partner then deletes them. Every step is idempotent, so progress is not stored. In a
+ * cluster at that level that was not migrated, the partner has no such keys, so a single request is enough.
  */
 export class Relocation<Record> {
   readonly #options: RelocationOptions<Record>
   readonly #epochs = new Map<number, number>()
   readonly #jobs = new Map<number, AdoptionJob<Record>>()
-  /** Partitions whose partner had nothing left. Misplaced state never appears later. */
+  /** Partitions whose partner has no misplaced state left. New misplaced state never appears. */
   readonly #done = new Set<number>()
 
   constructor(options: RelocationOptions<Record>) {
@@ -73,7 +73,7 @@ export class Relocation<Record> {
     return this.#jobs.get(partition)?.isLoading === true && this.#misplacedIn(key) !== undefined
   }
 
-  /** Whether the partner has state for a key that is not final yet. */
+  /** Whether the partner holds state for this key that may still change. */
   awaits(partition: number, key: string): boolean {
     return this.#jobs.get(partition)?.awaits(key) === true
   }
@@ -83,7 +83,7 @@ export class Relocation<Record> {
     return this.#misplacedIn(key) === partition
   }
 
-  /** Whether the partner may have copied a key's state, in which case this partition must not change it. */
+  /** Whether the partner may have copied a key's state. If so, this partition must not change that state. */
   isOffered(partition: number, key: string): boolean {
     if (!this.isMisplaced(partition, key)) return false
     return this.#isAllowed(partnerOf(partition, this.#options.partitionCount()), partition)
@@ -138,7 +138,9 @@ export class Relocation<Record> {
     return placement() === 'masked' ? misplacedIn(key, partitionCount()) : undefined
   }
 
-  /** An earlier version would abort a copied transaction, so no replica that could become leader may run one. */
+  /**
+   * An earlier version would abort a copied transaction, so every replica that could become leader must be upgraded.
+   */
   #isAllowed(target: number, source: number): boolean {
     const { relocation: ports, writesMarkers = false } = this.#options
     const [to, from] = [ports?.partition(target), ports?.partition(source)]

@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 /** What an append's error code implies about its records. */
 type AppendOutcome = 'committed' | 'in-log' | 'refused' | 'unknown'
 
-/** Errors specific to one producer. Later decisions rolled back with its batch get `dependentError` instead. */
+/** Errors that concern only one producer. Later decisions that are rolled back too get `dependentError` instead. */
 const producerErrors: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_TXN_STATE,
   ErrorCode.INVALID_PRODUCER_EPOCH,
@@ -31,8 +31,8 @@ export function dependentError(errorCode: number): number {
 }
 
 /**
- * 'in-log' means that the leader has the records and its followers may still replicate them, so they must stay in the
- * state. 'unknown' means that only the log shows the outcome, so the state is reloaded from it.
+ * 'in-log' means that the leader has the records and followers may still replicate them, so the records must not be
+ * rolled back. 'unknown' means that only the log can tell what happened, so the state is reloaded from the log.
  */
 export function appendOutcome(errorCode: number): AppendOutcome {
   if (errorCode === ErrorCode.NONE) return 'committed'

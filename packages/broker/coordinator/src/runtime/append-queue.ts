@@ -2,7 +2,7 @@ import { buildEndTransactionBatch, buildRecordBatch, ControlRecordType, type New
 import type { Completion, RecordsTransaction, EndTransactionMarker } from './core.ts'
 import type { AppendOptions } from './ports.ts'
 
-/** Upper bound for the size of a record in a batch, without its key and value. */
+/** An upper bound on the size of a record in a batch, excluding its key and value. */
 const RECORD_OVERHEAD_BYTES = 32
 
 /** Upper bound for the size of a marker's batch. */
@@ -16,7 +16,7 @@ export interface PendingAppend<Effect> {
   /** Transactional records and markers each need a batch of their own. */
   readonly transaction?: RecordsTransaction | undefined
   readonly marker?: EndTransactionMarker | undefined
-  /** Positions in the undo log before and after its changes. */
+  /** The positions in the undo log before and after this append's changes. */
   readonly start: number
   readonly end: number
 }

@@ -12,11 +12,13 @@ export interface Now {
   readonly wallMs: TimestampMs
 }
 
-/** The producer's transaction (KIP-98) that records belong to. They take effect when it is committed. */
+/** The transaction (KIP-98) that a set of records belongs to. The records take effect when it commits. */
 export interface RecordsTransaction {
   readonly producerId: number
   readonly producerEpoch: number
-  /** The guard that the log returned during verification, or undefined if the transaction was already open there. */
+  /**
+   * The guard that the log returned during verification, or undefined if the transaction was already open in the log.
+   */
   readonly guard: number | undefined
 }
 
@@ -29,7 +31,7 @@ export interface EndTransactionMarker {
   readonly transactionVersion: number
 }
 
-/** A response that is sent once the records that it depends on are committed. */
+/** A response that is held until the records it depends on are committed. */
 export interface CommittedResponse {
   readonly request: RequestId<never>
   readonly response: unknown
@@ -50,8 +52,8 @@ export interface Completion<Effect> {
   /** Until the append completes, a core may add more responses that depend on the same records. */
   readonly answers: readonly CommittedResponse[]
   /**
-   * Runs after the responses are sent, with 0 if the records were committed. After an error they have already been
-   * rolled back, unless the leader's log has them and may still commit them.
+   * Runs after the responses are sent. The error code is 0 if the records were committed. On an error, the records have
+   * already been rolled back, unless they are in the leader's log and may still be committed.
    */
   readonly whenComplete?: (errorCode: number, now: Now) => readonly Effect[]
 }
@@ -79,13 +81,15 @@ export type Effect<Record, Input, Event> =
       readonly transaction?: RecordsTransaction | undefined
       readonly completion: Completion<Effect<Record, Input, Event>>
     }
-  /** Appends the marker that ends a transaction, in order with the records, and replays it like them. */
+  /** Appends the marker that ends a transaction. Markers are ordered and replayed in the same way as records. */
   | {
       readonly type: 'append-marker'
       readonly marker: EndTransactionMarker
       readonly completion: Completion<Effect<Record, Input, Event>>
     }
-  /** Passes `input` to the core after `delayMs`. The core picks a number that is unique among its active timers. */
+  /**
+   * Passes `input` to the core after `delayMs`. The core picks `timer`, which must be unique among its active timers.
+   */
   | { readonly type: 'set-timer'; readonly timer: number; readonly delayMs: number; readonly input: Input }
   | { readonly type: 'cancel-timer'; readonly timer: number }
   /** An event for the coordinator to log, count or act on. */

@@ -6,9 +6,9 @@ export interface AppendOptions {
 /** The internal topic in which a coordinator keeps its state. This broker leads some of its partitions. */
 export interface CoordinatorLog {
   /**
-   * Appends one record batch as leader. `done` is called once all in-sync replicas have it, or with a Kafka error code.
-   * The log retains the buffer. A transactional batch may carry the `guard` from its verification, and a marker may
-   * carry the transaction.version level that applies to it.
+   * Appends one record batch as leader. `done` is called once all in-sync replicas have the batch, or with a Kafka
+   * error code on failure. The log retains the buffer. A transactional batch may carry the `guard` from its
+   * verification. A marker may carry its transaction.version level.
    */
   append(
     partition: number,

@@ -11,7 +11,7 @@ import {
 } from '@gregor/protocol'
 import type { RecordCodec, ShardCore } from './core.ts'
 
-/** No batch of coordinator records decompresses to more than this. */
+/** The maximum decompressed size of a batch of coordinator records. */
 const DECOMPRESSED_BYTES_MAX = 256 * 1024 * 1024
 
 interface ReplayTarget<Record> {
@@ -21,8 +21,9 @@ interface ReplayTarget<Record> {
 }
 
 /**
- * Replays the records of complete batches and returns how many it read. A record that cannot be decoded is logged and
- * skipped, so that it does not make all groups of its partition unavailable. A corrupt batch throws.
+ * Replays the records of complete batches and returns the number of records read. A record that cannot be decoded is
+ * logged and skipped, so that one bad record does not make all groups in the partition unavailable. Throws if a batch
+ * is corrupt.
  */
 export function replayBatches<Record>(records: Buffer, target: ReplayTarget<Record>): number {
   let count = 0

@@ -32,7 +32,7 @@ interface Leadership<Record, Input, Event> {
   failureCount: number
 }
 
-/** Runs a coordinator for each partition of its topic that this broker leads, like Kafka's CoordinatorRuntime. */
+/** Runs one coordinator for each partition that this broker leads in the topic, like Kafka's CoordinatorRuntime. */
 export class CoordinatorRuntime<Record, Input, Event> {
   private readonly options: RuntimeOptions<Record, Input, Event>
   private readonly leaderships = new Map<number, Leadership<Record, Input, Event>>()

@@ -12,11 +12,12 @@ interface Change {
 }
 
 /**
- * The changes to a coordinator's state that its log has not committed yet, oldest first. A position is the number of
+ * The changes to a coordinator's state that are not committed to the log yet, oldest first. A position is the number of
  * changes since the start. An append remembers the positions before and after its changes, and either commits up to the
  * end position or rolls back to the start position. (Kafka uses a SnapshotRegistry for this.)
  *
- * Invariant: for each change here, its map holds exactly one previous value of its key, in the same order.
+ * Invariant: for each change in the undo log, the changed map holds exactly one previous value of the key. The map
+ * keeps these values in the same order as the changes.
  */
 export class UndoLog {
   private readonly changes: Change[] = []
@@ -27,7 +28,9 @@ export class UndoLog {
     return this.first + this.changes.length
   }
 
-  /** From now on, changes are uncommitted until `commit`. Earlier ones, made while loading, are committed. */
+  /**
+   * Changes made after this call are uncommitted until `commit`. Changes made earlier, while loading, are committed.
+   */
   startRecording(): void {
     this.recording = true
   }

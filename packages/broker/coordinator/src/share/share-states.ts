@@ -6,7 +6,9 @@ export interface SharePartitionKey {
   readonly partition: PartitionIndex
 }
 
-/** The record states that are persisted. Locks are not persisted, and end with their leader (KIP-932). */
+/**
+ * The record states that are persisted. Locks are not persisted, so they are lost when the leader changes (KIP-932).
+ */
 export const DeliveryState = { available: 0, acknowledged: 2, archiving: 3, archived: 4 } as const
 
 /** A range of offsets with the same state. An offset outside all batches is available and was never delivered. */
@@ -27,7 +29,7 @@ export interface StateSummary extends StateOutcome {
   readonly stateEpoch: number
   /** The epoch of the latest leader that read or wrote the state, or -1 if none has since it was initialized. */
   readonly leaderEpoch: number
-  /** All records below this offset are complete. -1 until the leader chooses it using share.auto.offset.reset. */
+  /** All records below this offset are complete. It is -1 until the leader sets it based on share.auto.offset.reset. */
   readonly startOffset: number
   /** The number of completed records at or after the start offset (KIP-1226), or -1 if unknown. */
   readonly deliveryCompleteCount: number
@@ -39,9 +41,9 @@ export interface SavedState extends StateOutcome, Pick<StateSummary, 'stateEpoch
 }
 
 /**
- * A special `deliveryCompleteCount` that makes a change replace the state instead of advancing it. It is used when the
- * log has lost records that the state refers to, because WriteShareGroupState has no field for this. Earlier versions
- * treat it as a delayed change, which never moves the state backwards.
+ * A special `deliveryCompleteCount` that makes a change replace the state instead of advancing it. This is needed when
+ * the log has lost records that the state refers to. WriteShareGroupState has no dedicated field for the purpose.
+ * Earlier versions treat such a change as delayed, so they never move the state backwards.
  */
 export const REPLACES_STATE = -2
 

@@ -13,11 +13,13 @@ export interface TransactionCoreOptions extends RelocationCoreOptions {
   readonly settings: TransactionSettings
   /** The leader epoch of the partition. */
   readonly coordinatorEpoch: number
-  /** Whether another partition may have copied an id, in which case that partition ends its transaction. */
+  /**
+   * Whether another partition may have copied this id. If so, that partition is responsible for ending the transaction.
+   */
   readonly isOffered?: (transactionalId: string) => boolean
 }
 
-/** After an append, the responses are sent and then `whenComplete` is called, with 0 if it was committed. */
+/** After an append, the responses are sent first. Then `whenComplete` is called, with 0 if the append committed. */
 interface TransactionCompletion {
   readonly answers?: readonly CommittedResponse[]
   readonly whenComplete?: (context: TransactionContext, errorCode: number) => void

@@ -36,7 +36,8 @@ function decideWithoutBump(transaction: TransactionMetadata, input: EndInput): E
  * partition was added.
  *
  * While markers are being written, every request is told to retry, regardless of its epoch. The producer already has
- * its next epoch and may end its next transaction before this one is complete. Fencing it would lose that transaction.
+ * its next epoch, and may end its next transaction before the current one is complete. Fencing the producer would lose
+ * that next transaction.
  */
 function decideWithBump(transaction: TransactionMetadata, input: EndInput): EndDecision {
   const { state, producerId, producerEpoch } = transaction
@@ -50,9 +51,9 @@ function decideWithBump(transaction: TransactionMetadata, input: EndInput): EndD
 }
 
 /**
- * Whether this request is a retry of the one that ended the last transaction. If so, the epoch was bumped, or the
- * producer id was replaced because its epochs were exhausted. If the transaction ended without a bump, the previous
- * epoch belongs to another instance, which is fenced.
+ * Whether this request is a retry of the one that ended the last transaction. A retry is possible only if that request
+ * bumped the epoch, or replaced a producer id whose epochs were exhausted. If the transaction ended without a bump, the
+ * previous epoch belongs to another producer instance, which is fenced.
  */
 function repeatsLast(transaction: TransactionMetadata, { producerId, producerEpoch }: EndInput): boolean {
   if (transaction.clientVersion < TransactionVersion.v2) return false

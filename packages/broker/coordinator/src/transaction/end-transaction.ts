@@ -11,7 +11,7 @@ import type { EndInput } from './inputs.ts'
 import { identityAfter, isExhausted, NONE, prepared, type TransactionMetadata, TransactionVersion } from './metadata.ts'
 import { isPrepared } from './states.ts'
 
-/** An outcome is rewritten if the log has not confirmed it after this time. */
+/** An outcome is rewritten if the log has not confirmed it within this time. */
 const CONFIRM_MS = 500
 
 /** EndTxn (key 26). Responds once the outcome is committed. The markers are written afterwards. */
@@ -40,9 +40,9 @@ function alreadyDecided(errorCode: ErrorCode, transaction: TransactionMetadata |
 }
 
 /**
- * Aborts a transaction and bumps the epoch to fence the producer, whichever protocol it uses. If the producer id's
- * epochs are exhausted, this needs a new id. Otherwise a producer that retries its own EndTxn would get the last epoch,
- * which is reserved for fencing.
+ * Aborts a transaction and bumps the epoch to fence the producer, regardless of the producer's protocol. If the epochs
+ * are exhausted, the abort needs a new producer id. Without a new id, a producer that retried its own EndTxn would get
+ * the last epoch, which is reserved for fencing.
  */
 export function prepareFencingAbort(
   context: TransactionContext,

@@ -42,7 +42,7 @@ export function complete(context: TransactionContext, task: MarkerTask): void {
     return
   }
   const newest = transactions.get(transactionalId)
-  // The log may hold the completion and later records unconfirmed. Rewriting the latest record confirms them all.
+  // The completion and later records may be in the log but unconfirmed. Rewriting the latest record confirms them all.
   const value = newest === ending.prepared ? completed(newest, context.now.wallMs) : newest
   context.append(transactionalId, value ?? null, {
     whenComplete: (next, errorCode) => onCompletedStored(next, task, errorCode)

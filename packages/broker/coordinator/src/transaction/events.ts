@@ -1,7 +1,7 @@
 import type { MarkerTask } from './marker-task.ts'
 
 export type TransactionEvent =
-  /** The outcome is committed. Markers must be written, and reported by the input 'markers-written'. */
+  /** The outcome is committed. The markers must now be written, and then reported with the 'markers-written' input. */
   | { readonly type: 'markers-due'; readonly task: MarkerTask }
   /** A timed-out transaction needs a new producer id, which must be supplied with the input 'abort-timed-out'. */
   | { readonly type: 'producer-id-due'; readonly transactionalId: string }

@@ -41,8 +41,8 @@ export function initProducer(context: TransactionContext, input: InitInput): voi
 }
 
 /**
- * A producer that sends its id must have the current one, or the previous one if its epochs were exhausted. In the
- * latter case it is retrying a request whose response was lost (KIP-360).
+ * A producer that sends a producer id must send the current one. The previous id is also accepted if its epochs were
+ * exhausted, because the producer is then retrying a request whose response was lost (KIP-360).
  */
 function canContinue(transaction: TransactionMetadata, { expected }: InitInput): boolean {
   if (expected === undefined || expected.producerId === transaction.producerId) return true

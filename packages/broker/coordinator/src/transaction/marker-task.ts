@@ -1,8 +1,8 @@
 import type { TopicPartitions } from './partitions.ts'
 
 /**
- * The markers to write for one transaction. The core compares tasks by identity, so that a report about an earlier
- * core's task is not confused with a later transaction of the same producer.
+ * The markers to write for one transaction. The core compares tasks by identity. This way, a report about a previous
+ * core's task cannot be mistaken for a report about a later transaction of the same producer.
  */
 export interface MarkerTask {
   readonly transactionalId: string

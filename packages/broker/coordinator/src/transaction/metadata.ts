@@ -108,7 +108,7 @@ export function withPartitions(
   }
 }
 
-/** The record for a decided outcome. With `bumps`, the producer's next epoch starts here and the markers carry it. */
+/** Returns the record for a decided outcome. If `bumps` is set, the record and the markers carry the next epoch. */
 export function prepared(
   transaction: TransactionMetadata,
   change: {

@@ -15,7 +15,7 @@ export interface TransactionRecord {
 /** The int16 record type at the start of each key in __transaction_state. There is only one type. */
 const KEY_TYPE = 0
 
-/** The first version with the fields of KIP-890; Kafka reads it since 3.5 (KIP-915). */
+/** The first version with the KIP-890 fields. Kafka 3.5 and later can read it (KIP-915). */
 const VALUE_VERSION = 1
 
 /** Kafka's format of __transaction_state. */

@@ -29,7 +29,7 @@ function isAtRest({ state: { transactions, ending } }: TransactionContext, trans
   return !isPrepared(transaction.state) && !ending.has(transactionalId)
 }
 
-/** Copies an id that this partition has never had, so that its producer can continue, even with an open transaction. */
+/** Copies an id that is new to this partition, so that its producer can continue even if a transaction is open. */
 export function adoptId(context: TransactionContext, { requestId, misplaced }: InputOf<'adopt'>): void {
   const { transactions, deletedIds } = context.state
   const { key, isUndecided } = misplaced
@@ -40,7 +40,7 @@ export function adoptId(context: TransactionContext, { requestId, misplaced }: I
     return context.respond(requestId, {
       wasCopied: false,
       isComplete: own !== undefined || deletedIds?.committed(key) === true,
-      // If the producer id is the same, this partition has continued from an earlier copy.
+      // If the producer ids match, this partition's record was derived from an earlier copy.
       isSuperseded: own?.producerId !== value?.producerId,
       isAwaited: isUndecided && !isKnown
     })
@@ -50,7 +50,7 @@ export function adoptId(context: TransactionContext, { requestId, misplaced }: I
   armExpiry(context)
 }
 
-/** Deletes an id. If a new instance of its producer has started, its open transaction is aborted first. */
+/** Deletes an id. If a new producer instance has started, the old instance's open transaction is aborted first. */
 export function releaseId(context: TransactionContext, { requestId, key, isSuperseded }: InputOf<'release'>): void {
   if (!isAtRest(context, key)) return context.respond(requestId, ErrorCode.NONE)
   const transaction = context.state.transactions.get(key)!

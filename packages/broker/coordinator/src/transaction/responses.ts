@@ -36,7 +36,7 @@ export function committedProducer(
   return committedResponse(requestId, response, (errorCode) => refusedProducer(transactionAppendError(errorCode)))
 }
 
-/** Maps a log error to the error that producers get. It makes them retry, rediscover the coordinator, or fail. */
+/** Maps a log error to an error code that makes producers retry, rediscover the coordinator, or fail. */
 export function transactionAppendError(errorCode: number): number {
   switch (errorCode) {
     case ErrorCode.NOT_COORDINATOR:

@@ -11,7 +11,7 @@ export interface TransactionsState {
   readonly ending: Map<string, Ending>
   /** Soft state: when ongoing transactions time out, by transactional id. */
   readonly deadlines: Map<string, Deadline>
-  /** Whether the timers for the two periodic checks are set. They are unset while there is nothing to check. */
+  /** Whether the timers for the two periodic checks are set. A timer is not set while it has nothing to check. */
   readonly sweeps: { timeouts: boolean; expiry: boolean }
   /** The ids with a tombstone in the log. Undefined unless the partition may adopt ids from another partition. */
   deletedIds: VersionedMap<string, true> | undefined

@@ -6,11 +6,9 @@ export const TransactionState = {
   prepareAbort: 'PrepareAbort',
   completeCommit: 'CompleteCommit',
   completeAbort: 'CompleteAbort',
-  /** Kafka's state for an expired transactional id. Here the record is deleted, so nothing is ever in this state. */
+  /** Kafka's state for an expired transactional id. Gregor deletes the record instead, so this state is never used. */
   dead: 'Dead',
-  /**
-   * Kafka's state before an abort that fences the producer. Here that is one step, so nothing is ever in this state.
-   */
+  /** Kafka's state before an abort that fences the producer. Gregor does both in one step and never uses this state. */
   prepareEpochFence: 'PrepareEpochFence'
 } as const
 export type TransactionState = (typeof TransactionState)[keyof typeof TransactionState]

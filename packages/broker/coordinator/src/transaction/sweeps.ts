@@ -26,7 +26,9 @@ export function abortTimedOut(context: TransactionContext): void {
   if (ongoing > 0) armTimeouts(context)
 }
 
-/** Resumes an abort that needed a producer id. The transaction may have ended, and another started, since then. */
+/**
+ * Resumes an abort that needed a producer id. In the meantime, the transaction may have ended and a new one started.
+ */
 export function abortWithProducerId(
   context: TransactionContext,
   { transactionalId, freshProducerId }: Extract<TransactionInput, { readonly type: 'abort-timed-out' }>
@@ -49,7 +51,7 @@ function abort(
   prepareFencingAbort(context, transactionalId, { ...options, cause: 'timeout', answers: [] })
 }
 
-/** Deletes transactional ids that were not used for transactional.id.expiration.ms and have no open transaction. */
+/** Deletes transactional ids that have no open transaction and have been idle for transactional.id.expiration.ms. */
 export function removeExpired(context: TransactionContext): void {
   const { transactions, sweeps, ending } = context.state
   sweeps.expiry = false

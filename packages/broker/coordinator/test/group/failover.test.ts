@@ -161,7 +161,7 @@ function readAnswers(clients: readonly Client[]): void {
 }
 
 describe('after any sequence of requests', () => {
-  test('the log alone reproduces the state, rejected changes are gone, and no request gets two responses', () => {
+  test('replaying the log reproduces the state, rejected changes leave no trace, and no request gets two responses', () => {
     fc.assert(
       fc.property(history, (events) => {
         const story = new GroupStory({ 'offsets.retention.minutes': 20, 'group.max.size': 3 })

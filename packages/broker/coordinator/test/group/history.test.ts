@@ -8,7 +8,7 @@ import { GroupStory } from '../support/group-story.ts'
 const reported = (story: GroupStory): string[] =>
   story.history().events.map(({ what, epoch, member, detail }) => `${epoch} ${what} ${member ?? '-'}: ${detail}`)
 
-test('records joins, rebalance reasons, and departures with their offsets for a classic group', () => {
+test("records a classic group's joins, rebalance reasons and departures, including the departing members' offsets", () => {
   const story = withTopics(new GroupStory(), { t: 2 })
   const member = new StoryClassic('one')
   settle(story, [member])
@@ -59,7 +59,7 @@ test("records a consumer group's assignments, timeouts, replaced instances and p
   ])
 })
 
-test('records when the log rejects a change', () => {
+test('records changes that the log rejects', () => {
   const story = withTopics(new GroupStory(), { t: 2 })
   const member = new StoryConsumer('a')
   member.join(story)
@@ -73,7 +73,7 @@ test('records when the log rejects a change', () => {
   ])
 })
 
-test("group.history.events: keeps a group's most recent events, and none for a deleted group", () => {
+test("group.history.events: keeps a group's most recent events, and drops them when the group is deleted", () => {
   const story = withTopics(new GroupStory({ 'group.history.events': 4 }), { t: 2 })
   const member = new StoryConsumer('a')
   for (let round = 0; round < 3; round++) {
@@ -90,7 +90,7 @@ test("group.history.events: keeps a group's most recent events, and none for a d
   expect(story.history()).toMatchObject({ errorCode: ErrorCode.GROUP_ID_NOT_FOUND, events: [] })
 })
 
-test('drops the history of the least recently active groups when there are too many', () => {
+test('drops the history of the least recently active groups when there are too many events', () => {
   const story = new GroupStory({ 'group.history.events': 10_000 })
   for (let group = 0; group < 1300; group++) {
     const { memberId } = story.join({}, `g${group}`).response!

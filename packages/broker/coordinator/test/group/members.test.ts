@@ -4,7 +4,7 @@ import { GroupStory } from '../support/group-story.ts'
 import { stablePair } from '../support/stable-pair.ts'
 
 describe("a member's session", () => {
-  test('lasts while heartbeats arrive, and expires one session timeout after the last', () => {
+  test('lasts while heartbeats arrive, and expires one session timeout after the last heartbeat', () => {
     const story = new GroupStory()
     const member = story.joinTwice({ sessionTimeoutMs: 6000 }).response!
     story.sync(member, { [member.memberId]: 'all' })
@@ -73,7 +73,7 @@ describe("a member's session", () => {
 })
 
 describe('Heartbeat', () => {
-  test('is rejected outside the current generation, and for unknown groups', () => {
+  test('is rejected if the generation is not current or the group is unknown', () => {
     const story = new GroupStory()
     expect(story.heartbeat('ghost', 1)).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
     const member = story.joinTwice().response!
@@ -84,7 +84,7 @@ describe('Heartbeat', () => {
 })
 
 describe('leaving a group', () => {
-  test('triggers a rebalance, and the group keeps its generation after the last member has left', () => {
+  test('triggers a rebalance, and preserves the generation even when the last member leaves', () => {
     const story = new GroupStory()
     const { leader, follower } = stablePair(story)
     expect(story.leave({ memberId: leader.memberId, reason: 'closing' }).members).toEqual([
@@ -101,7 +101,7 @@ describe('leaving a group', () => {
     expect(story.joinTwice().response).toMatchObject({ generationId: 4 })
   })
 
-  test('returns a result for each of several members and triggers one rebalance', () => {
+  test('returns a result for each member and triggers only one rebalance when several members leave together', () => {
     const story = new GroupStory()
     const { leader, follower } = stablePair(story)
     story.events = []

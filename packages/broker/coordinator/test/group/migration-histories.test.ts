@@ -101,8 +101,8 @@ function play(story: GroupStory, clients: readonly Client[], event: Step): void 
 }
 
 /**
- * Advances the clock past every session timeout, so that members that left silently are removed. The steps are small
- * enough to keep the other members alive.
+ * Advances the clock past every session timeout, which removes members that left silently. The clock moves in small
+ * steps to keep the other members alive.
  */
 function comeToRest(story: GroupStory, clients: readonly Client[]): void {
   for (let round = 0; round < 110; round++) {
@@ -112,7 +112,7 @@ function comeToRest(story: GroupStory, clients: readonly Client[]): void {
   }
 }
 
-test('with any mix of clients of both protocols, no partition ever has two owners, and each eventually has one', () => {
+test('with any mix of classic and consumer protocol clients, a partition never has two owners and eventually has one', () => {
   fc.assert(
     fc.property(histories, ({ isCooperative, events }) => {
       const story = withTopics(new GroupStory({ 'group.initial.rebalance.delay.ms': 0 }), { t: 3 })

@@ -83,7 +83,7 @@ describe('when a consumer protocol member joins a classic group', () => {
     expect(sizes(...members, joining)).toEqual([2, 2, 2])
   })
 
-  test('members can commit with their generation, in any version, until they rejoin', () => {
+  test('members can commit with their generation in any request version until they rejoin', () => {
     const { story, members } = classicGroup()
     const [one] = members
     const joining = new StoryConsumer('new')
@@ -147,7 +147,7 @@ describe('when a consumer protocol member joins a classic group', () => {
     expect(all(...members, third, fourth, joining)).toEqual(partitions)
   })
 
-  test('the join is rejected if the policy, protocol type, group size or a subscription prevents the upgrade', () => {
+  test('the join is rejected if the upgrade is prevented by the policy, the protocol type, the group size or a subscription', () => {
     const refused = (...group: Parameters<typeof classicGroup>): unknown =>
       new StoryConsumer('new').join(classicGroup(...group).story).errorCode
     for (const policy of ['disabled', 'downgrade']) {
@@ -205,7 +205,7 @@ describe('classic members of a consumer group', () => {
     expect(sizes(members[1], third, consumer)).toEqual([2, 2, 2])
   })
 
-  test('keep the session timeout that they requested, and are removed when it expires', () => {
+  test('keep the session timeout that they requested, and are removed when their session expires', () => {
     const { story, members, consumer } = mixedGroup({ sessionTimeoutMs: 10_000 })
     for (let round = 0; round < 11; round++) {
       story.advance(1000)
@@ -270,7 +270,7 @@ describe('when the last consumer protocol member is gone', () => {
   }
 
   test.each([{ isCooperative: false }, { isCooperative: true }])(
-    'the group becomes a classic group at the next generation after the member leaves (%j)',
+    'the group is downgraded to a classic group with the next generation once the member leaves (%j)',
     (options) => {
       const { story, members, consumer } = mixedGroup(options)
       const epoch = members[0].generation
@@ -336,7 +336,7 @@ describe('when the last consumer protocol member is gone', () => {
     expect(sizes(...members)).toEqual([3, 3])
   })
 
-  test('the consumer group continues if the log rejects the downgrade, and members of the classic group retry', () => {
+  test('if the log rejects the downgrade, the group stays a consumer group and the classic members retry', () => {
     const { story, members, consumer } = mixedGroup()
     story.holdAppends()
     const leaving = story.consumerHeartbeat({ memberId: consumer.memberId, memberEpoch: -1 })
@@ -359,7 +359,7 @@ describe('when the last consumer protocol member is gone', () => {
 })
 
 describe('static members', () => {
-  test('can switch to the consumer protocol and back, one at a time and without delay', () => {
+  test('can switch to the consumer protocol and back without delay, one member at a time', () => {
     const story = withTopics(new GroupStory(), { t: 6 })
     const classics = ['one', 'two'].map((id) => new StoryClassic(id, { instanceId: id }))
     settle(story, classics)

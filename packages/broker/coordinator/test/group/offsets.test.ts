@@ -48,7 +48,7 @@ describe('committing offsets', () => {
   test.each([
     [ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.COORDINATOR_NOT_AVAILABLE],
     [ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.INVALID_COMMIT_OFFSET_SIZE]
-  ])('keeps the earlier offsets if the log returns error %i, and responds with %i', (code, response) => {
+  ])('keeps the earlier offsets when log error %i occurs, and responds with error %i', (code, response) => {
     const story = new GroupStory()
     story.commitOffsets({ orders: [10] })
     story.holdAppends()
@@ -101,7 +101,7 @@ describe('committing offsets', () => {
 })
 
 describe('deletion', () => {
-  test('deleting a group requires it to be empty, and writes tombstones for all its records', () => {
+  test('only an empty group can be deleted, and all its records get tombstones', () => {
     const story = new GroupStory()
     expect(story.deleteGroup().errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
     const { leader, follower } = stablePair(story)
@@ -130,7 +130,7 @@ describe('deletion', () => {
     expect(story.offsets()).toEqual({ 't-0': 1 })
   })
 
-  test('deleting a group with very many offsets takes several appends, and responds after the last', () => {
+  test('deleting a group with many offsets takes several appends, and completes after the last one', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: Array.from({ length: 2500 }, (_, index) => index) })
     story.holdAppends()
@@ -162,7 +162,7 @@ describe('deletion', () => {
     expect(story.offsets()).toEqual({})
   })
 
-  test('deleting offsets is rejected for topics that the group is subscribed to', () => {
+  test('offsets cannot be deleted for topics that the group subscribes to', () => {
     const story = new GroupStory()
     expect(story.deleteOffsets('t', 0).errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
     const { leader } = stablePair(story)
@@ -191,7 +191,7 @@ describe('deletion', () => {
     })
   })
 
-  test("deleting offsets is rejected if the members' subscriptions are unknown", () => {
+  test("offsets cannot be deleted if the members' subscriptions are unknown", () => {
     const story = new GroupStory()
     const protocols = [{ name: 'p', metadata: Buffer.from('?') }]
     story.joinTwice({ protocolType: 'connect', protocols })
@@ -206,7 +206,7 @@ describe('deletion', () => {
 })
 
 describe('offset expiry', () => {
-  test('offsets.retention.minutes: a group and its offsets expire one retention period after it becomes empty', () => {
+  test('offsets.retention.minutes: a group and its offsets expire one retention period after the group becomes empty', () => {
     const story = new GroupStory({ 'offsets.retention.minutes': 7 * 24 * 60 })
     const member = story.joinTwice().response!
     story.sync(member, { [member.memberId]: 'all' })
@@ -301,7 +301,7 @@ describe('describing and listing groups', () => {
     })
   })
 
-  test('an unknown group is Dead, or an error from v6 on', () => {
+  test('an unknown group is reported as Dead before v6, and as an error from v6 on', () => {
     const story = new GroupStory()
     expect(story.describe(5)).toMatchObject({ errorCode: ErrorCode.NONE, groupState: 'Dead' })
     expect(story.describe(6)).toMatchObject({

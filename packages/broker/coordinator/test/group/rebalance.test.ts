@@ -63,7 +63,7 @@ describe('joining a group', () => {
 })
 
 describe('a rebalance', () => {
-  test('makes members rejoin, and only the leader gets the member list and assigns partitions', () => {
+  test('makes all members rejoin, and sends the member list only to the leader, which assigns the partitions', () => {
     const story = new GroupStory()
     const first = story.joinTwice({ clientId: 'a' }).response!
     story.sync(first, { [first.memberId]: 'all' })
@@ -172,7 +172,7 @@ describe('a rebalance', () => {
     expect(story.heartbeat(leader.memberId, 2)).toBe(ErrorCode.REBALANCE_IN_PROGRESS)
   })
 
-  test('waits for pending member ids until they join or expire', () => {
+  test('waits until members with pending ids join or the ids expire', () => {
     const story = new GroupStory()
     const first = story.joinTwice().response!
     story.sync(first, { [first.memberId]: 'all' })
@@ -221,7 +221,7 @@ describe('a rebalance', () => {
     expect(second.response).toBeUndefined()
   })
 
-  test('selects the protocol that most members prefer among those that all support', () => {
+  test('selects the most preferred of the protocols that all members support', () => {
     const story = new GroupStory({ 'group.initial.rebalance.delay.ms': 100 })
     const [range, sticky, own] = ['range', 'sticky', 'own'].map((name) => consumerProtocol(name, 'topic'))
     const members = [
@@ -233,7 +233,7 @@ describe('a rebalance', () => {
     expect(members.map(({ response }) => response?.protocolName)).toEqual(['sticky', 'sticky', 'sticky'])
   })
 
-  test('group.initial.rebalance.delay.ms: the first rebalance is delayed, and extended for late joiners up to the rebalance timeout', () => {
+  test('group.initial.rebalance.delay.ms: the first rebalance is delayed, and late joiners extend the delay up to the rebalance timeout', () => {
     const story = new GroupStory({ 'group.initial.rebalance.delay.ms': 3000 })
     const first = story.join({ version: 3, rebalanceTimeoutMs: 7000 })
     story.advance(2000)
@@ -251,7 +251,7 @@ describe('a rebalance', () => {
 })
 
 describe('SyncGroup', () => {
-  test('is rejected outside the current generation and protocol', () => {
+  test('is rejected if the generation or the protocol does not match', () => {
     const story = new GroupStory()
     const member = story.joinTwice().response!
     expect(story.sync({ ...member, generationId: 2 }).errorCode).toBe(ErrorCode.ILLEGAL_GENERATION)

@@ -30,7 +30,7 @@ describe('records of __consumer_offsets', () => {
     })
   })
 
-  test('an offset with a topic id is stored in version 4, one with an expiry time in version 1', () => {
+  test('an offset is stored in version 4 if it has a topic id, and in version 1 if it has an expiry time', () => {
     const topicId = 'HSd-btj-QLSEUFdwz1FYBQ'
     expect(hex({ type: 'offset', key, value: { ...offset, topicId } }).value).toBe(
       spaced('0004 000000000000002a 00000007 026d 0000018bcfe56800 010010 1d277e6ed8fe40b484505770cf515805')

@@ -25,7 +25,7 @@ describe('a static member', () => {
     expect(story.join(leaderInstance).response).toMatchObject({ errorCode: ErrorCode.NONE, memberId: 'i1-uuid1' })
   })
 
-  test('keeps its assignment without a rebalance after a restart, once its new id is stored', () => {
+  test('keeps its assignment after a restart without a rebalance, and gets the response once its new id is stored', () => {
     const story = new GroupStory()
     const { leader, follower } = stableStaticPair(story)
     story.holdAppends()
@@ -54,7 +54,7 @@ describe('a static member', () => {
     expect(story.heartbeat(follower.memberId, 2, 'i2')).toBe(ErrorCode.FENCED_INSTANCE_ID)
   })
 
-  test("is told to skip the assignment if it was the leader, or before v9 is given its old id as the leader's", () => {
+  test('is told to skip the assignment if it was the leader (before v9, the response names its old id as the leader)', () => {
     const story = new GroupStory()
     const { leader } = stableStaticPair(story)
     const skips = story.join(leaderInstance).response!
@@ -97,7 +97,7 @@ describe('a static member', () => {
     expect(story.sync(first, {}, leaderInstance).errorCode).toBe(ErrorCode.FENCED_INSTANCE_ID)
   })
 
-  test('fences its pending JoinGroup and counts as joined if it returns during a rebalance', () => {
+  test('counts as joined if it returns during a rebalance, and its earlier JoinGroup is fenced', () => {
     const story = new GroupStory()
     const { leader } = stableStaticPair(story)
     const waiting = story.join({ ...leaderInstance, memberId: leader.memberId })
@@ -150,7 +150,7 @@ describe('a static member', () => {
     )
   })
 
-  test('must use its matching member id and instance id', () => {
+  test('must send a member id that matches its instance id', () => {
     const story = new GroupStory()
     const { leader, follower } = stableStaticPair(story)
     expect(story.heartbeat(leader.memberId, 2, 'i2')).toBe(ErrorCode.FENCED_INSTANCE_ID)

@@ -6,7 +6,7 @@ import type { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '@gregor/pr
 import { GroupStory } from '../support/group-story.ts'
 import { stablePair } from '../support/stable-pair.ts'
 
-/** Sends TxnOffsetCommit with one offset of "orders". Returns a function that returns the response's error code. */
+/** Sends TxnOffsetCommit with one offset for "orders". Returns a getter for the response's error code. */
 function commit(
   story: GroupStory,
   offset: number,
@@ -86,7 +86,7 @@ describe('transactional offsets', () => {
     expect(story.offset('orders', 0)).toBe(-1)
   })
 
-  test('are kept per producer, and the last one for a partition wins', () => {
+  test('are kept per producer, and the last offset for a partition wins', () => {
     const story = new GroupStory()
     commit(story, 10)
     commit(story, 11)
@@ -122,7 +122,7 @@ describe('transactional offsets', () => {
     expect(story.offset('orders', 0)).toBe(10)
   })
 
-  test('wait for the log, and are dropped if it rejects them', () => {
+  test('are acknowledged only once they are written, and are dropped if the log rejects them', () => {
     const story = new GroupStory()
     story.holdAppends()
     const refused = commit(story, 10)
@@ -155,7 +155,7 @@ describe('transactional offsets', () => {
 })
 
 describe('with several offsets for one partition', () => {
-  test('the later one in the log wins, not the one whose transaction ends later', () => {
+  test('the offset that comes later in the log wins, regardless of which transaction ends last', () => {
     const story = new GroupStory()
     commit(story, 10)
     story.commitOffsets({ orders: [20] })
@@ -193,7 +193,7 @@ describe('with several offsets for one partition', () => {
 })
 
 describe('offsets of an open transaction', () => {
-  test('keep their group from expiring, and are deleted with it', () => {
+  test('prevent their group from expiring, and are deleted when the group is deleted', () => {
     const story = new GroupStory()
     commit(story, 10)
     expect(story.list()).toMatchObject([{ groupId: 'g', groupState: 'Empty', groupType: 'classic' }])
@@ -205,7 +205,7 @@ describe('offsets of an open transaction', () => {
     expect(story.offset('orders', 0)).toBe(-1)
   })
 
-  test('keep the offset that they would replace from expiring', () => {
+  test('prevent the expiry of the committed offset that they would replace', () => {
     const story = new GroupStory()
     story.commitOffsets({ orders: [3, 4] })
     commit(story, 10)
@@ -215,7 +215,7 @@ describe('offsets of an open transaction', () => {
     expect(story.offsets()).toEqual({ 'orders-0': 10 })
   })
 
-  test('are deleted with their topic and by OffsetDelete', () => {
+  test('are deleted by OffsetDelete, and when their topic is deleted', () => {
     const story = new GroupStory()
     commit(story, 10)
     commit(story, 11, { partition: 1 })

@@ -71,11 +71,11 @@ test('sums the record lag over partitions, and takes the worst partition for the
     'gregor_group_lag_seconds b': 0,
     gregor_group_lag_groups_left_out: 0
   })
-  // Each leader is queried once, and for a timestamp only if a group has lag there.
+  // Each leader is queried once for its end offsets. Timestamps are requested only for partitions that have lag.
   expect(requested.sort()).toEqual(['ends at 1', 'ends at 2', 'time of 4 at 2', 'time of 7 at 1'])
 })
 
-test('group.lag.metrics.groups.max: groups above the limit are only counted, and deleted groups lose their metrics', async () => {
+test('group.lag.metrics.groups.max: groups beyond the limit are counted but not measured, and deleted groups lose their metrics', async () => {
   const { lag, shown, current } = meter([group('a', 7), group('b', 8), group('c', 9)], { groupsMax: 2 })
   await lag.refresh()
   expect(shown.values.get('gregor_group_lag_groups_left_out')).toBe(1)
@@ -89,7 +89,7 @@ test('group.lag.metrics.groups.max: groups above the limit are only counted, and
   })
 })
 
-test('an unresponsive leader hides only its own partitions, and concurrent scrapes send no further queries', async () => {
+test('an unresponsive leader affects only the lag of its own partitions, and concurrent scrapes send no extra queries', async () => {
   const requested: string[] = []
   let response: (ends: readonly number[]) => void = () => {}
   const slow: LagPorts = {

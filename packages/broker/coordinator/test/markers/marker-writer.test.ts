@@ -176,7 +176,7 @@ describe('MarkerWriter', () => {
     expect(cluster.written).toEqual(['t 0'])
   })
 
-  test('waits for a leader, and sends the marker as soon as the metadata has one', async () => {
+  test('waits until the metadata shows a leader, and then sends the marker immediately', async () => {
     const cluster = new Cluster()
     cluster.lead('none', 'a-0')
     cluster.writer.write(task('t', 10, [0]), 0)

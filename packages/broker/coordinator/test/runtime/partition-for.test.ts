@@ -13,7 +13,7 @@ describe('with 50 partitions', () => {
     ['orders-consumer', 40, 8],
     // Its hash is Integer.MIN_VALUE.
     ['polygenelubricants', 0, 0]
-  ])('%j is in partition %i as in Kafka, and in %i with the masked hash', (key, kafka, masked) => {
+  ])('%j maps to partition %i in Kafka, and to partition %i with the masked hash', (key, kafka, masked) => {
     expect(partitionFor(key, 50, 'kafka')).toBe(kafka)
     expect(partitionFor(key, 50, 'masked')).toBe(masked)
   })

@@ -52,7 +52,7 @@ describe('coordinator partitions', () => {
     expect(await read(0, 'k')).toBe(`error ${ErrorCode.NOT_COORDINATOR}`)
   })
 
-  test('fail pending requests when leadership is lost, and load the committed state when it returns', async () => {
+  test('fail pending requests when leadership is lost, and load the committed state when it is regained', async () => {
     const { runtime, time, log, put, read } = startRuntime()
     runtime.onLeadership(0, true, 1)
     await settled()
@@ -71,7 +71,7 @@ describe('coordinator partitions', () => {
     expect(await read(0, 'k')).toBe('committed')
   })
 
-  test('ignore leadership changes from older epochs, and duplicates', async () => {
+  test('ignore duplicate leadership changes and those from older epochs', async () => {
     const { runtime, events, read } = startRuntime()
     runtime.onLeadership(0, true, 5)
     await settled()
@@ -126,7 +126,7 @@ describe('coordinator partitions', () => {
     expect(await read(0, 'k')).toBe('v')
   })
 
-  test('all receive broadcasts, after loading if necessary', async () => {
+  test('all receive broadcasts, which are deferred while a partition is loading', async () => {
     const { runtime, time, log, events } = startRuntime()
     runtime.onLeadership(0, true, 1)
     await settled()
@@ -139,7 +139,7 @@ describe('coordinator partitions', () => {
     expect(events).toEqual(['0 loaded', '1 loaded', '0 news', '1 news'])
   })
 
-  test('serve, load and schedule nothing after close', async () => {
+  test('stop serving, loading and scheduling once the runtime is closed', async () => {
     const { runtime, time, log, read } = startRuntime()
     log.scanError = new Error('EIO')
     runtime.onLeadership(0, true, 1)

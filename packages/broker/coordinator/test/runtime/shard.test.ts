@@ -79,7 +79,7 @@ class Answer<Value> {
 const nextTick = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve))
 
 describe('a coordinator shard', () => {
-  test('responds to a write once it is committed, but shows it to the next handler before that', async () => {
+  test('makes a write visible to the next handler immediately, but responds only once the write is committed', async () => {
     const story = await Story.loaded()
     const first = story.put('k', 'one')
     const second = story.put('k', 'two')
@@ -111,7 +111,7 @@ describe('a coordinator shard', () => {
     expect(counts).toEqual([[2], [2]])
   })
 
-  test('never exceeds the batch size limit, unless a single decision does', async () => {
+  test('exceeds the batch size limit only for a single oversized decision', async () => {
     const story = await Story.loaded({ batchBytesMax: 100 })
     for (const key of ['a', 'b', 'c']) void story.put(key, 'x'.repeat(30))
     void story.put('large', 'x'.repeat(300))
@@ -142,7 +142,7 @@ describe('a coordinator shard', () => {
     expect(story.log.pending).toHaveLength(0)
   })
 
-  test('keeps a timed-out append as uncommitted until a later append commits', async () => {
+  test('treats a timed-out append as uncommitted until a later append commits', async () => {
     const story = await Story.loaded()
     const late = story.put('k', 'late')
     story.time.runDeferred()
@@ -259,7 +259,7 @@ describe('a coordinator shard', () => {
     expect(story.time.timerCount).toBe(0)
   })
 
-  test('handles input that arrived in time before a timer that is due', async () => {
+  test('handles input that arrived in time before firing an overdue timer', async () => {
     const story = await Story.loaded()
     const { time, shard } = story
     shard.inject({ type: 'remind', key: 'first', delayMs: 10 })

@@ -61,7 +61,7 @@ describe('a versioned map', () => {
     expect(map.isVacant).toBe(true)
   })
 
-  test('keeps the latest and the committed values separate in any history', () => {
+  test('keeps the latest and the committed values separate for any sequence of operations', () => {
     const change = fc.record({
       key: fc.constantFrom('a', 'b', 'c'),
       value: fc.option(fc.nat(9)),

@@ -53,7 +53,7 @@ describe('initialize', () => {
   })
 })
 
-test('a change that replaces the state can move it backwards, and survives a failover', async () => {
+test('a change that replaces the state can move the state backwards, and survives a failover', async () => {
   const story = await ShareStateStory.inUse()
   await story.write({ startOffset: 50, deliveryCompleteCount: 10, stateBatches: [batch(51, 60, 2)] })
   await story.write({ startOffset: 20, deliveryCompleteCount: REPLACES_STATE, stateBatches: [batch(22, 24, 2)] })
@@ -73,7 +73,7 @@ describe('fencing', () => {
     expect(await story.write({ leaderEpoch: 6 })).toBe(ErrorCode.NONE)
   })
 
-  test('altered offsets fence a leader until it reads them', async () => {
+  test('altering offsets fences a leader until it reads the new state', async () => {
     const story = await ShareStateStory.inUse()
     await story.initialize(2, 7)
     expect(await story.write({ startOffset: 50 })).toBe(ErrorCode.FENCED_STATE_EPOCH)
@@ -92,7 +92,7 @@ describe('fencing', () => {
 })
 
 describe('write', () => {
-  test('never moves the start offset or the completed count backwards when it arrives late', async () => {
+  test('never moves the start offset or the completed count backwards, even if the write is delayed', async () => {
     const story = await ShareStateStory.inUse()
     await story.write({ startOffset: 10, deliveryCompleteCount: 2, stateBatches: [batch(11, 12, 2)] })
     await story.write({ startOffset: 10, deliveryCompleteCount: 1, stateBatches: [batch(11, 11, 2), batch(12, 12, 0)] })

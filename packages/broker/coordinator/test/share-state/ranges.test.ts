@@ -57,7 +57,7 @@ test('each offset gets its most advanced state, regardless of the order or repet
   )
 })
 
-test('many adjacent completed ranges are merged, but not across a gap or an incomplete record', () => {
+test('adjacent completed ranges are merged when there are many, but not across a gap or an incomplete record', () => {
   const done = Array.from({ length: 3000 }, (_, offset) =>
     batch(offset, offset, offset % 2 === 0 ? 2 : 4, 1 + (offset % 3))
   )

@@ -40,7 +40,7 @@ describe('snapshots', () => {
 })
 
 describe('pruning', () => {
-  test('share.coordinator.state.topic.prune.interval.ms: after two intervals, only a snapshot remains of an idle state', async () => {
+  test('share.coordinator.state.topic.prune.interval.ms: an idle state is reduced to a snapshot after two intervals', async () => {
     const story = await ShareStateStory.inUse({ 'share.coordinator.state.topic.prune.interval.ms': 1000 })
     await story.write({ startOffset: 3, stateBatches: [batch(4, 5, 2)] })
     await story.initialize(1, 0, keyOf(1))

@@ -14,7 +14,9 @@ import type { Answer, GroupStory } from './group-story.ts'
 export interface ClassicOptions {
   readonly topics?: readonly string[]
   readonly instanceId?: string | null
-  /** A cooperative member revokes only the partitions that it must. An eager one revokes all before each rebalance. */
+  /**
+   * A cooperative member revokes partitions only when it must. An eager member revokes them all before each rebalance.
+   */
   readonly isCooperative?: boolean
   readonly sessionTimeoutMs?: number
 }
@@ -199,7 +201,7 @@ function listsOf(names: readonly string[]): { readonly topic: string; readonly p
   return Array.from(lists, ([topic, partitions]) => ({ topic, partitions }))
 }
 
-/** Lets clients of both protocols take steps until all are settled. Throws if that does not happen. */
+/** Steps clients of both protocols until all of them have settled. Throws if they never settle. */
 export function settle(
   story: GroupStory,
   classics: readonly StoryClassic[],

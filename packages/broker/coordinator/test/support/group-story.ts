@@ -152,7 +152,7 @@ export class GroupStory {
     for (let append = this.held.shift(); append !== undefined; append = this.held.shift()) this.commitOne(append)
   }
 
-  /** Rejects all appends the way the runtime does: rolls them back, newest first, then completes them, oldest first. */
+  /** Rejects all appends like the runtime does. They are rolled back newest first, and then completed oldest first. */
   refuse(errorCode: number = ErrorCode.NOT_ENOUGH_REPLICAS): void {
     const refused = this.held
     this.held = []
@@ -233,7 +233,7 @@ export class GroupStory {
     }))
   }
 
-  /** The id of the member that `clientId` has in the group. */
+  /** Returns the member id of the client with this `clientId`. */
   memberIdOf(clientId: string): string {
     const member = this.describe().members.find((member) => member.clientId === clientId)
     if (member === undefined) throw new Error(`${clientId} is not in the group`)

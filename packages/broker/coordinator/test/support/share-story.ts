@@ -35,7 +35,7 @@ export class ShareStory extends GroupStory {
     return new ShareStory(settings, [], topics)
   }
 
-  /** Creates another coordinator that has decoded the records from their bytes. */
+  /** Creates a successor coordinator, which loads the records by decoding their bytes. */
   successor(log: readonly GroupRecord[] = this.log): ShareStory {
     const read = log.map((record) => {
       const { key, value } = groupRecordCodec.encode(record)

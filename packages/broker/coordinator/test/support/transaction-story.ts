@@ -84,7 +84,7 @@ export class TransactionStory {
     this.perform(this.core.loaded(this.now))
   }
 
-  /** The next coordinator of this log. Without `all`, it does not have the records whose commit was uncertain. */
+  /** Creates the next coordinator for this log. Unless `all` is set, records that may not have committed are lost. */
   failover({
     epoch = 2,
     all = true,

@@ -6,7 +6,7 @@ import { storyAtLastEpoch, TransactionStory } from '../support/transaction-story
 const V0 = TransactionVersion.v0
 
 describe('adding partitions to a transaction', () => {
-  test('starts the transaction, and completes once the log has them', () => {
+  test('starts the transaction, and completes once the partitions are in the log', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.holdAppends()
@@ -51,7 +51,7 @@ describe('adding partitions to a transaction', () => {
     expect(story.describe().topics).toEqual([{ topic: 'a', partitions: [1] }])
   })
 
-  test('lets their leaders verify them', () => {
+  test('allows the partition leaders to verify them', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -117,7 +117,7 @@ describe('EndTxn with a new epoch per transaction (KIP-890)', () => {
   })
 
   test.each(['Empty', 'CompleteCommit', 'CompleteAbort'])(
-    'can abort but not commit without a transaction, after %s',
+    'can abort but cannot commit when no transaction is open, after %s',
     (state) => {
       const story = new TransactionStory()
       let producer = story.producer()
@@ -184,7 +184,7 @@ describe('EndTxn with one epoch for all transactions', () => {
 })
 
 describe('an outcome that the log does not commit', () => {
-  test('leaves the transaction ongoing if it is rejected', () => {
+  test('leaves the transaction ongoing if the log rejects the record', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -197,7 +197,7 @@ describe('an outcome that the log does not commit', () => {
     expect(story.end(producer, 'abort').response).toMatchObject({ errorCode: 0, producerEpoch: 1 })
   })
 
-  test('is rewritten until it is confirmed if the result is unknown', () => {
+  test('is rewritten until the log confirms it, if the result of the append is unknown', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })

@@ -5,12 +5,12 @@ import { TransactionState } from '../../src/transaction/states.ts'
 import { type Producer, TransactionStory } from '../support/transaction-story.ts'
 
 /**
- * The responses to all requests in all states of a transaction, as in Apache Kafka 4.3. They depend on the epoch in the
- * request: the current one of the transactional id, the previous one (a retry, or a zombie), an older or a later one,
- * or another producer id. In the Prepare states the markers are not written yet.
+ * The response to each request in each transaction state, as in Apache Kafka 4.3. The response depends on the epoch in
+ * the request, which may be current, previous (a retry or a zombie), older or later. The request may also have another
+ * producer id. In the Prepare states, the markers have not been written yet.
  *
- * ok: no error, and no producer in the response; +0, +1: no error, and the current epoch or the next one. All others
- * are errors.
+ * "ok" means success without a producer in the response. "+0" and "+1" mean success with the current or the next epoch.
+ * All other entries are errors.
  */
 const TABLE = `
 request           claim    | None    | Empty  | Ongoing | PrepareCommit | PrepareAbort | CompleteCommit | CompleteAbort

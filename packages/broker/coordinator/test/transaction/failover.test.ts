@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { TransactionStory } from '../support/transaction-story.ts'
 
 describe('the next coordinator', () => {
-  test('loads an id in state Empty, and continues its epochs', () => {
+  test('loads an id in the Empty state, and continues from its last epoch', () => {
     const story = new TransactionStory()
     story.producer()
     expect(story.failover().init().response).toMatchObject({ errorCode: 0, producerId: 1, producerEpoch: 1 })

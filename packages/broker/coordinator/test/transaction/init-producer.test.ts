@@ -5,7 +5,7 @@ import { transactionRecordCodec } from '../../src/transaction/record-codec.ts'
 import { MINUTE_MS, storyAtLastEpoch, TransactionStory } from '../support/transaction-story.ts'
 
 describe('InitProducerId', () => {
-  test('gives a new transactional id epoch 0, and the next instance the next epoch', () => {
+  test('returns epoch 0 for a new transactional id, and bumps the epoch for the next instance', () => {
     const story = new TransactionStory()
     expect(story.init().response).toEqual({ errorCode: 0, producerId: 1, producerEpoch: 0 })
     expect(story.init().response).toEqual({ errorCode: 0, producerId: 1, producerEpoch: 1 })
@@ -77,7 +77,7 @@ describe('InitProducerId', () => {
     expect(story.init({ expected }).response).toEqual(first)
   })
 
-  test("aborts the previous instance's transaction, and succeeds once that is complete", () => {
+  test("aborts the previous instance's transaction, and succeeds once the abort is complete", () => {
     const story = new TransactionStory()
     const zombie = story.producer()
     story.add(zombie, { a: [0, 1] })

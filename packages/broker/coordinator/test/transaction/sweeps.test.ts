@@ -27,7 +27,7 @@ describe('a timed-out transaction', () => {
     }
   )
 
-  test('ends with a new producer id if it is at the last epoch, and a late EndTxn receives that id', () => {
+  test('ends with a new producer id if its epochs are exhausted, and a late EndTxn receives that id', () => {
     const { story, last } = storyAtLastEpoch()
     story.add(last, { a: [0] })
     story.advance(2 * MINUTE_MS)
@@ -51,7 +51,7 @@ describe('a timed-out transaction', () => {
     expect(story.state).toBe('Ongoing')
   })
 
-  test('is aborted once, and again if the log rejects the abort', () => {
+  test('is aborted only once, unless the log rejects the abort', () => {
     const story = new TransactionStory()
     story.add(story.producer(), { a: [0] })
     story.holdAppends()

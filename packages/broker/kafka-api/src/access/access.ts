@@ -12,7 +12,7 @@ export interface Need {
   readonly permissions: readonly Permission[]
   /** The case in which the requirement applies. If undefined, it always applies. */
   readonly when?: string
-  /** If set, a request without the permission still succeeds, but the response omits what the client may not see. */
+  /** If set, a request without this permission still succeeds, but unauthorized items are omitted from the response. */
   readonly hides?: true
 }
 
@@ -36,7 +36,7 @@ export interface GuardedCall<Request, ResponseInput> {
 /** The authorization rules of an API. Without an authorizer, nothing is checked. */
 export interface Access<Request, ResponseInput> {
   readonly needs: readonly Need[]
-  /** Either responds instead of the handler, or passes the authorized part of the request to the handler. */
+  /** Either responds without calling the handler, or passes the authorized part of the request to the handler. */
   guard(call: GuardedCall<Request, ResponseInput>): Answer<ResponseInput>
 }
 
@@ -139,7 +139,7 @@ export function onEach<
   }
 }
 
-/** Passes the authorized items to the handler. `refuse` runs once per rejected item, as each has its own message. */
+/** Passes the authorized items to the handler. `refuse` runs once per rejected item, to give each its own message. */
 export function splitItems<Request, ResponseInput, Items extends Lists<Request>, Answers extends Lists<ResponseInput>>(
   call: Pick<GuardedCall<Request, ResponseInput>, 'request' | 'proceed' | 'refuse'>,
   { items: itemsKey, answers: responsesKey, always }: Itemized<Items, Answers>,

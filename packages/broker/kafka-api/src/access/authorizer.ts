@@ -54,7 +54,7 @@ export class Authorizer {
     return permissions
   }
 
-  /** Kafka and earlier Gregor versions accept any text as a host, so stored or migrated ACLs may never match. */
+  /** Kafka and earlier Gregor versions accept any text as a host, so some stored or migrated ACLs can never match. */
   #buildRules(): AclRules {
     const acls = [...this.#metadata.image.acls.values()]
     const hosts = new Set(acls.map(({ host }) => host))

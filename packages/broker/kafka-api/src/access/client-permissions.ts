@@ -61,12 +61,12 @@ export class ClientPermissions {
     return this.may(permission, name) ? undefined : this.refusal(permission, name)
   }
 
-  /** Like `may`, but neither caches nor logs. It filters responses, which may contain thousands of names. */
+  /** Like `may`, but neither caches nor logs. Used to filter responses, which may contain thousands of names. */
   has(permission: Permission, name = clusterResourceName): boolean {
     return this.#decide(permission, name).allowed
   }
 
-  /** Whether the client may have the permission on at least one resource. */
+  /** Whether the client has the permission on at least one resource. */
   hasOnAny(permission: Permission): boolean {
     return this.rules.allowsOnAny({ principal: this.principal, host: this.#host }, permission)
   }

@@ -30,7 +30,7 @@ export class RecentUses {
     if (this.#characters > CHARACTERS_MAX) this.#forgetOlderHalf()
   }
 
-  /** `sinceMs` is less than an hour ago if the broker started recently or there were too many uses to keep. */
+  /** The history since `sinceMs` covers less than an hour if the broker started recently or had to drop entries. */
   list(nowMs: number): { readonly sinceMs: number; readonly uses: readonly PermissionUse[] } {
     const sinceMs = Math.max(this.#completeSinceMs, nowMs - KEPT_MS)
     return { sinceMs, uses: [...this.#uses.values()].filter(({ atMs }) => atMs >= sinceMs) }

@@ -3,7 +3,9 @@ import { errorInfo, ErrorCode } from '@gregor/protocol'
 import { LogLimiter } from '../network/log-limiter.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
 
-/** Every audit line includes this name, for filtering and forwarding. The level is set as for any other logger. */
+/**
+ * The logger name in every audit line, for filtering and forwarding. Its level is configured like any other logger's.
+ */
 const loggerName = 'gregor.audit'
 
 /** The maximum number of distinct changes logged per second. */
@@ -38,7 +40,7 @@ export function actor({
   return { principal, address, port, listener }
 }
 
-/** Logs denials and cluster changes in one format. A request repeated in a loop is logged once per second. */
+/** Logs denials and cluster changes in a common format. A request repeated in a loop is logged once per second. */
 export class AuditLog {
   readonly #refusals: LogLimiter
   readonly #changes: LogLimiter

@@ -24,10 +24,10 @@ interface Line {
 
 /** Lines that arrive within this time are written together. */
 const DELAY_MS = 200
-/** The batch size limit, which is half of what topics accept by default. */
+/** The batch size limit, which is half the default limit of a topic. */
 const BATCH_BYTES_MAX = 500_000
 const RETRY_MS = 1000
-/** The maximum number of queued lines. Any others are dropped, but are still in the log. */
+/** The maximum number of queued lines. Further lines are not written to the topic, but still appear in the log. */
 const LINES_MAX = 10_000
 const asBroker = { connection: brokerConnection, clientId: 'audit' }
 

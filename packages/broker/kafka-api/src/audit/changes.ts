@@ -134,7 +134,7 @@ function ofShareOffsets(
   return [{ resource: `group ${groupId}`, details, errorCode }]
 }
 
-/** These requests identify a token by its secret, so the token is not logged. */
+/** These requests identify a token by its secret, so the log does not say which token was changed. */
 function ofToken(_: unknown, { errorCode }: Failable): readonly Change[] {
   return [{ resource: 'delegationToken', errorCode }]
 }

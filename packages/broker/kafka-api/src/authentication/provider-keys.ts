@@ -16,7 +16,7 @@ export interface ProviderKeysOptions {
   readonly logger: Logger
 }
 
-/** The public keys that verify a provider's tokens. They are reloaded periodically, because providers rotate them. */
+/** The public keys that verify a provider's tokens. Providers rotate their keys, so they are reloaded periodically. */
 export class ProviderKeys {
   readonly #options: ProviderKeysOptions
   readonly #stopped = new AbortController()
@@ -26,7 +26,7 @@ export class ProviderKeys {
   #reading: Promise<void> | undefined
   #next: Timer | undefined
   #retryMs: number
-  /** For each unknown key id, when it last triggered a reload. */
+  /** The time at which each unknown key id last triggered a reload. */
   readonly #reloadedAtMs = new Map<string, number>()
 
   constructor(options: ProviderKeysOptions) {

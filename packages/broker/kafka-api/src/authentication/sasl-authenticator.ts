@@ -53,7 +53,7 @@ export class SaslAuthenticator implements RequestServer {
     this.#options = options
   }
 
-  /** A raw token may be as short as a password. */
+  /** A raw token may be no longer than a password, so shorter frames are allowed. */
   get frameBytesMin(): number {
     return this.#options.session.awaitsRawToken ? 0 : REQUEST_BYTES_MIN
   }

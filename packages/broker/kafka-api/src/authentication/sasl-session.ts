@@ -4,7 +4,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { WatchRevocation } from './revocations.ts'
 import type { SaslExchange, SaslMechanism, SaslStep } from './sasl-mechanism.ts'
 
-/** The response to a client token, with the fields of SaslAuthenticate. */
+/** The response to a client's token. It has the same fields as a SaslAuthenticate response. */
 export interface TokenResponse {
   readonly errorCode: number
   readonly errorMessage: string | null

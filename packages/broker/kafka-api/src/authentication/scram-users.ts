@@ -15,7 +15,7 @@ import { Revocations, type WatchRevocation } from './revocations.ts'
 /** The SCRAM users in the metadata that this broker has applied. */
 export class ScramUsers {
   readonly #metadata: MetadataSource
-  /** A fallback until the cluster has a secret. It may differ between brokers, because no client can log in yet. */
+  /** A fallback until the cluster has a secret. Brokers need not agree on it, because no client can log in yet. */
   readonly #ownSecret: Uint8Array
   readonly #revocations = new Revocations()
   /** The iteration counts of all credentials, by mechanism. Cleared when credentials change. */
@@ -53,8 +53,8 @@ export class ScramUsers {
   }
 
   /**
-   * Watches for the removal of the user's current credential. A password change is not a removal: as in Kafka, open
-   * connections stay up, so that clients can be switched to the new password one at a time.
+   * Watches for the removal of the user's current credential. A password change does not count as a removal. As in
+   * Kafka, connections stay open, so that clients can be switched to the new password one at a time.
    */
   removalOf(user: string, mechanism: ScramMechanism): WatchRevocation {
     const current = () => scramCredential(this.#metadata.image, user, mechanism)

@@ -12,7 +12,7 @@ import {
 import type { MetadataSource } from '../ports.ts'
 import { Revocations, type WatchRevocation } from './revocations.ts'
 
-/** The user that a delegation token represents, and the credential that its holder must prove. */
+/** The user that a delegation token represents, and the credential that the token's holder must authenticate with. */
 export interface TokenLogin {
   readonly user: string
   readonly credential: ScramCredential

@@ -7,7 +7,7 @@ interface ConfigResponse {
   readonly errorMessage: string | null
 }
 
-/** Logs the warnings about accepted configs that have no effect, because few clients display them. */
+/** Logs warnings about configs that were accepted but have no effect, because few clients display these warnings. */
 export function withConfigWarnings<Answer extends ConfigResponse>(
   logger: Logger,
   responses: readonly Answer[],

@@ -24,8 +24,8 @@ interface Ports {
 }
 
 /**
- * Returns errors for changes to `cordoned.log.dirs` that name directories which are not log dirs. Only the broker
- * itself knows its log dirs, which is why clients send these requests to it. The controller validates everything else.
+ * Rejects changes to `cordoned.log.dirs` that name a directory other than a log dir. Only the broker itself knows its
+ * log dirs, so clients send these requests directly to that broker. The controller validates everything else.
  */
 export function refuseForeignDirs<Resource extends BrokerResource>(
   ports: Ports,

@@ -26,7 +26,7 @@ export const liveListenerSettings = (
 ): (() => Partial<BrokerConfigValues>) =>
   live(metadata, (image) => ownListenerValues(image, { broker: nodeId, config, listener }))
 
-/** Returns a getter that re-reads the values after they may have changed. */
+/** Returns a getter that caches the values and re-reads them whenever they may have changed. */
 function live<Values>(metadata: MetadataSource, read: (image: MetadataImage) => Values): () => Values {
   let values = read(metadata.image)
   metadata.onDelta(({ configs }, image) => {

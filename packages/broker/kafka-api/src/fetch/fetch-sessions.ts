@@ -49,7 +49,7 @@ interface SessionResponse {
   readonly included: readonly number[]
 }
 
-/** The epoch of a sessionless request. It also closes the session that the request refers to. */
+/** The epoch of a sessionless request. If such a request names a session, that session is closed. */
 const FINAL_EPOCH = -1
 
 /** The epoch of a full request that creates a session. */
@@ -125,7 +125,7 @@ export class FetchSessionCache {
     session.update(request.partitions)
     session.forget(request.forgotten)
     this.touch(session, now.nowMs)
-    // Close the session if it has no partitions left, or so many that the client must continue without one.
+    // Close the session if it is empty or has too many partitions. The client then continues without a session.
     if (session.size === 0 || session.size > SESSION_PARTITIONS_MAX) this.sessions.delete(session.id)
     if (session.size > SESSION_PARTITIONS_MAX) return err(ErrorCode.FETCH_SESSION_ID_NOT_FOUND)
     session.epoch = nextEpoch(session.epoch)

@@ -37,7 +37,7 @@ export class ResponseMemory implements FetchMemory {
       )
   }
 
-  /** `ask` registers a callback for when memory is free. `granted` receives the byte count, or 0 on timeout. */
+  /** `ask` registers a callback that runs when memory is free. `granted` receives the byte count, or 0 on timeout. */
   #wait(ask: (enough: (bytes: number) => void) => () => void, granted: (bytes: number) => void): void {
     this.#giveUp = ask((bytes) => {
       this.#timer?.cancel()

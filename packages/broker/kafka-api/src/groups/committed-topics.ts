@@ -19,7 +19,7 @@ type TopicResponse = RequestedTopic<RequestedPartition & { readonly errorCode: n
 
 /** The partitions in an offset commit request, split by whether they exist. */
 export interface CommittedTopics<Partition extends RequestedPartition> {
-  /** The topics that exist, each with its name, its id and the partitions that exist. */
+  /** The topics that exist, each with its name, id and existing partitions. */
   readonly known: readonly RequestedTopic<Partition>[]
   /** Whether `known` includes everything in the request. */
   readonly complete: boolean

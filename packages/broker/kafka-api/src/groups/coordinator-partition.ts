@@ -20,7 +20,7 @@ export function coordinatorPartition(
   return { index, leader: partitions[index]?.leader ?? NO_BROKER }
 }
 
-/** Returns how a coordinator's keys map to the partitions of its topic, according to the current metadata. */
+/** Returns the mapping from a coordinator's keys to the partitions of its topic, based on the current metadata. */
 export function topicLayout(image: MetadataImage, topic: string): TopicLayout {
   return {
     partitionCount: () => image.topicByName(topic)?.partitions.length ?? 0,

@@ -13,6 +13,6 @@ export const undescribedGroup = (groupId: string, failure: Failure) => ({
   members: []
 })
 
-/** Sets all operations. The guard then removes those that the client may not perform (KIP-430). */
+/** Reports all operations as authorized. The guard then removes those that the client may not perform (KIP-430). */
 export const withGroupOperations = <Group extends { readonly errorCode: number }>(group: Group): Group =>
   group.errorCode === ErrorCode.NONE ? { ...group, authorizedOperations: groupOperations } : group

@@ -109,7 +109,7 @@ export const produceHandler = serve(ProduceApi, (ports: Ports) => {
   }
 })
 
-/** One partition of the request: either an immediate error, or the index of its entry in the append. */
+/** One partition of the request. It has either an immediate error or the index of its entry in the append. */
 interface Target {
   readonly index: number
   readonly topicName: string | undefined

@@ -49,7 +49,7 @@ const DEBUGGING_CONSUMER_ID = -2
 /** The response size limit for kafka-replica-verification. */
 const COMPARED_BYTES_MAX = 1_048_576
 
-/** The first version with a rack id, and the first that followers serve (KIP-392). */
+/** The first version that has a rack id and allows fetching from followers (KIP-392). */
 const RACK_VERSION = 11
 
 /** The first version with diverging epochs and leader hints. */
@@ -205,7 +205,9 @@ function followerReads({ ports, request, context }: Call): FollowerReads | undef
 /** Used for a client that specifies no rack, or the same rack as this broker. */
 const NO_PREFERRED_REPLICAS: FollowerReads = { isNear: () => false }
 
-/** Reads local replicas for kafka-replica-verification. An empty response waits maxWaitMs to prevent busy polling. */
+/**
+ * Reads local replicas for kafka-replica-verification. Empty responses are delayed by maxWaitMs to avoid busy polling.
+ */
 async function compare(call: Call): Promise<FetchResponseInput> {
   const { ports, request, plan } = call
   const bytesMax = Math.min(request.maxBytes, COMPARED_BYTES_MAX)
@@ -216,7 +218,7 @@ async function compare(call: Call): Promise<FetchResponseInput> {
   return respond(call, outcomes)
 }
 
-/** The source of a requested partition's result: an entry in the read, or an error found beforehand. */
+/** Where a partition's result comes from: either an entry in the read, or an error found before the read. */
 interface PlannedPartition {
   /** -1 if the partition is not read. */
   readonly entry: number

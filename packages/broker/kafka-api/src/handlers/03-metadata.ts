@@ -77,8 +77,8 @@ export const metadataHandler = serve(MetadataApi, (ports: Ports) => ({
     const { errorCode } = failure
     const topics = (request.topics ?? []).map((topic) => failedTopic(topic, { errorCode, version }))
     if (errorCode !== ErrorCode.ILLEGAL_SASL_STATE) return { brokers: [], topics, errorCode }
-    // The client must log in. It would interpret an empty list as all topics, and it ignores a response without
-    // brokers.
+    // The client has not logged in. It would take an empty topic list as the full list of topics, and it would ignore a
+    // response without brokers.
     if (asksForAll(request, version)) throw new CloseConnection('sent Metadata without logging in')
     const brokers = aliveEndpoints(ports.metadata.image, connection.listener)
     return { brokers: brokers.filter(({ nodeId }) => nodeId === ports.nodeId), topics, errorCode }
@@ -104,13 +104,16 @@ export function missingNames(
   return [...missing]
 }
 
-/** Waits for expected leaders and for verdicts on unreachable ones, unless the client requests all topics. */
+/**
+ * Waits for leaders that are starting, and for the controller's verdict on unreachable leaders. A request for all
+ * topics skips the second wait if no broker is unreachable.
+ */
 async function settleLeaders(ports: Ports, request: MetadataRequest, context: RequestContext): Promise<void> {
   const requested = (): PartitionImage[] => requestedPartitions(request, { context, image: ports.metadata.image })
   await ports.startingBrokers.awaitLeaders(requested)
   if (asksForAll(request, context.apiVersion) && !ports.unreachableBrokers.any) return
   await ports.unreachableBrokers.awaitDecision(new Set(requested().map(({ leader }) => leader)))
-  // The decision may have removed a leader whose broker is now restarting.
+  // The controller's decision may have removed a leader whose broker is now restarting.
   await ports.startingBrokers.awaitLeaders(requested)
 }
 

@@ -16,9 +16,9 @@ import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
  *
  * Behavior:
  * - Lists the APIs in the registry.
- * - Lists the client telemetry APIs only while there is a subscription (KIP-714), because a client that sees them
- *   requests its subscription, and librdkafka logs a line about that.
- * - The dispatcher responds to a version above 5 with error 35 in a v0 body that lists only this API's version range
+ * - Lists the client telemetry APIs only while there is a subscription (KIP-714). A client that sees these APIs
+ *   requests its subscription, and librdkafka logs a line each time.
+ * - For versions above 5, the dispatcher responds with error 35 in a v0 body that lists only this API's version range
  *   (KIP-511).
  * - The response header is v0 in all versions.
  *

@@ -15,8 +15,10 @@ import { findPartition } from '../metadata/topic-reference.ts'
  * OffsetForLeaderEpoch: v2-4
  *
  * Behavior:
- * - Lets a consumer detect log truncation (KIP-320). Returns the end of the largest epoch at or below the requested
- *   one. An epoch older than all known ones ends where the oldest known epoch starts; the end of a future epoch is -1.
+ * - Lets a consumer detect log truncation (KIP-320). Returns the end offset of the largest epoch at or below the
+ *   requested one.
+ * - For an epoch older than all known ones, returns the start offset of the oldest known epoch. For a future epoch,
+ *   returns -1.
  *
  * Version notes:
  * - v3: replica id, ignored; v4: flexible

@@ -40,7 +40,7 @@ interface Ports {
   readonly scheduler: Scheduler
 }
 
-/** Kafka's codes of config types in this response (KIP-569). */
+/** Kafka's codes for config types in this response (KIP-569). */
 const CONFIG_TYPE_CODES: Readonly<Record<ConfigType, number>> = {
   boolean: 1,
   string: 2,
@@ -57,13 +57,13 @@ const CONFIG_TYPE_CODES: Readonly<Record<ConfigType, number>> = {
  * DescribeConfigs: v1-4
  *
  * Behavior:
- * - Topics: every key with its value and source and, on request, its synonyms and documentation.
- * - Brokers: the keys of this broker and those that are set for single listeners, or, for the empty name, the dynamic
- *   cluster-wide defaults. Clients send the request for a broker to that broker; this broker rejects requests for other
- *   live brokers. Unlike in Kafka, it does respond for a broker that is down, with that broker's dynamically set keys,
- *   because they would otherwise be unavailable.
- * - Groups and client metrics subscriptions: all keys, whether the resource exists or not.
- * - Loggers of this broker, with their levels.
+ * - Topics: returns every key with its value and source. Synonyms and documentation are included on request.
+ * - Brokers: returns this broker's keys, including per-listener overrides. The empty name returns the dynamic
+ *   cluster-wide defaults. Clients send the request to the broker that it is about, so requests about other live
+ *   brokers are rejected. Unlike in Kafka, a request about a broker that is down returns that broker's dynamic configs,
+ *   which would otherwise be unavailable.
+ * - Groups and client metrics subscriptions: returns all keys, whether the resource exists or not.
+ * - Loggers: returns this broker's loggers with their levels.
  * - Other resource types are rejected with INVALID_REQUEST.
  * - Passwords are never shown.
  *

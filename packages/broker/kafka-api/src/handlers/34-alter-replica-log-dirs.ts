@@ -18,10 +18,11 @@ interface Ports {
  * AlterReplicaLogDirs: v1-2
  *
  * Behavior:
- * - Moves this broker's replicas between its log dirs while they are in use (KIP-113). The response is sent once the
+ * - Moves this broker's replicas between log dirs without taking them offline (KIP-113). The response is sent once the
  *   moves have started, and DescribeLogDirs shows their progress. Specifying the current log dir cancels a move.
- * - Returns REPLICA_NOT_AVAILABLE for a partition that has no replica here yet, but the log dir is remembered for it.
- * - Returns KAFKA_STORAGE_ERROR while any log dir is offline, and INVALID_REPLICA_ASSIGNMENT for a cordoned one
+ * - Returns REPLICA_NOT_AVAILABLE if this broker has no replica of the partition yet, but remembers the requested log
+ *   dir.
+ * - Returns KAFKA_STORAGE_ERROR while any log dir is offline, and INVALID_REPLICA_ASSIGNMENT for a cordoned log dir
  *   (KIP-1066). Unlike in Kafka, a move out of a cordoned log dir can be canceled.
  *
  * Version notes:

@@ -77,7 +77,7 @@ async function createPartitions(
   return response
 }
 
-/** Handles a retry after a controller change, where the topics turn out to have the new partitions already. */
+/** Handles a retry after a controller change, when the topics already have the new partitions. */
 async function afterEarlierAttempt(
   ports: Ports,
   smaller: CreatePartitionsRequest['topics'],

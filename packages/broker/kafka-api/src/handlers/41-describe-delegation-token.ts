@@ -25,8 +25,8 @@ interface Ports {
  * DescribeDelegationToken: v1-3
  *
  * Behavior:
- * - Lists tokens, with their passwords, for their owners and renewers and for users who may describe other users'
- *   tokens (KIP-48).
+ * - Lists tokens with their passwords (KIP-48). A token is visible to its owner, its renewers, and users who may
+ *   describe other users' tokens.
  * - An empty list of owners matches nothing, as in Kafka; null matches all tokens.
  * - Returns the same errors as CreateDelegationToken.
  *

@@ -28,9 +28,10 @@ const PREFERRED = 0
  * Behavior:
  * - The request is forwarded to the active controller. This broker then waits, up to the request's timeout, until its
  *   own metadata has the new leaders.
- * - A preferred election makes the first replica the leader if it is in sync. An unclean one (KIP-460) elects a leader
- *   for partitions that have none, even a replica that is missing acknowledged records, which are then lost.
- * - Without a list of topics (null) all partitions are considered; the response has only those that needed an election.
+ * - A preferred election makes the first replica the leader if it is in sync. An unclean election (KIP-460) applies to
+ *   partitions without a leader. It may elect a replica that is missing acknowledged records, which are then lost.
+ * - If the topic list is null, all partitions are considered, and the response lists only those that needed an
+ *   election.
  *
  * Version notes:
  * - v1: unclean elections, top-level error; v0 elects preferred replicas only
@@ -95,9 +96,9 @@ function requestedPartitions(
 }
 
 /**
- * Handles a retry after a controller change, where the new controller found that some partitions no longer need an
- * election. Those that were `waiting` for one are treated as elected by this request. Without a topic list, the
- * controller's response omits them.
+ * Handles a retry after a controller change. The new controller may find that some partitions no longer need an
+ * election. If such a partition is in `waiting`, it is reported as elected by this request. If the request has no topic
+ * list, the controller's response omits these partitions.
  */
 function afterEarlierAttempt(response: ElectLeadersResponse, waiting: readonly ElectionTarget[]): ElectLeadersResponse {
   const topics = new Map(

@@ -61,7 +61,7 @@ function reassign(
   )
 }
 
-/** Handles a retry after a controller change, where the earlier attempt has already canceled the move. */
+/** Handles a retry after a controller change, when the earlier attempt has already canceled the move. */
 function afterEarlierAttempt(
   response: AlterPartitionReassignmentsResponse,
   before: ReadonlySet<string>

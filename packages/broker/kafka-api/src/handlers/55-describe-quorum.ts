@@ -9,10 +9,10 @@ import type { Failure } from '../requests/handler.ts'
  * Behavior:
  * - The active controller responds, because it leads the quorum and knows the log end offset of each member.
  * - Only partition 0 of __cluster_metadata has a quorum; any other partition gets UNKNOWN_TOPIC_OR_PARTITION.
- * - lastCaughtUpTimestamp is known only for members that are caught up now; it is -1 for the others.
+ * - lastCaughtUpTimestamp is -1 unless the member is currently caught up.
  *
  * Version notes:
- * - v1: times (KIP-836); v2: directory ids, nodes and error messages (KIP-853)
+ * - v1: timestamps (KIP-836); v2: directory ids, nodes and error messages (KIP-853)
  */
 export const describeQuorumHandler = serve(DescribeQuorumApi, (ports: ForwardPorts) => ({
   handle: (request, context) => forwardRequest(ports, DescribeQuorumApi, request, context),

@@ -18,8 +18,9 @@ interface Ports extends ForwardPorts {
  * UnregisterBroker: v0
  *
  * Behavior:
- * - The active controller removes the registration of a broker that is down. It rejects the request for a running
- *   broker, which would register again immediately, and for a broker that still has replicas.
+ * - The active controller removes the registration of a broker that is down.
+ * - The request is rejected if the broker is running, because it would register again immediately. It is also rejected
+ *   if the broker still has replicas.
  */
 export const unregisterBrokerHandler = serve(UnregisterBrokerApi, (ports: Ports) => ({
   handle: (request, context) => unregister(ports, request, context),

@@ -18,10 +18,10 @@ interface Ports extends ForwardPorts {
  * RemoveRaftVoter: v0
  *
  * Behavior:
- * - The active controller removes the voter with the given node and directory id, even itself, in which case another
- *   node becomes leader. A live node continues as an observer; a node that is down is dropped from the quorum.
- * - Returns VOTER_NOT_FOUND if there is no such voter or its directory id differs, and INVALID_REQUEST for the last
- *   voter.
+ * - The active controller removes the voter with the given node id and directory id. If the controller removes itself,
+ *   another node becomes leader. A live node continues as an observer; a node that is down is dropped from the quorum.
+ * - Returns VOTER_NOT_FOUND if there is no such voter or its directory id differs. Returns INVALID_REQUEST for an
+ *   attempt to remove the last voter.
  */
 export const removeRaftVoterHandler = serve(RemoveRaftVoterApi, (ports: Ports) => ({
   handle: (request, context) => removeVoter(ports, request, context),

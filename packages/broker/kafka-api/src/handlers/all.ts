@@ -122,14 +122,17 @@ import { deleteShareGroupOffsetsHandler } from './92-delete-share-group-offsets.
 
 const groupIdOf = ({ groupId }: { readonly groupId: string }): string => groupId
 
-/** Where topic-based requests and responses keep their topic names. */
+/** The fields that hold the topic names in topic-based requests and responses. */
 const topics = {
   items: 'topics',
   answers: 'topics',
   name: ({ name }: { readonly name: string }) => name
 } as const
 
-/** Every API that this broker serves, in key order. A row defines who may send it; its schema defines the versions. */
+/**
+ * Every API that this broker serves, in key order. The row defines who may call an API, and the schema defines its
+ * versions.
+ */
 const apis: readonly ApiRow<HandlerPorts>[] = [
   row(produceHandler, produceAccess, { betweenBrokers: true }),
   row(fetchHandler, fetchAccess, { betweenBrokers: true }),

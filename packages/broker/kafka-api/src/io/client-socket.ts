@@ -17,8 +17,8 @@ import { RequestPipeline } from '../requests/request-pipeline.ts'
 const nextTick = process.nextTick.bind(process)
 
 /**
- * The connection is closed if unsent responses exceed this size. Backpressure stops reading requests much earlier, so
- * only a client that pipelines requests without reading the responses reaches it.
+ * The connection is closed if unsent responses exceed this size. Backpressure normally stops reading requests much
+ * earlier. Only a client that pipelines requests without reading the responses can reach this limit.
  */
 const UNSENT_BYTES_MAX = 128 * 1024 * 1024
 
@@ -52,7 +52,7 @@ export class ClientSocket {
   private readonly options: ClientSocketOptions
   private readonly authenticator: SaslAuthenticator | undefined
   private lastActiveMs: number
-  /** When the socket started to have unsent bytes, which means that the client has not read everything. */
+  /** The time since which the socket has had unsent bytes, meaning that the client has not read everything. */
   private unsentSinceMs: number
   private firstFrame = true
   private pumping = false
@@ -93,8 +93,8 @@ export class ClientSocket {
   }
 
   /**
-   * Returns how long this connection has held memory that other connections are waiting for, because of an incomplete
-   * request or an unread response. It is 0 if no connection is waiting.
+   * Returns how long this connection has held memory that other connections are waiting for. The cause is an incomplete
+   * request or an unread response. Returns 0 if no connection is waiting.
    */
   blockingOthersMs(nowMs: number): number {
     if (!this.memory.isBlockingOthers) return 0
@@ -166,12 +166,15 @@ export class ClientSocket {
     this.pump()
   }
 
-  /** Feeds the pipeline while it accepts frames and the client reads, and pauses or resumes the socket to match. */
+  /**
+   * Feeds frames to the pipeline as long as it accepts them and the client reads its responses. Pauses or resumes the
+   * socket accordingly.
+   */
   private readonly pump = (): void => {
     if (this.draining) this.endWhenDrained()
     if (this.pumping || this.draining || this.closing) return
     this.pumping = true
-    // A small request queued behind others on this connection needs no memory once they have completed.
+    // Once the earlier requests on this connection have completed, a small waiting request no longer needs memory.
     if (this.admission.waiting && this.pipeline.idle) this.admission.admits(this.reader, true)
     let taken = true
     while (taken && this.mayTake()) taken = this.takeFrame()
@@ -220,7 +223,7 @@ export class ClientSocket {
     )
   }
 
-  /** Returns the HTTP endpoint's URL as this client can reach it, using the local address of its connection. */
+  /** Returns the URL at which this client can reach the HTTP endpoint, based on the connection's local address. */
   private adminUrl(): string | undefined {
     const { admin } = this.options
     if (admin === undefined) return undefined

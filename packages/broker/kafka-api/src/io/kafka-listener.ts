@@ -255,7 +255,10 @@ export class KafkaListener implements ClientListener {
     })
   }
 
-  /** Closes connections that are idle, or that hold memory others need for longer than a client request timeout. */
+  /**
+   * Closes idle connections, and connections that have kept others waiting for memory longer than a client's request
+   * timeout.
+   */
   private closeIdle(idleMsMax: number, blockingOthersMsMax: number): void {
     const nowMs = this.options.clock.monotonicMs()
     for (const socket of this.sockets) {

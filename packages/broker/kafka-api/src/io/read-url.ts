@@ -6,7 +6,8 @@ import { defaultBrokerConfig } from '@gregor/config'
 import { loadCertificates, tlsParameters } from '@gregor/tls'
 import type { ReadUrl } from '../authentication/sasl-mechanism.ts'
 
-// Both modules are loaded lazily, but not with import(), which fails in a bundle loaded from the compile cache.
+// The HTTP and HTTPS modules are loaded lazily, but without import(), which fails in a bundle loaded from the compile
+// cache.
 
 /** Shorter than the request timeout of clients. */
 const TIMEOUT_MS = 5000
@@ -34,7 +35,7 @@ export const readUrl: ReadUrl = async (url, { signal, tls }) => {
     throw new Error(`${url.host} redirects more than ${REDIRECTS_MAX} times`)
   } catch (cause) {
     const { message, code } = cause as NodeJS.ErrnoException
-    // The error from trying several addresses has a code but no message.
+    // When connecting to several addresses fails, the error has a code but no message.
     const reason = message === '' ? code : message
     throw new Error(timeout.aborted ? `${url.host} did not respond within ${TIMEOUT_MS / 1000} s` : reason, { cause })
   }
@@ -50,7 +51,7 @@ function redirectTarget(from: URL, { statusCode, statusMessage, headers: { locat
   throw new Error(`${from.host} redirects from ${from.protocol} to ${to.protocol}, which is not allowed`)
 }
 
-/** The trust store is read on every call, because certificates get rotated too. */
+/** The trust store is read on every call, because certificates may be rotated. */
 async function trusting(tls: Parameters<ReadUrl>[1]['tls']) {
   const certificates = await loadCertificates({ ...defaultBrokerConfig, ...tls }, (path) => readFile(path))
   const checksHost = tls['ssl.endpoint.identification.algorithm'] !== ''

@@ -12,24 +12,32 @@ const REQUESTS_FREE_TO_RESUME = 1 / 8
 export interface MemoryPlan {
   /** The total for all of the fields below, plus garbage that has not been collected yet. */
   readonly buffers: number
-  /** Client requests, from when their size is known until they complete. */
+  /** Client requests. Memory is held from the moment a request's size is known until the request completes. */
   readonly requests: number
-  /** Responses to clients, from before their records are read until the socket has sent them. */
+  /** Responses to clients. Memory is reserved before the records are read, and held until the socket has sent them. */
   readonly answers: number
   /** Appended records that have not been written to their files yet. */
   readonly unwritten: number
-  /** The newest records, cached for consumers at the log end. They use part of `unwritten`, which can evict them. */
+  /**
+   * The newest records, cached for consumers at the log end. The cache borrows from `unwritten`, and is evicted when
+   * that memory is needed.
+   */
   readonly recentRecords: number
   readonly indexes: number
   /** Records in flight to followers. */
   readonly replication: number
-  /** The keys of a log being compacted. This is in addition to the other budgets, as it is rare and brief. */
+  /**
+   * The keys of a log being compacted. This comes on top of the other budgets, because compaction is rare and brief.
+   */
   readonly compaction: number
-  /** In-flight share group records. This is also extra, as few brokers have more than a few thousand. */
+  /** In-flight share group records. This also comes on top, because most brokers have at most a few thousand. */
   readonly shareWindows: number
 }
 
-/** After a fixed amount for the process, requests and responses get 1/4 each, logs 5/12 and replication 1/12. */
+/**
+ * Sets aside a fixed amount for the process. Of the rest, requests and responses get 1/4 each, logs get 5/12 and
+ * replication gets 1/12.
+ */
 export function planMemory(bytesMax: number): MemoryPlan {
   const buffers = bytesMax - PROCESS_BYTES
   const part = (twelfths: number): number => Math.floor((buffers * twelfths) / 12)

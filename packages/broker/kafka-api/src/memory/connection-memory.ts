@@ -1,12 +1,12 @@
 import type { BrokerMemory } from './broker-memory.ts'
 
-/** The free memory required to read a response. It covers one batch, which may exceed the requested size. */
+/** The free memory needed to read records for a response. It covers one batch, which may exceed the requested size. */
 const READ_BYTES_MIN = 1024 * 1024
 
 /**
  * Once half of the pool is in use, a response is limited to this size plus the rest of its last batch. The operating
- * system buffers this much even if the client does not read, so clients that do read are still served while others hold
- * memory.
+ * system buffers this much data even if the client does not read it. As a result, active clients are still served while
+ * stalled clients hold memory.
  */
 const SMALL_RESPONSE_BYTES = 256 * 1024
 
@@ -82,7 +82,7 @@ export class ConnectionMemory {
     })
   }
 
-  /** Reserves memory for one oversized batch instead. If that fails, returns false and nothing stays reserved. */
+  /** Replaces the reservation with one for a single oversized batch. On failure, returns false and reserves nothing. */
   tryBatch(bytes: number): boolean {
     this.recordsRead(0)
     if (this.#closed || !this.#memory.answers.tryTake(bytes)) return false
@@ -98,7 +98,7 @@ export class ConnectionMemory {
     })
   }
 
-  /** Frees what was reserved beyond the bytes that were read. */
+  /** Releases the part of the reservation that the read did not use. */
   recordsRead(bytes: number): void {
     if (this.#closed) return
     const change = bytes - this.#readingBytes

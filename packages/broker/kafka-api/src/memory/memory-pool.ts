@@ -72,7 +72,7 @@ export class MemoryPool {
     return this.#used + bytes <= limit || this.#used === 0
   }
 
-  /** `granted` may release bytes synchronously. The loop that is already running then hands them out. */
+  /** A `granted` callback may release bytes synchronously. The running loop then grants them to the next waiters. */
   #grant(): void {
     if (this.#granting) return
     this.#granting = true

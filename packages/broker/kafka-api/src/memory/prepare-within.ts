@@ -10,12 +10,12 @@ export type PrepareBatchInWorker = (
   unpackedBytesMax: number
 ) => Promise<Result<Buffer, RecordsFault>>
 
-/** Nearly all batches decompress to less than this size, and their memory is not accounted for. */
+/** Nearly all batches decompress to less than this size. Their memory does not count against the pool. */
 const SMALL_BYTES = 4 * 1024 * 1024
 
 /**
- * Limits the decompressed size of a batch based on the request pool, half of which is kept for the recompressed batch.
- * A large batch takes the entire pool while it is decompressed, so other requests are read afterwards.
+ * Limits the decompressed size of a batch to half of the request pool. The other half is kept for the recompressed
+ * batch. A large batch takes the entire pool while it is being decompressed, so other requests have to wait.
  */
 export function prepareWithin(requests: MemoryPool, prepare: PrepareBatchInWorker): PrepareBatch {
   return async (batch, rules) => {

@@ -3,13 +3,13 @@ import { ApiKey } from '@gregor/protocol'
 import type { FrameReader } from '../network/frame-reader.ts'
 import type { ConnectionMemory } from './connection-memory.ts'
 
-/** A request up to this size without records bypasses the pool if nothing else is in flight on its connection. */
+/** A request without records bypasses the pool if it is at most this size and its connection is otherwise idle. */
 const SMALL_BYTES_MAX = 64 * 1024
 
 /**
- * Decides whether a connection's next request may be read, as soon as its size is known. A request is admitted when
- * there is memory for all of it. Heartbeats, metadata requests and the like are always admitted, one at a time, so that
- * clients stay alive while requests with records wait.
+ * Decides whether a connection's next request may be read. The decision is made as soon as the request's size is known.
+ * A request is admitted when there is memory for all of it. Heartbeats, metadata requests and the like are always
+ * admitted, one at a time. This keeps clients alive while requests with records are waiting.
  */
 export class RequestAdmission {
   readonly #memory: ConnectionMemory

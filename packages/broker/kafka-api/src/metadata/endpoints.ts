@@ -15,7 +15,7 @@ export function endpointOf(image: MetadataImage, broker: BrokerId, listener: str
   return registration === undefined || registration.fenced ? undefined : endpointFor(registration, listener)
 }
 
-/** The endpoints of all live brokers, and of those for which `also` is true, sorted by id. */
+/** Returns the endpoints of all live brokers and of any brokers selected by `also`, sorted by id. */
 export function aliveEndpoints(
   image: MetadataImage,
   listener: string,
@@ -35,7 +35,7 @@ export function endpointFor(registration: BrokerRegistration, listener: string):
   return { nodeId: registration.id, host: endpoint.host, port: endpoint.port, rack: registration.rack ?? null }
 }
 
-/** Prefers this broker, which saves the client a connection: every broker forwards to the active controller. */
+/** Prefers this broker, to save the client a connection. Any broker will do, because all forward to the controller. */
 export function controllerFor(alive: readonly NodeEndpoint[], self: BrokerId): BrokerId {
   return alive.find(({ nodeId }) => nodeId === self)?.nodeId ?? alive[0]?.nodeId ?? NO_BROKER
 }

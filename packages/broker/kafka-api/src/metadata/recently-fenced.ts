@@ -6,9 +6,9 @@ import type { ClientSoftware } from '../telemetry/client-software.ts'
 const LISTED_MS = 10_000
 
 /**
- * Tracks recently fenced brokers, which Metadata responses keep listing for a while. librdkafka (2.16) drops a broker
- * that is missing from the list, along with its partitions that are moving to a new leader, and looks up that leader
- * only a second later.
+ * Tracks recently fenced brokers, which Metadata responses keep listing for a while. If a broker is missing from the
+ * list, librdkafka (2.16) drops it, along with any of its partitions that are moving to a new leader. librdkafka then
+ * takes a second to look up the new leader.
  */
 export class RecentlyFenced {
   readonly #clock: Clock

@@ -4,9 +4,9 @@ import type { MetadataSource } from '../ports.ts'
 import { awaitImage } from './await-image.ts'
 
 /**
- * A newly registered broker is expected to be serving and leading within this time. The same applies, counted from this
- * broker's registration, to brokers that were up when this broker went down. They may be restarting along with it, and
- * on a busy machine some start seconds later.
+ * A broker is expected to be serving and leading partitions within this time after it registers. Brokers that were up
+ * when this broker went down get the same time, counted from this broker's registration. They may be restarting too,
+ * and on a busy machine some of them start seconds later.
  */
 const STARTING_MS = 5_000
 
@@ -19,9 +19,9 @@ export interface StartingBrokersPorts {
 
 /**
  * Tracks brokers that are expected to start serving shortly. When all brokers restart, partitions have no leader for
- * about 100 ms. A client that sees this may remember it for a long time: librdkafka fails to fetch committed offsets
- * for 45 s. So responses about such partitions wait, for a limited time per broker. A partition whose replicas are gone
- * causes no delay.
+ * about 100 ms. A client that sees a leaderless partition may take a long time to recover: librdkafka fails to fetch
+ * committed offsets for 45 s. Responses about such partitions are therefore delayed, for a limited time per broker. A
+ * partition whose replicas are gone causes no delay.
  */
 export class StartingBrokers {
   readonly #ports: StartingBrokersPorts
@@ -45,16 +45,18 @@ export class StartingBrokers {
     })
   }
 
-  /** Resolves once this broker is serving and each partition has a leader or is not expected to get one soon. */
+  /**
+   * Resolves once this broker is serving, and each partition either has a leader or is not expected to get one soon.
+   */
   async awaitLeaders(partitions: () => Iterable<PartitionImage>): Promise<void> {
-    // While waiting for some partitions, others may turn out to have lost their leaders too.
+    // During the wait, more partitions may turn out to have lost their leaders.
     while (await this.#awaitMissing(partitions));
   }
 
   /** Returns whether there was anything to wait for. */
   async #awaitMissing(partitions: () => Iterable<PartitionImage>): Promise<boolean> {
     const nowMs = this.#ports.clock.monotonicMs()
-    // Usually no broker is expected, so check that before looking up the partitions.
+    // Usually no broker is starting, so check that before looking up the partitions.
     if (Math.max(0, ...this.#expectedUntilMs.values()) <= nowMs) return false
     const leaderless = Array.from(partitions()).filter((partition) => this.#leaderExpectedUntilMs(partition) > nowMs)
     const untilMs = leaderless.reduce(
@@ -113,8 +115,9 @@ export class StartingBrokers {
   }
 
   /**
-   * Returns the deadline for a broker that could lead the partition, or 0 if the partition has a leader or no such
-   * broker is expected. The partition is looked up again, because the caller's copy may predate a wait.
+   * Returns the time by which a broker that could lead the partition is expected to be serving. Returns 0 if the
+   * partition has a leader or no such broker is expected. The partition is looked up again, because the caller's copy
+   * may be stale after a wait.
    */
   #leaderExpectedUntilMs({ topicId, partition }: PartitionImage): number {
     const { image } = this.#ports.metadata

@@ -23,8 +23,9 @@ export type TopicUser = Pick<RequestContext, 'connection' | 'clientId'>
 /** Creates topics automatically: those that clients request, and the internal topics when they are first needed. */
 export interface TopicCreator {
   /**
-   * Resolves when the topics have leaders or after a few seconds, with an error code for each topic that cannot be
-   * created. If a topic is already being created, waits for that instead of creating it twice.
+   * Resolves when the topics have leaders, or after a few seconds. The result has an error code for each topic that
+   * cannot be created. If a topic is already being created, the call waits for that creation instead of starting
+   * another.
    */
   create(names: readonly string[], user: TopicUser): Promise<ReadonlyMap<string, number>>
 }
@@ -43,7 +44,7 @@ interface Ports {
   readonly controller: AdminForwarder
   readonly scheduler: Scheduler
   readonly settings: BrokerConfigValues
-  /** Undefined if only the broker itself creates topics through this instance. */
+  /** Undefined if this instance creates topics only on the broker's own behalf. */
   readonly audit?: AuditLog
 }
 
@@ -110,7 +111,7 @@ async function createAll(
   }
 }
 
-/** Clients do not expect a quota error in a Metadata response, but they do retry an unknown topic. */
+/** Clients do not expect a quota error in a Metadata response, but they do retry on an unknown topic error. */
 const codeForClients = (errorCode: number): number =>
   errorCode === ErrorCode.THROTTLING_QUOTA_EXCEEDED ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode
 

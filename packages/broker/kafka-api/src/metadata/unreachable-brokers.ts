@@ -2,8 +2,8 @@ import { type BrokerEpoch, type BrokerId, type Clock, NO_BROKER, type Scheduler 
 import type { MetadataSource } from '../ports.ts'
 
 /**
- * The maximum time that a response waits for the controller's decision. A dead broker is fenced and its partitions have
- * new leaders within about 50 ms, or about 300 ms if the active controller died with it. A client that learns that there is
+ * The maximum time that a response waits for the controller's decision. Fencing a dead broker and electing new leaders
+ * takes about 50 ms, or about 300 ms if the active controller died too. Waiting pays off, because a client that finds
  * no leader may not retry for a second.
  */
 const DECISION_MS_MAX = 600
@@ -30,10 +30,10 @@ interface LostConnection {
 }
 
 /**
- * Tracks brokers that this broker has lost its connection to, until the controller decides whether they are alive. When
- * a leader dies, its clients request metadata in the same millisecond that the brokers notice. If the response still
- * named the dead leader, they would keep using it for a second or more. So responses about an unreachable broker wait
- * for the decision, and report no leader if it does not arrive in time.
+ * Tracks brokers that this broker can no longer reach, until the controller decides whether they are alive. When a
+ * leader dies, its clients request metadata in the same millisecond that the other brokers notice the failure. If the
+ * response still named the dead leader, the clients would keep using it for a second or more. Responses about an
+ * unreachable broker therefore wait for the decision. If no decision arrives in time, they report no leader.
  */
 export class UnreachableBrokers {
   readonly #ports: UnreachableBrokersPorts

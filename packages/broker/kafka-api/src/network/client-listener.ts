@@ -33,7 +33,10 @@ export interface ClientListenerOptions {
   readonly metrics: Metrics
   readonly quota: ListenerQuota
   readonly memory: BrokerMemory
-  /** The node's HTTP endpoint, if any, for a hint to misdirected HTTP clients. An empty host is any interface. */
+  /**
+   * The node's HTTP endpoint, if any, which misdirected HTTP clients are pointed to. An empty host means all
+   * interfaces.
+   */
   readonly admin?: HostPort | undefined
   /** Undefined for a plaintext listener. */
   readonly tls?: ListenerTls | undefined
@@ -48,7 +51,7 @@ export interface ClientListener {
   readonly connectionCount: number
   /** Resolves once connections are being accepted. Rejects with Node's error (such as EADDRINUSE). */
   start(): Promise<void>
-  /** Closes the listener, then each connection once its requests complete, or forcibly after `graceMs`. */
+  /** Closes the listener. Each connection is closed once its requests complete, or forcibly after `graceMs`. */
   stop(options: { readonly graceMs: number }): Promise<void>
 }
 

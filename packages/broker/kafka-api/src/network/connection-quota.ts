@@ -11,7 +11,7 @@ export interface Delay {
   readonly held?: true
 }
 
-/** Either the limit that rejects a new connection, or the delay for an admitted one. */
+/** The decision on a new connection: either the limit that rejects it, or the delay before it is admitted. */
 export type Admission =
   | { readonly refusedBy: keyof ConnectionLimits | 'max.connections of this listener' | 'open files' }
   | Delay
@@ -41,9 +41,9 @@ export class ConnectionQuota {
   #count = 0
 
   /**
-   * `limits` is called for each connection, because the limits are dynamic. `descriptors` is the number of connections
-   * that the process has file descriptors for. `holdMs` counts a connection against its address's rate, and returns how
-   * long to hold it if the rate is exceeded.
+   * `limits` is called for each connection, because the limits are dynamic. `descriptors` is the number of file
+   * descriptors available for connections. `holdMs` counts a connection against the rate limit of its address. If that
+   * limit is exceeded, it returns how long to hold the connection.
    */
   constructor(limits: () => ConnectionLimits, descriptors = Infinity, holdMs: (address: string) => number = () => 0) {
     this.#limits = limits
@@ -56,7 +56,9 @@ export class ConnectionQuota {
     return this.#count >= this.#descriptors
   }
 
-  /** Counts a connection, unless it is refused, until `release`. `isExempt` skips the broker-wide limits. */
+  /**
+   * Admits or refuses a connection. An admitted one counts until `release`. `isExempt` skips the broker-wide limits.
+   */
   admit(address: string, nowMs: number, isExempt = false): Admission {
     const limits = this.#limits()
     if (!isExempt && this.#count >= limits['max.connections']) return { refusedBy: 'max.connections' }

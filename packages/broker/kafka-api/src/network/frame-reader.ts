@@ -7,7 +7,7 @@ export const REQUEST_BYTES_MIN = 8
 /** The length of a request's size field and API key. */
 const HEAD_BYTES = FRAME_SIZE_BYTES + 2
 
-/** With fewer pieces than this an incomplete frame is never merged early. */
+/** An incomplete frame is never merged early if it has fewer pieces than this. */
 const PIECES_MIN = 64
 /** An incomplete frame is merged when its pieces are smaller than this on average. */
 const PIECE_BYTES_MIN = 1024
@@ -17,7 +17,9 @@ const LARGE_BYTES = 4 * 1024 * 1024
 /** A large frame's buffer is allocated once this fraction has arrived, so a claimed size alone uses no memory. */
 const LARGE_PART_MIN = 1 / 16
 
-/** A frame whose size is invalid or exceeds the memory. Framing is lost, so the connection must be closed. */
+/**
+ * A frame whose size is invalid or too large for the available memory. Framing is lost, so the connection must close.
+ */
 export interface FrameRefusal {
   readonly size: number
   /** The four bytes of the size as received. */
@@ -69,7 +71,10 @@ export class FrameReader {
     if (this.pieces.length > PIECES_MIN + this.bytes / PIECE_BYTES_MIN) this.merge()
   }
 
-  /** Returns the next frame without its size field, the reason it is rejected, or undefined if it is incomplete. */
+  /**
+   * Returns the next frame without its size field. Returns a refusal if the frame is rejected, or undefined if it is
+   * incomplete.
+   */
   next(): Buffer | FrameRefusal | undefined {
     if (this.large !== undefined) return this.takeLarge(this.large)
     const size = this.claimedSize(FRAME_SIZE_BYTES)
@@ -88,7 +93,9 @@ export class FrameReader {
     return undefined
   }
 
-  /** Returns the size field of the next frame once its first `headBytes` have arrived, merging them into one piece. */
+  /**
+   * Once the first `headBytes` of the next frame have arrived, merges them into one piece and returns the size field.
+   */
   private claimedSize(headBytes: number): number | undefined {
     if (this.bytes < headBytes) return undefined
     if (this.pieces[0]!.length < headBytes) this.merge()

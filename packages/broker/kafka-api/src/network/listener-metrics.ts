@@ -39,7 +39,10 @@ export interface ListenerLoad {
   readonly requestsQueued: number
   readonly responsesQueued: number
   readonly bufferedBytes: number
-  /** The average delay of new connections due to the listener or broker rate, and due to the per-address rate. */
+  /**
+   * The average delay of new connections. `waitMs` is caused by the listener or broker rate limit; `addressWaitMs` is
+   * caused by the per-address limit.
+   */
   readonly waitMs: number
   readonly addressWaitMs: number
 }

@@ -6,8 +6,8 @@ export class AppendOrder {
   readonly #tails = new WeakMap<ClientConnection, Promise<void>>()
 
   /**
-   * Calls `prepare` once the connection's earlier requests have appended. Returns a promise only if it has to wait, and
-   * the caller must append as soon as that resolves.
+   * Calls `prepare` once the connection's earlier requests have appended their batches. Returns a promise only if there
+   * is something to wait for. The caller must append as soon as that promise resolves.
    */
   next<Ready extends object>(
     connection: ClientConnection,

@@ -19,8 +19,9 @@ export interface ProduceFault {
 const ZSTD_VERSION_MIN = 7
 
 /**
- * Performs the checks that depend on the request: exactly one batch, a codec that the version supports, and a
- * transactional id for transactional batches. The log validates the batch contents, so that happens only once.
+ * Performs the checks that depend on the request. There must be exactly one batch, the request version must support its
+ * codec, and a transactional batch needs a transactional id. The batch contents are left to the log, so that they are
+ * validated only once.
  */
 export function produceFault(
   records: Buffer | null,

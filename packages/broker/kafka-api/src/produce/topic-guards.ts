@@ -34,7 +34,7 @@ export class TopicGuards {
     return this.#superUsers.has(principal) ? { ...guard, isProtected: false } : guard
   }
 
-  /** Returns the error if the request would modify a topic that is protected from this client. */
+  /** Returns an error if the request would modify a protected topic that this client may not change. */
   refusal(topic: TopicImage | undefined, { connection }: RequestContext): ProduceFault | undefined {
     return topic && this.of(topic, connection.principal).isProtected ? protectedFault(topic.name) : undefined
   }

@@ -55,8 +55,8 @@ export class ClientLimits {
   }
 
   /**
-   * Records usage that a client is about to incur, unless it must be throttled first. A client with no recent usage may
-   * exceed the burst size, because it could otherwise never get such an amount.
+   * Records usage that a client is about to incur, unless the client must be throttled first. A client with no recent
+   * usage may exceed the burst size, because a request that large could otherwise never succeed.
    */
   tryUse(client: QuotaClient, amount: number): number {
     const quota = this.#rules.find(client)
@@ -111,7 +111,9 @@ export class ClientLimits {
     return account
   }
 
-  /** Clients can use any number of client ids, so idle accounts are dropped. They are equivalent to new ones. */
+  /**
+   * Clients can use any number of client ids, so idle accounts are dropped. An idle account is the same as a new one.
+   */
   #sweep(nowMs: number): void {
     this.#sweptMs = nowMs
     for (const [sharedBy, { used, waits }] of this.#accounts) {

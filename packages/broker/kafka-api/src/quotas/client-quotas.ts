@@ -42,7 +42,7 @@ const clientOf = ({ connection, clientId }: Requester): QuotaClient => ({
 
 /** The quotas of users and client ids (KIP-13, KIP-55, KIP-124), as this broker enforces them. */
 export class ClientQuotas {
-  /** The records that clients fetch. */
+  /** The quota on the bytes that clients fetch. */
   readonly fetched: ClientLimits
   readonly produced: ClientLimits
   readonly worked: ClientLimits
@@ -78,13 +78,13 @@ export class ClientQuotas {
     return this.fetched.isSet && isClient(requester) ? this.fetched.most(clientOf(requester)) : Infinity
   }
 
-  /** Charges the records for a client, unless it must be throttled first. Returns the throttle time in ms. */
+  /** Charges a client for the records, unless the client must be throttled first. Returns the throttle time in ms. */
   chargeFetch(requester: Requester, outcomes: readonly { readonly records: Buffer }[]): number {
     if (!this.fetched.isSet || !isClient(requester)) return 0
     return this.fetched.tryUse(clientOf(requester), bytesOf(outcomes))
   }
 
-  /** Charges records locked for a client, which gets them regardless of its quota. Returns the throttle time. */
+  /** Charges a client for acquired records, which it receives regardless of its quota. Returns the throttle time. */
   chargeAcquired(requester: Requester, outcomes: readonly { readonly records: Buffer }[]): number {
     return this.fetched.isSet && isClient(requester) ? this.fetched.use(clientOf(requester), bytesOf(outcomes)) : 0
   }
@@ -101,7 +101,10 @@ export class ClientQuotas {
     return Math.max(forBytes, Math.min(this.worked.use(client, percentOf(workMs)), this.#windows.lengthMs))
   }
 
-  /** Charges a new connection. Returns how many milliseconds to hold it before refusing it, or 0 if it is allowed. */
+  /**
+   * Charges for a new connection. Returns 0 if it is allowed, or else how many milliseconds to hold it before closing
+   * it.
+   */
   chargeConnection(address: string): number {
     if (!this.connected.isSet) return 0
     return Math.min(this.connected.tryUse({ user: normalHost(address), clientId: '' }, 1), this.#windows.lengthMs)

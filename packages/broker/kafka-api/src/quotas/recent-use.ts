@@ -23,9 +23,9 @@ interface Sample {
 }
 
 /**
- * Recent quota usage, measured like Kafka's rates. A new sample starts when the previous one is a window old, and a
- * sample is dropped when nothing has been added to it for the span of all windows. The rate is averaged over at least
- * all windows but the current one, so a previously idle client can burst ten seconds' worth.
+ * Recent quota usage, measured like Kafka's rates. A new sample starts when the previous one is one window old. A
+ * sample is dropped once it has been idle for the length of all windows combined. The rate is averaged over at least
+ * `quota.window.num` - 1 windows, so a previously idle client can burst ten seconds' worth.
  */
 export class RecentUse {
   readonly #windows: QuotaWindows
@@ -47,7 +47,7 @@ export class RecentUse {
     }
   }
 
-  /** Returns how long the client must pause for the rate to drop back to `perSecond` if it uses `more` now. */
+  /** Returns how long the client would have to pause after using `more`, to bring its rate back down to `perSecond`. */
   waitMs(perSecond: number, nowMs: number, more = 0): number {
     return Math.max(Math.round(((this.#sum(nowMs) + more) / perSecond) * SECOND_MS - this.#spanMs(nowMs)), 0)
   }

@@ -24,7 +24,10 @@ export function serve<Request, RequestInput, Response, ResponseInput, Ports>(
 export interface ApiRow<Ports> {
   readonly handler: ApiHandler<Ports>
   readonly access: Access<unknown, unknown>
-  /** True if brokers send it too: coordinators to leaders, leaders to coordinators, and a migrated node to both. */
+  /**
+   * True if brokers also send this request: coordinators to leaders, leaders to coordinators, or a migrated node to
+   * both.
+   */
   readonly betweenBrokers?: boolean
 }
 

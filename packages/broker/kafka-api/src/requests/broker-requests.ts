@@ -14,7 +14,7 @@ export type ServeBrokerRequest = (request: BrokerRequest) => Promise<Buffer>
 
 export type BrokerApi = Pick<ServedApi, 'api' | 'handler'>
 
-/** Rejects with a ProtocolError for an unsupported request, and with any error of a handler. */
+/** The returned function rejects with a ProtocolError if a request is unsupported, and passes on handler errors. */
 export function brokerRequestServer(registry: ApiRegistry, brokersOnly: readonly BrokerApi[] = []): ServeBrokerRequest {
   const shared = [...registry].filter(({ betweenBrokers }) => betweenBrokers)
   const apis = new Map([...shared, ...brokersOnly].map((served) => [served.api.key, served]))

@@ -3,12 +3,12 @@ import { ApiKey } from '@gregor/protocol'
 import type { Replicas } from '@gregor/replication'
 import { type ClientConnection, CloseConnection } from './request-context.ts'
 
-/** How long a connection may stay on an isolated broker. It grows over time, like the clients' reconnect backoff. */
+/** How long a connection to an isolated broker stays open. The time grows like the clients' reconnect backoff. */
 const stayMs = { least: 500, most: 30_000 }
 
 /**
- * How long a client that was looking for a leader is prevented from reconnecting. Java clients reconnect after 50 ms
- * but retry a Metadata request only after up to 1.2 s, and would send it to this broker again.
+ * How long to refuse a client that was looking for a leader. Java clients reconnect after 50 ms, but take up to 1.2 s
+ * to retry a Metadata request. If they could reconnect sooner, the retry would come to this broker again.
  */
 const REFUSAL_MS = 1500
 const REFUSED_CLIENTS_MAX = 10_000
@@ -33,15 +33,18 @@ interface Episode {
 interface Stay {
   /** When the connection is due to be closed. */
   readonly dueMs: number
-  /** If such a connection then requests metadata, the client is looking for a leader and is redirected sooner. */
+  /**
+   * True if the connection has produced or fetched. If it then requests metadata, the client is looking for a leader
+   * and is redirected sooner.
+   */
   usedRecords: boolean
 }
 
 /**
  * Makes producers and consumers get their metadata from other brokers while this broker may have lost leadership
- * without knowing it. No error code achieves that, because a client with one open connection simply retries on it. So
- * their connections are closed periodically. Other connections stay open and new ones are accepted, because this broker
- * might also be the only one left.
+ * without knowing it. An error code would not work, because a client with one open connection simply retries on that
+ * connection. Instead, producer and consumer connections are closed periodically. Other connections stay open and new
+ * ones are accepted, because this broker might be the only one left.
  */
 export class ClientRedirects {
   readonly #replicas: Pick<Replicas, 'isolation'>

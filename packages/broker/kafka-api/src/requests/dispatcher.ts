@@ -175,9 +175,9 @@ export class Dispatcher implements RequestServer {
   }
 
   /**
-   * A client that has exceeded a quota gets its response immediately, along with the throttle time. Its connection is
-   * muted for that time, because not every client honors it (KIP-219). The handler may already have determined a
-   * throttle time.
+   * A client that has exceeded a quota gets its response immediately, along with the throttle time. Not every client
+   * honors the throttle time, so the connection is also muted for that long (KIP-219). The handler may already have
+   * determined a throttle time.
    */
   private throttle(
     quotas: ClientQuotas,
@@ -226,7 +226,7 @@ function encode({ served: { api }, header }: Call, message: unknown): ResponseFr
   }
 }
 
-/** Requests that carry records, which are never queued behind other requests. */
+/** The APIs whose requests carry records. These requests are never queued behind others. */
 const RECORD_KEYS: ReadonlySet<number> = new Set([
   ApiKey.Produce,
   ApiKey.Fetch,

@@ -8,7 +8,9 @@ export interface ForwardPorts {
   readonly timeoutMsMax: number
 }
 
-/** How long a client's request may take at the controller; `timeoutMsMax` when the client gives no timeout. */
+/**
+ * Returns how long a client's request may take at the controller. Defaults to `timeoutMsMax` if there is no timeout.
+ */
 export function forwardTimeoutMs(timeoutMs: number | undefined, timeoutMsMax: number): number {
   return timeoutMs === undefined || timeoutMs <= 0 ? timeoutMsMax : Math.min(timeoutMs, timeoutMsMax)
 }
@@ -21,8 +23,8 @@ export function forwardedFrom({
 }
 
 /**
- * Forwards a request to the active controller in the version in which it was received. Rejects with a ProtocolError:
- * the controller's error, or REQUEST_TIMED_OUT if no controller responded.
+ * Forwards a request to the active controller, in the version that the client used. Rejects with a ProtocolError that
+ * carries the controller's error, or REQUEST_TIMED_OUT if no controller responded.
  */
 export async function forwardRequest<Request, RequestInput, Response, ResponseInput>(
   { controller, timeoutMsMax }: ForwardPorts,

@@ -19,7 +19,9 @@ import { createTransactionVerifier } from '../transactions/transaction-verifier.
 import { createTxnMarkerWriter, type OffsetsMarkers } from '../transactions/txn-marker-writer.ts'
 import type { AdvertisedApi } from './api-registry.ts'
 
-/** A coordinator that takes longer than this may be hung. The producer retries and reaches its successor. */
+/**
+ * A coordinator that takes longer than this may be hung. The producer then retries and reaches the next coordinator.
+ */
 const VERIFY_MS_MAX = 3_000
 
 export interface HandlerPortOptions {

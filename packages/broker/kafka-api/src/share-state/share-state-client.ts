@@ -34,10 +34,10 @@ import { brokerConnection } from '../requests/request-context.ts'
 import { perRequest, type Query, type StateApi, stateRequest } from './state-requests.ts'
 import { stateTopicProblem } from './state-topic.ts'
 
-/** A call is no longer retried after this time. */
+/** How long a call is retried before it fails. */
 const GIVE_UP_MS = 10_000
 const ATTEMPT_MS = 5_000
-/** The retry interval for conditions that no metadata change signals, such as a coordinator finishing loading. */
+/** The retry interval for waits that do not end with a metadata change, such as while a coordinator is loading. */
 const RETRY_MS = 50
 
 const topic = internalTopics.shareGroupState

@@ -9,7 +9,7 @@ import { WriteShareGroupStateApi } from '@gregor/protocol/messages/write-share-g
 import type { BrokerApi } from '../requests/broker-requests.ts'
 import { MESSAGE_BATCHES_MAX, type StateRequest, type StateResponse } from './state-requests.ts'
 
-/** API keys 83 to 87, which only brokers send. They are neither advertised to clients nor served for them. */
+/** API keys 83 to 87, which only brokers send. Clients can neither see nor call these APIs. */
 export function shareStateApis(coordinator: ShareStates): readonly BrokerApi[] {
   return [
     serve(InitializeShareGroupStateApi, (request) =>
@@ -50,7 +50,7 @@ async function callEach<Fields, Answer>(
   return { results: await Promise.all(results) }
 }
 
-/** Admits states into a response until it is full. The sender requests the remaining states again. */
+/** Adds states to a response until it is full. The sender must request the remaining states again. */
 function whileSpaceLeft(): (state: SavedState) => SavedState {
   let space = MESSAGE_BATCHES_MAX
   return (state) => {

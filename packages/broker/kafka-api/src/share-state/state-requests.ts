@@ -2,7 +2,10 @@ import { groupBy } from '@gregor/base'
 import type { SharePartitionKey, StateChange, StateOutcome } from '@gregor/coordinator'
 import type { Api } from '@gregor/protocol'
 
-/** A message takes no more states after this many batches (10 MB), because inter-broker messages are size-limited. */
+/**
+ * No more states are added to a message once it has this many batches (10 MB), because inter-broker messages have a
+ * size limit.
+ */
 export const MESSAGE_BATCHES_MAX = 500_000
 
 /** The shape shared by API keys 83 to 87: one group, with fields for each partition. */
@@ -47,7 +50,9 @@ export function* perRequest<Asked extends Query>(queries: readonly Asked[]): Gen
   }
 }
 
-/** Builds the request for queries about one group, and returns the queries in the order of the response. */
+/**
+ * Builds the request for queries about one group. Also returns the queries, in the order that the response will use.
+ */
 export function stateRequest<Asked extends Query>(
   queries: readonly Asked[]
 ): { readonly request: StateRequest<object>; readonly order: readonly Asked[] } {

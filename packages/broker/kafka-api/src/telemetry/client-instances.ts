@@ -27,9 +27,9 @@ const MISSED_PUSHES_MAX = 3
 const EXPIRY_MS_MIN = 60_000
 
 /**
- * Tracks the clients that use KIP-714 and when each may send its next request. A client must wait for its interval,
- * except for its first push after getting its subscription and for a request after a rejected push. The least recently
- * seen clients are evicted.
+ * Tracks the clients that use KIP-714, and when each may send its next request. A client must wait one interval between
+ * requests. There are two exceptions: the first push after getting a subscription, and the first request after a
+ * rejected push. The least recently seen clients are evicted.
  */
 export class ClientInstances {
   readonly #instances = new Map<string, Instance>()

@@ -8,7 +8,7 @@ export interface ClientSoftware {
 
 const unknown: ClientSoftware = { name: 'unknown', version: 'unknown' }
 
-/** The software of each connection's client; forgotten with the connection. */
+/** The client software of each connection. An entry lives as long as its connection. */
 export class ClientSoftwareNames {
   readonly #byConnection = new WeakMap<ClientConnection, ClientSoftware>()
 

@@ -4,7 +4,7 @@ import { crc32c } from '@gregor/protocol'
 export type ClientAttributes = Parameters<ClientMetricsSubscription['matches']>[0]
 
 export interface RequestedMetrics {
-  /** Changes with the requested metrics and the interval; differs between clients. */
+  /** Changes when the requested metrics or the interval change. Each client has a different id. */
   readonly subscriptionId: number
   /** Metric name prefixes. A lone `*` means all metrics. */
   readonly metrics: readonly string[]
@@ -14,7 +14,9 @@ export interface RequestedMetrics {
 /** How often clients without a subscription check for one. */
 const DEFAULT_INTERVAL_MS = 300_000
 
-/** Merges the subscriptions that match a client into the union of their metrics, at the shortest interval. */
+/**
+ * Merges the subscriptions that match a client. The result has the union of their metrics and the shortest interval.
+ */
 export function requestedMetrics(
   subscriptions: readonly ClientMetricsSubscription[],
   client: ClientAttributes

@@ -23,7 +23,7 @@ const ADD_PARTITIONS_VERSION = 5
 /** The maximum number of transactions per request. */
 const BATCH_MAX = 200
 
-/** The in-flight limit per coordinator. At 1, a slow transaction log partition would delay all transactions. */
+/** The in-flight limit per coordinator. With a limit of 1, one slow log partition would delay all transactions. */
 const IN_FLIGHT_MAX = 4
 
 export interface TransactionVerifierPorts {
@@ -60,8 +60,8 @@ interface Query {
 }
 
 /**
- * Batches the queries for one coordinator. Queries from the same event-loop iteration share a request, as do those that
- * arrive while the in-flight limit is reached. A thousand concurrent producers need only a few requests.
+ * Batches the queries for one coordinator. Queries from the same event-loop iteration share a request. So do queries
+ * that pile up while too many requests are in flight. A thousand concurrent producers need only a few requests.
  */
 class VerificationQueue {
   readonly #ports: TransactionVerifierPorts

@@ -101,7 +101,7 @@ function withVerdicts(
   return { entries: guarded.filter((_, index) => !refused.has(index)), refused }
 }
 
-/** Rejects further entries, which are identified by their original index. */
+/** Marks additional entries as rejected. `more` identifies them by their original index. */
 export function alsoRefusing(verified: VerifiedEntries, more: VerifiedEntries['refused']): VerifiedEntries {
   if (more.size === 0) return verified
   const { entries, refused } = verified

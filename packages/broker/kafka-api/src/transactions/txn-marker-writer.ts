@@ -30,7 +30,7 @@ export interface PartitionMarker {
 
 /**
  * Writes markers to `__consumer_offsets` through the group coordinator, whose state is derived from that topic. A
- * marker, in order with the other records, decides what happens to the offsets committed in the transaction.
+ * marker decides what happens to the transaction's offsets, so it must stay in order with the other records.
  */
 export interface OffsetsMarkers {
   /** Resolves with an error code, 0 when the marker is committed. Never rejects. */
@@ -44,7 +44,7 @@ export interface TxnMarkerPorts {
   readonly replicas: Pick<Replicas, 'append'>
   /** The longest time that a marker waits for the replicas. */
   readonly timeoutMsMax: number
-  /** By default, those partitions get their markers like any other partition. */
+  /** If undefined, partitions of `__consumer_offsets` get their markers like any other partition. */
   readonly offsetsMarkers?: OffsetsMarkers
 }
 
@@ -55,10 +55,10 @@ const MARKERS_PER_TURN = 32
 export type WriteTxnMarkers = (request: WriteTxnMarkersRequest) => Promise<WriteTxnMarkersResponse>
 
 /**
- * Appends transaction end markers to partitions that this broker leads, and responds once all in-sync replicas have
- * them. Each partition has its own error code. The coordinator retries temporary errors (not the leader, too few
- * replicas, a timeout), which is safe because a duplicate marker is harmless. It gives up if another coordinator or a
- * later producer epoch has taken over.
+ * Appends transaction end markers to partitions that this broker leads, and responds once all in-sync replicas have the
+ * markers. Each partition has its own error code. The coordinator retries temporary errors (not the leader, too few
+ * replicas, a timeout), which is safe because a duplicate marker is harmless. The coordinator gives up if another
+ * coordinator or a later producer epoch has taken over.
  */
 export function createTxnMarkerWriter(ports: TxnMarkerPorts): WriteTxnMarkers {
   return async ({ markers }) => {
@@ -90,7 +90,7 @@ interface PlacedTopic {
   readonly partitions: readonly { readonly partitionIndex: number; readonly slot: number }[]
 }
 
-/** The appends for some markers of a request; each partition of each marker has a slot for its error code. */
+/** The appends for a subset of a request's markers. Each partition of each marker has a slot for its error code. */
 class MarkerPlan {
   readonly #ports: TxnMarkerPorts
   readonly #codes: number[] = []

@@ -1,4 +1,4 @@
-// Tests what responses omit for clients that are not authorized to see it.
+// Tests that responses omit information that the client is not authorized to see.
 import { describe, expect, test } from '@jest/globals'
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
@@ -92,7 +92,7 @@ describe('topics that the client may not describe', () => {
   })
 })
 
-test('lists only the groups that the client may describe, or all groups with Describe on the cluster', async () => {
+test('a client sees only the groups that it may describe, or all groups if it has Describe on the cluster', async () => {
   const harness = await withOrders(topic.read)
   allow(harness, group.read, topic.read)
   for (const groupId of ['mine', 'theirs']) {
@@ -121,7 +121,7 @@ test('lists only the groups that the client may describe, or all groups with Des
   expect((await list()).toSorted()).toEqual(['mine', 'theirs'])
 })
 
-test('a subscription pattern matches only authorized topics, and a client cannot see members whose topics it may not describe', async () => {
+test('a subscription pattern matches only authorized topics, and members that use unauthorized topics are hidden', async () => {
   const harness = await withOrders(topic.read)
   allow(harness, group.read)
   const member = { groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 1000, topicPartitions: [] }
@@ -208,7 +208,7 @@ test('returns authorized operations for topics that do not exist', async () => {
   expect((await harness.call(DescribeTopicPartitionsApi, 0, requested)).topics).toMatchObject(expected)
 })
 
-test('returns only the authorized operations that the client may perform (KIP-430)', async () => {
+test('authorized operations include only those that the client may perform (KIP-430)', async () => {
   const harness = await withOrders(topic.read, topic.alterConfigs)
   const ask = (version: number) =>
     harness.call(MetadataApi, version, {

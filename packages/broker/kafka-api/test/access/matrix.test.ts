@@ -89,7 +89,7 @@ describe.each(served.map((api) => ({ api, name: api.name })))('$name', ({ api, n
         expect(refusalsIn(allowed.answer)).toEqual([])
         for (const missing of permissions) {
           const others = permissions.filter((permission) => permission !== missing)
-          // If several permissions are alternatives, the error is that of the last one.
+          // If any one of several permissions would do, the error refers to the last of them.
           const alternatives = one.needs.flatMap((need) => ('name' in need || !need.includes(missing) ? [] : need))
           const expected = [(alternatives.at(-1) ?? missing).errorCode]
           const lacking = await ask(api, { version, one, prepare: (harness) => allow(harness, ...others) })

@@ -1,4 +1,5 @@
-// The permissions that each API needs under Kafka's rules, written independently of the table that the broker enforces.
+// The permissions that each API needs under Kafka's rules. This list is independent of the table that the broker
+// enforces.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import {
   cluster,
@@ -198,7 +199,7 @@ export function* waysOf({ needs }: Case): Generator<readonly Permission[]> {
   }
 }
 
-/** Returns each case of an API in its oldest and newest version, within the given range if there is one. */
+/** Returns each case of an API for its oldest and newest version. A version range, if given, limits both. */
 export function casesOf(
   api: Pick<Api<unknown, unknown, unknown, unknown>, 'key' | 'name' | 'versions'>,
   versions = api.versions

@@ -46,7 +46,7 @@ test('warns once about a stored ACL whose host matches no client', async () => {
   expect(harness.logger.lines.filter((line) => line.includes('"app.example.com" matches no client'))).toHaveLength(1)
 })
 
-test('authorizer.class.name: everything is allowed without an authorizer, and only what ACLs allow with one', async () => {
+test('authorizer.class.name: without an authorizer everything is allowed, and with one the ACLs are enforced', async () => {
   const open = setUp({ 'authorizer.class.name': '' })
   expect(await codesOf(open, ['orders'])).toEqual([['orders', 0]])
   const closed = setUp()
@@ -92,7 +92,7 @@ describe('a denial', () => {
     expect(harness.replicas.appends).toEqual([])
   })
 
-  test('is logged once, with the command to allow the operation or the ACL that denies it', async () => {
+  test('is logged once, along with the ACL that caused it or the command that would allow the operation', async () => {
     const harness = setUp()
     await codesOf(harness, ['orders'])
     await codesOf(harness, ['orders'])
@@ -104,7 +104,7 @@ describe('a denial', () => {
     expect(harness.logger.lines[1]).toContain('An ACL denies this operation to User:ANONYMOUS for *')
   })
 
-  test('is the same whether or not the topic exists, and does not contact the controller', async () => {
+  test('looks the same whether or not the topic exists, and does not involve the controller', async () => {
     const harness = setUp({ 'auto.create.topics.enable': 'true' })
     const named = async (name: string): Promise<string> => {
       const partitions = [{ partitionIndex: 0, timestamp: -1 }]

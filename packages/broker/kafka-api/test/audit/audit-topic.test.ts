@@ -55,7 +55,7 @@ test('creates the topic if it does not exist', async () => {
   expect(written()).toEqual([{ partition: 0, lines: ['first'] }])
 })
 
-test('queues lines while the topic cannot be written, and logs that once', async () => {
+test('queues lines while the topic is not writable, and logs the problem once', async () => {
   const { harness, logger, pass, written } = start(['audit'])
   const { id } = harness.cluster.image.topicByName('audit')!
   harness.replicas.refusals.set(`${id}-1`, { errorCode: ErrorCode.NOT_ENOUGH_REPLICAS })

@@ -38,7 +38,7 @@ function start(config: Readonly<Record<string, string>> = {}) {
 
 test('every API that lets clients change the cluster is audited', () => {
   const changing = new Set(['Create', 'Delete', 'Alter', 'AlterConfigs', 'CreateTokens'])
-  // Metadata creates topics that clients use, and markers end transactions.
+  // Exceptions: Metadata can auto-create topics, and WriteTxnMarkers ends transactions.
   const others: readonly number[] = [ApiKey.Metadata, ApiKey.WriteTxnMarkers]
   const missing = advertisedApis.filter(({ apiKey }) => {
     const permissions = neededAccess.get(apiKey)!.flatMap((need) => need.permissions)
@@ -102,7 +102,7 @@ describe('a cluster change', () => {
     ])
   })
 
-  test('is logged with config names but not values, and with the principal of an ACL', async () => {
+  test('is logged with config names but not their values, and with the principal if it concerns an ACL', async () => {
     const { harness, lines } = start({ 'authorizer.class.name': authorizer, 'super.users': 'User:ANONYMOUS' })
     const responded = { errorCode: 0, errorMessage: null, resourceType: 2, resourceName: 'orders' }
     harness.controller.answers.set(ApiKey.IncrementalAlterConfigs, { throttleTimeMs: 0, responses: [responded] })
@@ -125,7 +125,7 @@ describe('a cluster change', () => {
   })
 })
 
-test('a client that is denied in a loop produces one line per second, and other clients are still logged', async () => {
+test('a client that is denied repeatedly produces one line per second, and other clients are still logged', async () => {
   const { harness, lines, createTopics } = start({ 'authorizer.class.name': authorizer })
   const refused = { logger: 'gregor.audit', ...client, operation: 'Create', outcome: 'refused' }
   for (let count = 0; count < 10; count++) await createTopics(['orders'])
@@ -134,7 +134,7 @@ test('a client that is denied in a loop produces one line per second, and other 
     { ...refused, resource: 'topic orders' },
     { ...refused, resource: 'topic flights' }
   ])
-  // Thousands of resources share one line per second, and a second later other lines get through again.
+  // Thousands of resources produce only one line per second. A second later, other lines are logged again.
   await createTopics(Array.from({ length: 2000 }, (_, index) => `made-up-${index}`))
   expect(lines).toHaveLength(101)
   harness.time.advance(1000)

@@ -63,7 +63,7 @@ async function start(config: Readonly<Record<string, string>> = { 'delegation.to
 const owners = { owners: null }
 
 describe('a delegation token', () => {
-  test('logs in as its owner until it expires', async () => {
+  test('lets a client log in as the owner until the token expires', async () => {
     const { harness, connect } = await start()
     harness.cluster.replay([tokenRecord(token())])
     const { errorCode, sessionLifetimeMs } = await scramLogin(await connect(), byToken)

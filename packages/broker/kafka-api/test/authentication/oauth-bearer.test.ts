@@ -228,7 +228,7 @@ describe("the identity provider's keys", () => {
     expect((await logIn(await stranger.token({}, { kid: undefined }))).errorMessage).toContain('signature')
   })
 
-  test('are not needed for startup: the broker starts and logs that the provider is down', async () => {
+  test('are not needed at startup, so the broker starts and logs that the provider is down', async () => {
     const gone = await TokenProvider.start()
     const { url } = gone
     await gone.stop()

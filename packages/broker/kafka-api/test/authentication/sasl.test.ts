@@ -92,7 +92,7 @@ describe('a client', () => {
     expect(Buffer.concat(client.received)).toEqual(Buffer.alloc(4))
   })
 
-  test('can log in with a second mechanism after the first is rejected, but not with a third', async () => {
+  test('can try a second mechanism after the first is rejected, but cannot try a third', async () => {
     const { connect } = await start({ mechanisms: [mechanism('PLAIN')] })
     const client = await connect()
     const refused = { errorCode: ErrorCode.UNSUPPORTED_SASL_MECHANISM, mechanisms: ['PLAIN'] }
@@ -166,7 +166,7 @@ describe('failed logins', () => {
     await client.untilClosed()
   })
 
-  test('a Metadata request before login gets ILLEGAL_SASL_STATE without partitions, and the connection is closed', async () => {
+  test('a Metadata request before login gets ILLEGAL_SASL_STATE and no partitions, and the connection is closed', async () => {
     const { harness, connect } = await start()
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const client = await connect()

@@ -20,7 +20,7 @@ async function withFlights(): Promise<{ readonly harness: Harness; readonly topi
 
 type Topic = Parameters<typeof OffsetCommitApi.encodeRequest>[1]['topics'][number]
 
-/** Commits offsets, and advances the clock past the wait for new topic metadata. */
+/** Commits offsets, and advances the clock until the broker stops waiting for new topic metadata. */
 async function commit(harness: Harness, version: number, topics: readonly Topic[]): Promise<Record<string, string[]>> {
   const answer = harness.call(OffsetCommitApi, version, { groupId: 'g', memberId: '', topics })
   await new Promise(setImmediate)

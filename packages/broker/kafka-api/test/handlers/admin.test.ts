@@ -28,7 +28,7 @@ async function isSettled(promise: Promise<unknown>): Promise<boolean> {
 }
 
 describe('CreateTopics', () => {
-  test('is forwarded in its original version, on behalf of the client', async () => {
+  test("is forwarded on behalf of the client, in the client's request version", async () => {
     const harness = new Harness()
     const { topics } = await harness.call(CreateTopicsApi, 7, creating('flights'))
     expect(topics[0]).toMatchObject({ name: 'flights', errorCode: 0, numPartitions: 2 })
@@ -57,7 +57,7 @@ describe('CreateTopics', () => {
     expect(harness.time.timerCount).toBe(0)
   })
 
-  test('completes at its timeout even without leaders', async () => {
+  test('completes when its timeout expires, even if the partitions have no leaders', async () => {
     const harness = new Harness()
     harness.controller.elects = false
     const created = harness.call(CreateTopicsApi, 7, creating('flights'))
@@ -178,7 +178,7 @@ describe('config changes', () => {
     expect(harness.controller.forwarded.map(({ timeoutMs }) => timeoutMs)).toEqual([30_000, 30_000])
   })
 
-  test("cordoned.log.dirs: the value must list the broker's log dirs, or * for all", async () => {
+  test("cordoned.log.dirs: the value must be * or list only the broker's own log dirs", async () => {
     const harness = new Harness()
     const ok = { errorCode: 0, errorMessage: null, resourceType: 2, resourceName: 'flights' }
     const response = { throttleTimeMs: 0, responses: [ok] }
@@ -205,7 +205,7 @@ describe('config changes', () => {
       expect((await ask(value, operation, name)).map(({ errorCode }) => errorCode)).toEqual([0, 0])
   })
 
-  test('request.timeout.ms: a forwarded request times out after this long', async () => {
+  test('request.timeout.ms: a forwarded request times out after the configured time', async () => {
     const harness = new Harness({ config: { 'request.timeout.ms': '777' } })
     harness.controller.answers.set(ApiKey.AlterConfigs, { throttleTimeMs: 0, responses: [] })
     await harness.call(AlterConfigsApi, 2, { resources, validateOnly: false })
@@ -235,7 +235,7 @@ describe('a request that the previous controller may have applied', () => {
     [true, [0, unknown]],
     [false, [unknown, unknown]]
   ])(
-    'DeleteTopics succeeds for a topic that is already gone only after a controller change (changed: %s)',
+    'DeleteTopics treats an already deleted topic as a success only if the controller changed (changed: %s)',
     async (moves, codes) => {
       const harness = new Harness()
       harness.cluster.removeTopic(harness.cluster.addTopic({ name: 'never-seen', leaders: [1] }))
@@ -255,7 +255,7 @@ describe('a request that the previous controller may have applied', () => {
     [true, 0],
     [false, INVALID_PARTITIONS]
   ])(
-    'CreatePartitions succeeds for partitions that already exist only after a controller change (changed: %s)',
+    'CreatePartitions treats existing partitions as a success only if the controller changed (changed: %s)',
     async (moves, code) => {
       const harness = new Harness()
       const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
@@ -274,7 +274,7 @@ describe('a request that the previous controller may have applied', () => {
     [true, 0],
     [false, BROKER_ID_NOT_REGISTERED]
   ])(
-    'UnregisterBroker succeeds for a broker that is already gone only after a controller change (changed: %s)',
+    'UnregisterBroker treats an already removed broker as a success only if the controller changed (changed: %s)',
     async (moves, code) => {
       const harness = new Harness()
       harness.controller.moves = moves

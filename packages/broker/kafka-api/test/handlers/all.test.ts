@@ -6,7 +6,9 @@ import { advertisedApis } from '../../src/handlers/all.ts'
 const directory = new URL('../../src/handlers/', import.meta.url)
 const numbered = readdirSync(directory).filter((name) => /^\d/.test(name))
 
-/** Returns the API key from a handler's file name and the first line of its comment, such as '12 Heartbeat: v0-4'. */
+/**
+ * Returns the API key in a handler's file name, followed by the first line of its comment, as in '12 Heartbeat: v0-4'.
+ */
 function titleOf(file: string): string {
   const [, title] = /^ \* (\w+: v\d+(?:-\d+)?)/m.exec(readFileSync(new URL(file, directory), 'utf8')) ?? []
   return `${Number.parseInt(file, 10)} ${title}`

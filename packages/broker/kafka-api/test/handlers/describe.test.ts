@@ -51,7 +51,7 @@ describe('DescribeConfigs', () => {
     return (await harness.call(DescribeConfigsApi, 4, request)).results[0]!
   }
 
-  test('describes another broker only if it is down, and only its dynamic configs', async () => {
+  test('describes another broker only if that broker is down, and returns only its dynamic configs', async () => {
     const harness = new Harness({ brokers: [{ id: 1 }, { id: 2 }, { id: 3, fenced: true }] })
     harness.cluster.setConfig(ConfigResourceType.broker, '3', 'gregor.drain', 'true')
     const down = await ask(harness, { type: 4, name: '3' })
@@ -89,7 +89,7 @@ describe('DescribeConfigs', () => {
     ])
   })
 
-  test('derives a value from the hours or minutes key without reporting that key as the source, as in Kafka', async () => {
+  test('derives a value from the hours or minutes config but, like Kafka, does not report that config as the source', async () => {
     const harness = new Harness({ config: { 'log.retention.hours': '2' } })
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const resource = { type: 2, name: 'flights', keys: ['retention.ms'] }
@@ -110,7 +110,7 @@ describe('DescribeConfigs', () => {
     ])
   })
 
-  test("describes a group's configs, falling back to the broker's", async () => {
+  test("describes a group's configs, falling back to the broker's values", async () => {
     const harness = new Harness({ config: { 'group.consumer.heartbeat.interval.ms': '6000' } })
     harness.cluster.setConfig(ConfigResourceType.group, 'g', 'consumer.session.timeout.ms', '50000')
     const keys = ['consumer.session.timeout.ms', 'consumer.heartbeat.interval.ms']
@@ -179,7 +179,7 @@ describe('ListConfigResources', () => {
     return errorCode || configResources.map((resource) => `${resource.resourceType} ${resource.resourceName}`)
   }
 
-  test('lists resources that have configs, for all types or the requested ones', async () => {
+  test('lists the resources that have configs, optionally filtered by type', async () => {
     expect(await list(1)).toEqual(['2 flights', '4 1', '8 1', '16 m', '32 g'])
     expect(await list(1, 16, 2)).toEqual(['2 flights', '16 m'])
     expect(await list(0)).toEqual(['16 m'])

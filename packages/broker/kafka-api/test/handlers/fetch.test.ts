@@ -105,7 +105,7 @@ describe('reads from followers (KIP-392)', () => {
     { id: 3, rack: 'b', fenced: true },
     { id: 4, rack: 'b', listeners: ['OTHER'] }
   ]
-  /** Returns the brokers that are considered near a consumer, or undefined if it reads from leaders. */
+  /** Returns the brokers that count as close to a consumer, or undefined if the consumer reads only from leaders. */
   async function nearTo(rackId: string, config = {}, version = 18): Promise<number[] | undefined> {
     const harness = new Harness({ config, brokers })
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
@@ -141,7 +141,7 @@ describe('reads from followers (KIP-392)', () => {
 })
 
 describe('errors', () => {
-  test('an unknown topic completes the fetch immediately, along with data from other topics', async () => {
+  test('a fetch with an unknown topic completes immediately, and still returns data from the other topics', async () => {
     const { harness, topicId } = await setUp()
     const topics = [...request(topicId, { fetchOffset: 3 }).topics, ...request('zzzzzzzzzzzzzzzzzzzzzw').topics]
     const { responses } = await harness.call(FetchApi, 18, request(topicId, { topics }))
@@ -149,7 +149,7 @@ describe('errors', () => {
     expect(harness.replicas.fetches[0]!.maxWaitMs).toBe(0)
   })
 
-  test('a leader change returns a leader hint, with the endpoint from v16 on', async () => {
+  test('after a leader change, the response has a leader hint, which includes the endpoint from v16 on', async () => {
     const { harness, topicId } = await setUp()
     const leaderHint = { leaderId: BrokerId(2), leaderEpoch: LeaderEpoch(9) }
     harness.replicas.refusals.set(`${topicId}-0`, { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderHint })
@@ -194,7 +194,7 @@ describe('incremental sessions', () => {
     const second = harness.call(FetchApi, 18, next)
     harness.replicas.expireFetches()
     expect(await second).toMatchObject({ errorCode: 0, sessionId: first.sessionId, responses: [] })
-    // Partition 0 had data, so partition 1 is read before it now.
+    // Partition 0 returned data, so partition 1 is now read first.
     const entries = harness.replicas.fetches[1]!.entries.map(({ partition, fetchOffset }) => [partition, fetchOffset])
     expect(entries).toEqual([
       [1, 0],

@@ -92,7 +92,7 @@ describe('DescribeLogDirs', () => {
 })
 
 describe('AlterReplicaLogDirs', () => {
-  test('moves each replica once, to the last log dir that lists it', async () => {
+  test('moves a replica only to the last log dir if the request lists it several times', async () => {
     const harness = new Harness()
     harness.cluster.addTopic({ name: 'orders', leaders: [1, 1, 1] })
     harness.moveAnswers.set('orders-1', ErrorCode.REPLICA_NOT_AVAILABLE)

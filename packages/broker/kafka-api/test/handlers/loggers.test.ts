@@ -58,7 +58,7 @@ test.each([
   expect(await alter(brokerWithLoggers(), name, op, value)).toBe(code)
 })
 
-test('logger changes are applied locally and the rest is forwarded, with results in request order', async () => {
+test('logger changes are applied locally, other changes are forwarded, and the results are in request order', async () => {
   const harness = brokerWithLoggers()
   const warning = 'flush.ms: without effect'
   const topic = { errorCode: 0, errorMessage: warning, resourceType: 2, resourceName: 't' }

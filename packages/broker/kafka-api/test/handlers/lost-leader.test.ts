@@ -29,8 +29,8 @@ const leader = ({ topics }: MetadataResponse): [number, number] => {
   return [errorCode, leaderId]
 }
 
-describe('a leader that this broker has lost its connection to', () => {
-  test('is not reported, and the response waits for the controller to elect another', async () => {
+describe('a leader that this broker can no longer reach', () => {
+  test('is not reported, and the response waits for the controller to elect a new leader', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(BrokerId(2), never)
     const requested = Promise.all([ask(harness, 't'), askGroup(harness)])
@@ -83,7 +83,7 @@ describe('a leader that this broker has lost its connection to', () => {
     expect(leader(await ask(harness, 'u'))).toEqual([0, 3])
   })
 
-  test('is considered reachable after two seconds without a decision, and can be lost again', async () => {
+  test('counts as reachable after two seconds without a decision, and can become unreachable again', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(BrokerId(2), never)
     harness.time.advance(2_000)

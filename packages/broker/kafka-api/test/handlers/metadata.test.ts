@@ -8,8 +8,8 @@ import { Harness } from '../support/harness.ts'
 const ZERO = 'AAAAAAAAAAAAAAAAAAAAAA'
 const named = (...names: string[]): MetadataRequestInput => ({ topics: names.map((name) => ({ name, topicId: ZERO })) })
 
-describe('the cluster', () => {
-  test('is described with the endpoints of the listener that the client connected to', async () => {
+describe('the cluster metadata', () => {
+  test('lists the endpoints of the listener that the client connected to', async () => {
     const brokers = [
       { id: 1, rack: 'a', listeners: ['PLAINTEXT', 'EXTERNAL'] },
       { id: 2, listeners: ['PLAINTEXT'] },
@@ -25,7 +25,7 @@ describe('the cluster', () => {
     expect(outside.brokers.map(({ nodeId }) => nodeId)).toEqual([1])
   })
 
-  test('is described with another broker as controller if this broker is not listed', async () => {
+  test('names another broker as the controller if this broker is not listed', async () => {
     const response = await new Harness({ brokers: [{ id: 1, fenced: true }, { id: 2 }] }).call(MetadataApi, 13, {
       topics: []
     })
@@ -152,7 +152,7 @@ describe('a topic that does not exist', () => {
   })
 
   test.each(['', '.', '..', '../x', 'a/b', 'nul\0', 'x'.repeat(250), 'ümlaut'])(
-    'is not created with the invalid name %j',
+    'is not created if its name is invalid: %j',
     async (name) => {
       const harness = new Harness()
       const { topics } = await harness.call(MetadataApi, 13, named(name))

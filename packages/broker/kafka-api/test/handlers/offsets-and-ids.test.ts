@@ -73,7 +73,7 @@ test('OffsetForLeaderEpoch returns the result from the log', async () => {
 describe('InitProducerId', () => {
   const idempotent = { transactionalId: null, transactionTimeoutMs: 0 }
 
-  test('never returns the same id twice, regardless of the order of blocks', async () => {
+  test('never returns the same id twice when concurrent requests span several id blocks', async () => {
     const harness = new Harness()
     const requested = Array.from({ length: 5 }, () => harness.call(InitProducerIdApi, 5, idempotent))
     const responses = await Promise.all(requested)

@@ -124,7 +124,7 @@ describe('per-partition errors', () => {
 })
 
 describe('a leader change', () => {
-  test('returns a leader hint with the endpoint from v10 on', async () => {
+  test('returns a leader hint, including the endpoint, from v10 on', async () => {
     const { harness, topicId } = setUp()
     const leaderHint = { leaderId: BrokerId(3), leaderEpoch: LeaderEpoch(6) }
     harness.replicas.refusals.set(`${topicId}-0`, { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderHint })

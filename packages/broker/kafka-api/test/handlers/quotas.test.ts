@@ -58,7 +58,7 @@ describe('DescribeClientQuotas', () => {
     ['an unknown match type', [{ ...any('user'), matchType: 9 }], 'INVALID_REQUEST', 'Unknown match type 9'],
     ['an exact match without a name', [{ ...any('user'), matchType: 0 }], 'INVALID_REQUEST', 'MATCH_TYPE_EXACT'],
     [
-      'a match of any name that specifies a name',
+      'an any-name match that specifies a name',
       [{ ...exact('user', 'a'), matchType: 2 }],
       'INVALID_REQUEST',
       'MATCH_TYPE_SPECIFIED'
@@ -117,7 +117,7 @@ describe('a producer over its quota', () => {
     expect(harness.pauses).toEqual([bytesOf(request) * 1000 - 10_000])
   })
 
-  test('quota.window.num, quota.window.size.seconds: a producer may burst the allowance of all windows but one', async () => {
+  test('quota.window.num, quota.window.size.seconds: a producer may burst up to the combined quota of all windows but one', async () => {
     const config = { 'quota.window.num': '3', 'quota.window.size.seconds': '2' }
     const { harness, topicId } = brokerWith({ user: null }, 'producer_byte_rate', 100, config)
     const request = produceTo(topicId)
@@ -180,14 +180,14 @@ describe('a consumer over its quota', () => {
     expect(await fetch()).toMatchObject({ throttleTimeMs: 0, bytes: batch.length })
   })
 
-  test('is never throttled for longer than the throttle time field can hold', async () => {
+  test('never gets a throttle time that overflows the response field', async () => {
     const { fetch } = await consumer(1, batchOf(['a'.repeat(3_000_000)]))
     await fetch()
     expect((await fetch()).throttleTimeMs).toBe(2 ** 31 - 1)
   })
 })
 
-test('a client whose requests take too much time is throttled for at most a second', async () => {
+test('a client that exceeds its request time quota is throttled for at most a second', async () => {
   const { harness } = brokerWith({ user: null }, 'request_percentage', 1)
   const { groups } = harness
   const heartbeat = groups.heartbeat.bind(groups)

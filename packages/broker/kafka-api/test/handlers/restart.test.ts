@@ -11,8 +11,9 @@ const ZERO = 'AAAAAAAAAAAAAAAAAAAAAA'
 const later = (): Promise<void> => new Promise(setImmediate)
 
 /**
- * Broker 1 after a restart. Before it, brokers 1 and 2 were alive and broker 3 was down. The new active controller has
- * fenced them, and broker 1 has registered. Topic `of-2` has its replica on broker 2, and `of-3` on broker 3.
+ * Creates broker 1 just after a restart. Before the restart, brokers 1 and 2 were alive and broker 3 was down. The new
+ * active controller has fenced them, and broker 1 has registered again. Topic `of-2` has its replica on broker 2, and
+ * `of-3` on broker 3.
  */
 function restarted(): Harness {
   const harness = new Harness({ brokers: [{ id: 1 }, { id: 2 }, { id: 3, fenced: true }] })
@@ -43,7 +44,7 @@ function broker2Serves(harness: Harness): void {
   harness.cluster.replay(led.map((partition) => ({ ...partition, type: 'partition', leader: BrokerId(2) })))
 }
 
-/** For each API, a function that returns the leader it reports. */
+/** For each API, a function that returns the leader reported by that API. */
 const queries = {
   Metadata: async (harness: Harness, name: string) => {
     const { topics } = await harness.call(MetadataApi, 13, { topics: [{ name, topicId: ZERO }] })
@@ -83,7 +84,7 @@ describe.each(Object.entries(queries))('while brokers are starting, %s', (_api, 
     expect(harness.time.timerCount).toBe(0)
   })
 
-  test('also waits for a leader that turns out to be down while waiting for this broker', async () => {
+  test('also waits for a leader that is found to be down while this broker is still starting', async () => {
     const harness = new Harness({ brokers: [{ id: 1 }, { id: 2 }] })
     for (const name of ['of-2', '__consumer_offsets']) harness.cluster.addTopic({ name, leaders: [2], replicas: [2] })
     harness.cluster.fence(1, -1)
@@ -116,7 +117,7 @@ describe('a request', () => {
     expect(await queries.Metadata(harness, 'of-3')).toBe(NO_BROKER)
   })
 
-  test('does not wait for the only replica when its broker dies', async () => {
+  test("does not wait when the broker with a partition's only replica dies", async () => {
     const harness = restarted()
     unfence(harness, 1)
     broker2Serves(harness)

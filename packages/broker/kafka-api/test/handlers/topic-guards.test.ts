@@ -79,7 +79,7 @@ test('a batch that cannot be validated gets a retriable error', async () => {
 test.each([
   ['User:root', ErrorCode.NONE],
   ['User:other', ErrorCode.TOPIC_AUTHORIZATION_FAILED]
-])('gregor.protected: %s gets error code %i when it writes to or deletes the topic', async (principal, errorCode) => {
+])('gregor.protected: %s gets error code %i when writing to or deleting the topic', async (principal, errorCode) => {
   for (const version of [5, 6]) {
     const { harness, guarded, open, set, produce } = setUp({ principal, config: { 'super.users': 'User:root' } })
     set('gregor.protected')

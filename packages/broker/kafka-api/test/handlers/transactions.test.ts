@@ -84,7 +84,7 @@ class Transactions {
 }
 
 describe('the coordinator of a transactional id', () => {
-  test('is found, and its topic is created according to the config', async () => {
+  test('can be found, and its topic is created according to the config', async () => {
     const { harness } = new Transactions({ 'transaction.state.log.min.isr': '1' })
     const { coordinators } = await harness.call(FindCoordinatorApi, 6, { keyType: 1, coordinatorKeys: ['tx'] })
     expect(coordinators).toMatchObject([{ key: 'tx', nodeId: 1, errorCode: 0 }])
@@ -142,7 +142,7 @@ describe('a transaction whose client adds partitions itself', () => {
     expect(transactions.questions).toBe(0)
   })
 
-  test('transaction.partition.verification.enable: a change takes effect from the next batch', async () => {
+  test('transaction.partition.verification.enable: a change takes effect with the next batch', async () => {
     const transactions = new Transactions()
     const producer = await transactions.init()
     const codes: number[] = []
@@ -191,7 +191,7 @@ describe('a transaction whose partitions are added by the leaders (Produce v12)'
     await transactions.until('Ongoing')
     const ended = await transactions.end(producer, true)
     expect(ended).toMatchObject({ errorCode: 0, producerId: producer.producerId, producerEpoch: 1 })
-    // The first transaction's markers may still be in flight, so the next one is retried until it can start.
+    // The first transaction's markers may still be in flight, so retry until the next transaction can start.
     let produced = await transactions.produce(ended, 2, { version: 12 })
     while (produced.errorCode === ErrorCode.CONCURRENT_TRANSACTIONS) {
       produced = await transactions.produce(ended, 2, { version: 12 })

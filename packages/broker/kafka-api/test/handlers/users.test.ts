@@ -9,7 +9,7 @@ const bytes = Buffer.from('bytes')
 const credential = (user: string, mechanism: ScramMechanism, iterations: number) =>
   scramCredentialRecord(user, mechanism, { salt: bytes, storedKey: bytes, serverKey: bytes, iterations })
 
-test('describes users with their mechanisms, either all or by name', async () => {
+test('describes all users or the named users, with their mechanisms', async () => {
   const harness = new Harness()
   harness.cluster.replay([
     scramSecretRecord(bytes),

@@ -1,5 +1,5 @@
-// Security requests to a cluster without an authorizer or authentication. The responses match Apache Kafka 4.3.1,
-// except that changes that would have no effect are rejected.
+// Tests security requests to a cluster without an authorizer or authentication. The responses match Apache Kafka 4.3.1,
+// with one exception: a change is rejected if it would have no effect.
 import { expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
 import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'

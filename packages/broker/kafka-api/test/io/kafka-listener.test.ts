@@ -150,7 +150,7 @@ describe('per-connection limits', () => {
     expect(harness.logger.lines[0]).toContain('1001 bytes')
   })
 
-  test('queued.max.requests: no more requests are read while that many are in flight', async () => {
+  test('queued.max.requests: the broker stops reading requests while the maximum number is in flight', async () => {
     const { harness, port } = await start({ config: { 'queued.max.requests': '3' } })
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     harness.replicas.held = []
@@ -161,7 +161,7 @@ describe('per-connection limits', () => {
     expect(harness.replicas.held).toHaveLength(3)
   })
 
-  /** Returns how many of `clients` can connect while the broker is not accepting. */
+  /** Returns how many of `clients` can connect while the broker is not accepting connections. */
   const knock = (port: number, clients: number): number => {
     const script = `
       const { connect } = require('node:net')
@@ -262,7 +262,7 @@ describe('bad input', () => {
     await client.untilClosed()
   })
 
-  test('an ApiVersions request that is too new gets the supported versions', async () => {
+  test('an ApiVersions request with a version that is too new gets the list of supported versions', async () => {
     const { port } = await start()
     const client = await connect(port)
     client.socket.write(header(18, 77))

@@ -76,7 +76,7 @@ describe('the connection of a client that has exceeded its quota', () => {
   })
 })
 
-test('an address that opens too many connections has its next connection closed', async () => {
+test('the next connection is closed once an address has opened too many', async () => {
   const { harness, broker: running, connect } = await start('ip', 'connection_creation_rate', 1)
   const first = await Promise.all(Array.from({ length: 10 }, connect))
   for (const client of first) await client.call(MetadataApi, 13, anyTopics)
@@ -93,7 +93,7 @@ test('an address that opens too many connections has its next connection closed'
   await (await connect()).call(MetadataApi, 13, anyTopics)
 })
 
-test('max.connections, inter.broker.listener.name: the inter-broker listener admits operators when the others are full', async () => {
+test('max.connections, inter.broker.listener.name: the inter-broker listener admits operators when the other listeners are full', async () => {
   const config = { 'max.connections': '1', 'inter.broker.listener.name': 'inside' }
   broker = new Harness({ config }).listen(undefined, ['OUTSIDE', 'INSIDE'])
   await broker.start()

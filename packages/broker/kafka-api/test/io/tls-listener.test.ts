@@ -112,7 +112,7 @@ describe('a TLS listener', () => {
     expect(lines.join()).toContain('User:ANONYMOUS')
   })
 
-  test('closes a plaintext connection and logs what to configure', async () => {
+  test('closes a plaintext connection and logs which setting to change', async () => {
     const { port, lines } = await start()
     const client = await TestClient.connect(port)
     client.socket.write(client.frame(MetadataApi, 9, { topics: null }))
@@ -120,7 +120,7 @@ describe('a TLS listener', () => {
     await reported(lines, /sent a plaintext request.*security\.protocol/)
   })
 
-  test('does not treat a health check that only connects as a failure', async () => {
+  test('does not report a failure for a health check that only opens a connection', async () => {
     const { port, lines } = await start()
     const probe = connectPlain(port, '127.0.0.1')
     await once(probe, 'connect')
@@ -145,7 +145,7 @@ describe('a TLS listener', () => {
     expect([socket.getProtocol(), socket.getCipher().standardName]).toEqual([protocol, cipher])
   })
 
-  test('uses a replaced certificate for new connections and keeps existing ones open', async () => {
+  test('uses the new certificate for new connections after a replacement, and keeps existing connections open', async () => {
     const file = `${authority.folder}/changing.pem`
     writeFileSync(file, readFileSync(authority.issue('/CN=old').file))
     const { port, tls } = await start({ 'ssl.keystore.location': file })

@@ -16,7 +16,7 @@ test("the memory budgets plus Node's own needs fit within the default limit", ()
 })
 
 describe('fetch responses', () => {
-  test('get the requested memory if it is small, and otherwise a sixteenth of the free memory', () => {
+  test('get all the requested memory if the amount is small, and otherwise a sixteenth of the free memory', () => {
     const { shares, one, other } = connections()
     expect(one.tryRead(1000, 2000)).toBe(2000)
     expect(other.tryRead(1000, 50 * mebibyte)).toBe(Math.floor((64 * mebibyte - 2000) / 16))
@@ -41,7 +41,7 @@ describe('fetch responses', () => {
     expect([granted, shares.answers.usedBytes]).toEqual([[mebibyte / 4], mebibyte + 1000])
   })
 
-  test('wait for the full size of a single large batch, and hold no memory while waiting', () => {
+  test('wait until there is memory for an entire large batch, and hold no memory while waiting', () => {
     const { shares, one, other } = connections({ answers: 10 * mebibyte })
     other.tryRead(mebibyte, mebibyte)
     other.recordsRead(2 * mebibyte)

@@ -9,7 +9,7 @@ describe('MemoryPool', () => {
     expect([share.usedBytes, share.freeBytes]).toEqual([100, 0])
   })
 
-  test('serves waiters in order, without overtaking', () => {
+  test('serves waiters strictly in order', () => {
     const share = new MemoryPool({ bytesMax: 100 })
     const granted: string[] = []
     share.tryTake(90)
@@ -43,7 +43,7 @@ describe('MemoryPool', () => {
     expect([granted, share.usedBytes]).toEqual([true, 200])
   })
 
-  test('can be overdrawn by callers that cannot wait, which makes others wait', () => {
+  test('lets callers that cannot wait exceed the limit, and makes other callers wait', () => {
     const share = new MemoryPool({ bytesMax: 100 })
     share.take(150)
     expect([share.freeBytes, share.tryTake(1)]).toEqual([0, false])

@@ -30,18 +30,18 @@ describe('a request with records', () => {
     expect([one.taken(), one.taken()]).toEqual([300, 0])
   })
 
-  test('reserves memory once, no matter how many chunks it arrives in', () => {
+  test('reserves memory only once, even if it arrives in many chunks', () => {
     const { shares, one } = twoConnections()
     for (let round = 0; round < 3; round++) expect(one.admits(produce(400), true)).toBe(true)
     expect(shares.requests.usedBytes).toBe(400)
   })
 
-  test('is admitted if it is larger than the pool and the pool is otherwise unused', () => {
+  test('may be larger than the pool if the pool is otherwise unused', () => {
     const { one } = twoConnections()
     expect(one.admits(produce(5000), true)).toBe(true)
   })
 
-  test('reports how long its memory has been reserved while it is incomplete', () => {
+  test('reports how long it has held memory while still incomplete', () => {
     const { time, one } = twoConnections()
     one.admits(produce(400), true)
     time.advance(1500)
@@ -52,7 +52,7 @@ describe('a request with records', () => {
 })
 
 describe('a small request without records', () => {
-  test('is admitted without memory if nothing is in flight on its connection', () => {
+  test('is admitted without reserving memory if nothing is in flight on its connection', () => {
     const { one, other, shares } = twoConnections()
     other.admits(produce(1000), true)
     expect(one.admits(heartbeat, true)).toBe(true)

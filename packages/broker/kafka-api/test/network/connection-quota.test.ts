@@ -31,7 +31,7 @@ describe('the connection quota', () => {
     expect(admit('10.0.0.8')).toEqual({ delayMs: 0 })
   })
 
-  test('admits no more connections than the process has file descriptors for', () => {
+  test('admits connections only while the process has file descriptors for them', () => {
     const quota = new ConnectionQuota(() => unlimited, 2)
     const admit = (): unknown => quota.admit('10.0.0.7', 0)
     expect([admit(), admit(), admit()]).toEqual([{ delayMs: 0 }, { delayMs: 0 }, { refusedBy: 'open files' }])

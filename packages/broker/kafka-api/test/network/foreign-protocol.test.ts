@@ -26,7 +26,7 @@ test('the HTTP response includes no address if there is no admin server', () => 
   expect(foreignProtocol(Buffer.from('GET '), undefined)?.answer?.toString()).toContain('admin.port=-1')
 })
 
-test('gRPC is reported with the setting to fix, and gets no HTTP/1.1 response', () => {
+test('a gRPC client gets no HTTP/1.1 response, and the log names the setting to fix', () => {
   const grpc = seen('PRI * HTTP/2.0')
   expect(grpc?.what).toContain('controller.quorum.voters')
   expect(grpc?.answer).toBeUndefined()

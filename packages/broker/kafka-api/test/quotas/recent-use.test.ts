@@ -5,7 +5,7 @@ const windows = { count: 11, lengthMs: 1000 }
 
 describe('RecentUse', () => {
   // Numbers from Apache Kafka's ClientQuotaManagerTest: 6300 bytes in 10.5 s is 600 per second, with a quota of 500.
-  test('throttles after a burst until the burst expires', () => {
+  test('throttles after a burst until the burst falls out of the measured windows', () => {
     const use = new RecentUse(windows)
     let nowMs = 5000
     const step = (amount: number, ms: number): number => {

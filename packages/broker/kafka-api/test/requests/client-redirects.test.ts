@@ -30,7 +30,7 @@ test('a broker that is not isolated closes no connection', () => {
 })
 
 test.each([ApiKey.Produce, ApiKey.Fetch, ApiKey.ShareFetch])(
-  'an isolated broker closes connections that use API key %i, at growing intervals',
+  'an isolated broker closes connections that use API key %i, at increasing intervals',
   (apiKey) => {
     expect(closingTimes('alone', [apiKey])).toEqual([500, 1_200, 2_600, 5_400, 11_000, 22_200, 44_600])
   }
@@ -40,7 +40,7 @@ test('the last remaining broker keeps the connections of admin tools open', () =
   expect(closingTimes('alone', [ApiKey.Metadata, ApiKey.DescribeQuorum])).toEqual([])
 })
 
-test("a broker that is cut off closes a producer's connection as soon as it requests metadata", () => {
+test("a broker that is cut off closes a producer's connection as soon as the producer requests metadata", () => {
   expect(closingTimes('cut-off', [ApiKey.Produce, ApiKey.Metadata]).slice(0, 3)).toEqual([0, 100, 200])
 })
 

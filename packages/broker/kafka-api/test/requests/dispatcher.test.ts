@@ -89,7 +89,7 @@ const failingWithResponse = (error: Error): ServedApi =>
 
 describe('a handler that throws', () => {
   test.each([true, false])(
-    'closes the connection if its API has no error response (synchronously: %s)',
+    'causes the connection to close if the API has no error response (synchronously: %s)',
     async (now) => {
       const { run, logger } = dispatcherOf(failing(new Error('out of luck'), now))
       await expect(run(heartbeat)).rejects.toThrow(/Heartbeat, which failed: out of luck/)
@@ -105,7 +105,7 @@ describe('a handler that throws', () => {
     expect(counts.get('kafka_network_requestmetrics_errors_total CreateTopics UNKNOWN_SERVER_ERROR')).toBe(1)
   })
 
-  test('responds with the error code of a ProtocolError', async () => {
+  test('results in the matching error code if it throws a ProtocolError', async () => {
     const { run } = dispatcherOf(failingWithResponse(new ProtocolError(ErrorCode.REQUEST_TIMED_OUT, 'too slow')))
     const { message } = decodeResponse(CreateTopicsApi, (await run(createTopics))!, 7)
     expect(message.topics[0]).toMatchObject({ errorCode: ErrorCode.REQUEST_TIMED_OUT, errorMessage: 'too slow' })
@@ -151,7 +151,7 @@ describe('the API registry', () => {
   })
 })
 
-test('simultaneous requests from many clients are time-sliced, and record requests do not wait for them', async () => {
+test('simultaneous requests from many clients are time-sliced, and requests with records do not wait for them', async () => {
   const handled: string[] = []
   const { run } = dispatcherOf(
     served(HeartbeatApi, {

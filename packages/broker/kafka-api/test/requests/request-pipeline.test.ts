@@ -133,7 +133,7 @@ describe('limits', () => {
 })
 
 describe('closing', () => {
-  test('a request that closes the connection does so after earlier requests have completed', async () => {
+  test('a request closes the connection only after earlier requests have completed', async () => {
     const story = new Story().take('p1', 'x')
     await story.answer('p1')
     expect(story.events).toEqual(['started p1', 'sent p1', 'started x', 'closed: x'])
@@ -187,7 +187,7 @@ describe('a pause', () => {
     expect(story.events.slice(5)).toEqual(['sent a', 'ready'])
   })
 
-  test('lasts as long as the longest requested pause', async () => {
+  test('lasts for the longest of the requested durations', async () => {
     const story = new Story().take('p').pause(100).pause(50)
     await story.answer('p')
     story.time.advance(50)

@@ -43,7 +43,7 @@ export interface HarnessOptions {
   readonly principal?: string
   /** Defaults to a frozen clock. */
   readonly time?: Clock & Scheduler
-  /** The HTTP address that the node claims to serve. */
+  /** The HTTP address that the node reports as its own. */
   readonly admin?: { readonly host: string; readonly port: number }
   /** The listener's SASL settings. No SASL by default. */
   readonly sasl?: SaslSettings

@@ -28,8 +28,8 @@ const given: Readonly<Record<string, unknown>> = {
 }
 
 /**
- * Builds a message with every field of its schema in a version. Each array has one element, and every topic is
- * `flights`. Even a correct handler rejects many of these requests.
+ * Builds a message that sets every field of the schema in the given version. Each array has one element, and every
+ * topic is `flights`. Many of these requests are invalid, so even a correct handler rejects them.
  */
 export function sampleMessage(fields: readonly Field[], version: number, topicId: string): Message {
   const has = (versions: Versions | undefined): boolean => {

@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net'
 import { decodeResponse, encodeRequest, type Api } from '@gregor/protocol'
 import { FrameReader } from '../../src/network/frame-reader.ts'
 
-/** A client on a real socket. It reads frames unless it is set to be slow. */
+/** A client on a real socket. It reads response frames unless it is simulating a slow client. */
 export class TestClient {
   readonly socket: Socket
   readonly received: Buffer[] = []

@@ -95,7 +95,7 @@ function subscribe(values: Readonly<Record<string, string>>, name = 'all'): void
 
 const ask = (clientInstanceId: string = ZERO_TOPIC_ID) => telemetry.subscription({ clientInstanceId }, context)
 
-/** Creates a client that has requested its subscription, and returns a way to push. */
+/** Creates a client that has requested its subscription, and returns a helper for pushing metrics. */
 function client() {
   const { clientInstanceId, subscriptionId } = ask()
   const push = (told: readonly Told[], more?: Partial<PushTelemetryRequest>): string => {
@@ -116,7 +116,7 @@ const rate: Told = {
 }
 
 describe('GetTelemetrySubscriptions', () => {
-  test('requests no metrics without a subscription, but assigns an id and an interval', () => {
+  test('assigns an id and an interval but requests no metrics if there is no subscription', () => {
     const response = ask()
     expect(response).toMatchObject({
       errorCode: 0,

@@ -77,7 +77,7 @@ test('producers that were verified together resume across several event-loop ite
   expect(Math.max(...perTurn)).toBeLessThanOrEqual(64)
 })
 
-test('each query gets its own result, even two queries for the same transactional id', async () => {
+test('each query gets its own result, even if two queries have the same transactional id', async () => {
   const { coordinators, verify } = verifying()
   const responses = await Promise.all([verify('a', 0), verify('a', 9), verify('b', 9), verify('c', 0)])
   expect(responses).toEqual([[0], [ErrorCode.TRANSACTION_ABORTABLE], [ErrorCode.TRANSACTION_ABORTABLE], [0]])

@@ -15,7 +15,9 @@ class Verifying {
   readonly asked: TransactionWrite[] = []
   readonly open = new Set<number>()
   readonly guards = new Map<number, number>()
-  /** The coordinator's error code for all partitions, for each query in turn. The last one repeats forever. */
+  /**
+   * The coordinator's error code for each successive query, applied to all partitions. The last one repeats forever.
+   */
   answers: number[] = [ErrorCode.NONE]
   /** Runs while a query to the coordinator is in flight. */
   meanwhile = (): void => {}
@@ -72,7 +74,7 @@ describe('the transaction coordinator', () => {
     ])
   })
 
-  test('is not queried for partitions where the transaction is open or that another broker leads', () => {
+  test('is not queried if the transaction is already open in the partition, or if another broker leads the partition', () => {
     const verifying = new Verifying()
     verifying.open.add(0)
     expect(verifying.verify([0, 9])).toEqual([
@@ -82,7 +84,7 @@ describe('the transaction coordinator', () => {
     expect(verifying.asked).toEqual([])
   })
 
-  test('is queried once for all other partitions', async () => {
+  test('is queried once for all partitions that need verification', async () => {
     const verifying = new Verifying()
     verifying.open.add(1)
     verifying.guards.set(2, 17)
@@ -103,7 +105,7 @@ describe('the transaction coordinator', () => {
     expect(verifying.asked).toHaveLength(2)
   })
 
-  test('is retried briefly while the previous transaction is completing', async () => {
+  test('is queried again for a short time while the previous transaction is completing', async () => {
     const verifying = new Verifying()
     verifying.answers = [ErrorCode.CONCURRENT_TRANSACTIONS, ErrorCode.CONCURRENT_TRANSACTIONS, ErrorCode.NONE]
     verifying.meanwhile = () => {
@@ -113,7 +115,7 @@ describe('the transaction coordinator', () => {
     expect(verifying.asked).toHaveLength(3)
   })
 
-  test('add.partitions.to.txn.retry.backoff.ms, add.partitions.to.txn.retry.backoff.max.ms: the query is retried until the limit, and then the client gets the error', async () => {
+  test('add.partitions.to.txn.retry.backoff.ms, add.partitions.to.txn.retry.backoff.max.ms: the query is retried until the time limit, and then the client gets the error', async () => {
     const verifying = new Verifying()
     verifying.answers = [ErrorCode.CONCURRENT_TRANSACTIONS]
     const [verdict] = await settled(verifying, verifying.verify([0]))
@@ -123,7 +125,7 @@ describe('the transaction coordinator', () => {
     expect(verifying.asked.length).toBeLessThan(10)
   })
 
-  test('is not retried for clients that retry on their own', async () => {
+  test('is not queried again for clients that retry on their own', async () => {
     const verifying = new Verifying()
     verifying.answers = [ErrorCode.NOT_ENOUGH_REPLICAS]
     const [verdict] = await settled(verifying, verifying.verify([0], false))

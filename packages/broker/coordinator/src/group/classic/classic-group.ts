@@ -37,11 +37,11 @@ export interface Member {
    */
   isNew: boolean
   /**
-   * The member's epoch from before the group was converted from a consumer group, if it differs from the generation.
-   * The member uses it until it rejoins, and no other member gets its partitions until then.
+   * The epoch that the member had before a downgrade from a consumer group, if that epoch differs from the generation.
+   * Until the member rejoins, it keeps using this epoch and no other member gets its partitions.
    */
   epochBefore: number | undefined
-  /** When the session expires unless the member sends something. A timer that fires earlier is rescheduled. */
+  /** The time at which the session expires if the member stays silent. A timer that fires earlier is rescheduled. */
   sessionDeadlineMs: number
   sessionTimer: { readonly timer: number; readonly atMs: number } | undefined
 }
@@ -82,7 +82,9 @@ export function createMember(facts: MemberFacts): Member {
 export interface ClassicGroup {
   readonly groupId: string
   state: Exclude<GroupStateName, 'Dead'>
-  /** True if PreparingRebalance was entered from Empty. Only the initial delay then ends the join phase. */
+  /**
+   * True if the group went from Empty to PreparingRebalance. The join phase then lasts until the initial delay ends.
+   */
   isInitialRebalance: boolean
   /** True if a member has joined since the initial delay was last set, so the delay may be extended. */
   memberAddedDuringDelay: boolean
@@ -93,7 +95,7 @@ export interface ClassicGroup {
   readonly members: Map<string, Member>
   /** Member ids by group.instance.id. */
   readonly staticMembers: Map<string, string>
-  /** Member ids that were assigned by MEMBER_ID_REQUIRED (KIP-394) and have not joined yet, with their timers. */
+  /** The timers of member ids that were sent with MEMBER_ID_REQUIRED (KIP-394) and have not been used to join yet. */
   readonly pendingMembers: Map<string, number>
   /** Members that have joined the current generation and have not sent SyncGroup yet. */
   readonly pendingSync: Set<string>

@@ -51,7 +51,7 @@ function liveGroup(context: GroupContext, groupId: string): ClassicGroup | undef
   return context.state.classicGroups.get(groupId)
 }
 
-/** A group without members continues from the generation in its record, even if its deletion is not committed yet. */
+/** A group without members resumes at its stored generation, even if an uncommitted tombstone deletes its record. */
 function getOrCreateGroup(context: GroupContext, groupId: string): ClassicGroup {
   const known = liveGroup(context, groupId)
   if (known !== undefined) return known

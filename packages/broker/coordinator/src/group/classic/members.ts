@@ -87,7 +87,7 @@ export function emitJoin(context: GroupContext, group: ClassicGroup, member: Mem
   })
 }
 
-/** Holds the member's JoinGroup until the next generation. The client has abandoned any earlier pending one. */
+/** Holds the member's JoinGroup until the next generation. Any earlier JoinGroup was abandoned by the client. */
 export function awaitJoin(
   context: GroupContext,
   group: ClassicGroup,

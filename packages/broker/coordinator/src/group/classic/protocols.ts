@@ -12,7 +12,7 @@ export function supportsProtocols(
   return protocols.some(({ name }) => (group.protocolCounts.get(name) ?? 0) === group.members.size)
 }
 
-/** Each member votes for its first protocol that all members support. Ties go to the earliest protocol. */
+/** Each member votes for its favorite among the protocols that all members support. The earliest one wins a tie. */
 export function selectProtocol(group: ClassicGroup): string {
   const votes = new Map<string, number>()
   for (const { protocols } of group.members.values()) {

@@ -46,14 +46,14 @@ export function prepareRebalance(context: GroupContext, group: ClassicGroup, rea
   else setJoinTimer(context, group)
 }
 
-/** The first members usually start at about the same time, so the first generation waits for more (KIP-134). */
+/** The first members usually start at about the same time, so the first rebalance waits for more to join (KIP-134). */
 function startInitialDelay(context: GroupContext, group: ClassicGroup): void {
   const delayMs = context.settings['group.initial.rebalance.delay.ms']
   group.memberAddedDuringDelay = false
   setInitialDelay(context, group, { delayMs, remainingMs: Math.max(rebalanceTimeoutOf(group) - delayMs, 0) })
 }
 
-/** Extends the initial delay if members joined during it, up to the rebalance timeout in total. */
+/** Extends the initial delay if members joined during it. The total delay never exceeds the rebalance timeout. */
 export function onInitialDelay(
   context: GroupContext,
   group: ClassicGroup,
@@ -100,7 +100,7 @@ export function completeJoin(context: GroupContext, group: ClassicGroup): void {
   group.joinTimer = undefined
   removeNotYetRejoined(context, group)
   if (group.members.size > 0 && !electJoinedLeader(group)) {
-    // Only static members are left, and none has rejoined. Wait until one does or their sessions expire.
+    // Only static members are left, and none has rejoined. Wait until one rejoins or their sessions expire.
     setJoinTimer(context, group)
     return
   }
@@ -121,7 +121,7 @@ function removeNotYetRejoined(context: GroupContext, group: ClassicGroup): void 
   }
 }
 
-/** If the leader has not rejoined, elects the first member that has. Returns false if there is none. */
+/** If the leader has not rejoined, elects the first member that did rejoin. Returns false if no member did. */
 function electJoinedLeader(group: ClassicGroup): boolean {
   const leader = group.leaderId === undefined ? undefined : group.members.get(group.leaderId)
   if (leader?.awaitingJoin !== undefined) return true

@@ -1,10 +1,10 @@
 import type { GroupContext } from '../context.ts'
 import type { ClassicGroup, Member } from './classic-group.ts'
 
-/** The session timeout until a new member's first JoinGroup completes, as it cannot send heartbeats before then. */
+/** The session timeout of a new member, which cannot send heartbeats until its first JoinGroup completes. */
 export const NEW_MEMBER_JOIN_TIMEOUT_MS = 5 * 60_000
 
-/** Usually this only moves the deadline, which the existing timer checks when it fires. */
+/** Usually this only moves the deadline. The existing timer checks the deadline when it fires. */
 export function extendSession(
   context: GroupContext,
   group: ClassicGroup,
@@ -27,8 +27,8 @@ export function cancelSession(context: GroupContext, member: Member): void {
 type SessionVerdict = 'alive' | 'waiting' | 'expired'
 
 /**
- * Called when a member's session timer fires. A member that is waiting for a rebalance sends no heartbeats, so its
- * session continues once it gets its response. A new member may have abandoned its request, so its session does expire.
+ * Called when a member's session timer fires. A member sends no heartbeats while it waits for a rebalance, so its
+ * session is suspended until it gets a response. The exception is a new member, which may have abandoned its request.
  */
 export function checkSession(context: GroupContext, group: ClassicGroup, member: Member): SessionVerdict {
   member.sessionTimer = undefined

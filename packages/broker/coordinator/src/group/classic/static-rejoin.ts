@@ -13,14 +13,16 @@ import { cancelSession, extendSession } from './session.ts'
 /** From this version on, a leader can be told to skip the assignment (KIP-814). */
 const SKIP_ASSIGNMENT_VERSION = 9
 
-/** A static member rejoined under a new member id, which is not committed yet. */
+/** Describes a static member that has rejoined under a new member id, while that id is not committed yet. */
 interface Replacement {
   readonly groupId: string
   readonly memberId: string
   readonly requestId: JoinInput['requestId']
   /** The replaced member, which is restored if the log rejects the change. */
   readonly replaced: Pick<Member, 'memberId' | 'protocols' | 'sessionTimeoutMs' | 'rebalanceTimeoutMs'>
-  /** The previous leader's id. Clients that cannot skip the assignment get it, so they act as followers (KIP-814). */
+  /**
+   * The previous leader's id. A client that cannot skip the assignment gets this id and acts as a follower (KIP-814).
+   */
   readonly leaderBefore: string
   readonly canSkipAssignment: boolean
 }
@@ -108,8 +110,8 @@ function onReplacementStored(context: GroupContext, replacement: Replacement, er
 }
 
 /**
- * A leader is told to skip the assignment. If its version does not support that, it is sent the old leader's id, so it
- * acts as a follower and fetches its previous assignment.
+ * A leader is told to skip the assignment. If its request version does not support that, the response names the old
+ * member id as the leader. The member then acts as a follower and fetches its previous assignment.
  */
 function respondToRejoined(
   context: GroupContext,

@@ -23,13 +23,13 @@ interface MemberUpdate {
   /** The partitions that the member reports as owned, or null if they are unchanged. */
   readonly owned: Assignment | null
   readonly records: GroupRecord[]
-  /** Whether regular expressions may match a topic. If undefined, they may match any topic. */
+  /** Whether regular expressions are allowed to match a topic. If undefined, all topics are allowed. */
   readonly seesTopic?: ((topic: string) => boolean) | undefined
 }
 
 /**
- * Applies member and topic changes, computes a new target assignment if there were any, and moves the member one step
- * towards its target. Returns the member's new assignment, or an error, in which case nothing has changed.
+ * Applies member and topic changes, and computes a new target assignment if anything changed. Then moves the member one
+ * step towards its target. Returns the member's new assignment or an error. After an error, nothing has changed.
  */
 export function advanceMember(
   context: GroupContext,
@@ -42,7 +42,10 @@ export function advanceMember(
   return 'refusal' in target ? target : { current: reconcileMember(group, update, target) }
 }
 
-/** Whether at most the member's own partitions have changed. This lets most heartbeats skip the other members. */
+/**
+ * Whether nothing has changed, except possibly the member's own partitions. This holds for most heartbeats, which then
+ * do not need to look at the other members.
+ */
 function isQuiet(context: GroupContext, group: ConsumerGroup, { known, member }: MemberUpdate): boolean {
   return (
     known.member !== undefined &&
@@ -114,7 +117,7 @@ function updateEpoch(
   return epoch
 }
 
-/** Recomputes the target assignment if the group epoch is ahead of its epoch. Returns this member's part. */
+/** Recomputes the target assignment if it is behind the group epoch. Returns this member's target assignment. */
 function updateTarget(
   context: GroupContext,
   group: ConsumerGroup,

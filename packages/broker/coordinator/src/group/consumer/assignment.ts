@@ -64,7 +64,7 @@ export function sameAssignment(left: Assignment, right: Assignment): boolean {
   return true
 }
 
-/** Returns the partitions that pass the filter that `createFilter` creates for each topic. */
+/** Filters the partitions of an assignment. `createFilter` returns the filter for each topic. */
 export function filterPartitions(
   assignment: Assignment,
   createFilter: (topicId: string) => (partition: number) => boolean

@@ -43,7 +43,7 @@ function onChangeStored(
   if (soft.pendingResponses === answers) soft.pendingResponses = undefined
   const group = context.state.consumerGroups.get(groupId)
   if (errorCode !== ErrorCode.NONE) {
-    // The rollback may have restored members, which need timers, and may have undone the last topic check.
+    // The rollback may have undone the last topic check. It may also have restored members, which need timers.
     soft.topicChangesSeen = -1
     soft.changedTopics = undefined
     if (group !== undefined) {

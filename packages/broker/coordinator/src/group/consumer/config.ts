@@ -17,7 +17,7 @@ export const sessionTimeoutOf = (
 export const heartbeatIntervalMs = (context: GroupContext, groupId: string): number =>
   groupSetting(context, groupId, 'heartbeat.interval.ms')
 
-/** The group's override (`consumer.…`) within the broker's limits, or else the broker's `group.consumer.…`. */
+/** Returns the group's `consumer.…` override, clamped to the broker's limits. Defaults to `group.consumer.…`. */
 function groupSetting({ settings, cluster }: GroupContext, groupId: string, name: Setting): number {
   const own = cluster.overrides(groupId).get(`consumer.${name}`)
   if (own === undefined || !Number.isInteger(Number(own))) return settings[`group.consumer.${name}`]

@@ -51,7 +51,7 @@ export function consumerHeartbeat(context: GroupContext, input: ConsumerGroupHea
   forgetUncreated(context, request.groupId)
 }
 
-/** Drops the soft state of a group that was not created after all. */
+/** Drops the soft state of a group whose creation failed. */
 function forgetUncreated({ state }: GroupContext, groupId: string): void {
   const isBorn =
     state.consumerGroups.get(groupId) !== undefined ||
@@ -59,7 +59,7 @@ function forgetUncreated({ state }: GroupContext, groupId: string): void {
   if (!isBorn) state.consumerSoftState.delete(groupId)
 }
 
-/** Handles every heartbeat except a leave. If it returns an error, nothing has changed. */
+/** Handles a heartbeat from a member that is not leaving. If an error is returned, nothing has changed. */
 function stay(context: GroupContext, input: ConsumerGroupHeartbeatInput): Refusal | undefined {
   const { request } = input
   const { groupId, memberId } = request
@@ -157,7 +157,7 @@ function updatedMember(
   }
 }
 
-/** Includes the assignment if it has changed, or after a full request, because the member may have lost it. */
+/** Includes the assignment if it has changed. A full request always gets it, because the member may have lost it. */
 function success(
   context: GroupContext,
   {

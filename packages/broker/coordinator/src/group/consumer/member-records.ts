@@ -12,7 +12,9 @@ export const memberTombstones = (group: string, member: string): readonly Consum
   { type: 'consumer-member', group, member, value: null }
 ]
 
-/** The records that replace a static member with its new instance, which inherits both of its assignments. */
+/**
+ * The records that replace a static member with its new instance, which inherits the current and target assignments.
+ */
 export function replacementRecords(
   group: ConsumerGroup,
   replacement: {

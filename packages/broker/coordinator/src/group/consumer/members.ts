@@ -71,7 +71,7 @@ function identifyJoining(
   return { member: group.members.get(owner), current: { ...NEW_ASSIGNMENT, assigned }, replaces: owner }
 }
 
-/** A member that missed its latest epoch may use the previous one if it owns only partitions assigned to it. */
+/** A member that missed its latest epoch may use the previous epoch, unless it claims partitions not assigned to it. */
 function checkEpoch(
   current: MemberAssignment,
   { memberEpoch, topicPartitions }: ConsumerGroupHeartbeatRequest

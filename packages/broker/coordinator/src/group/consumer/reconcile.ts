@@ -20,7 +20,7 @@ interface ReconcileInput {
   readonly isTaken: (topicId: string, partition: number) => boolean
 }
 
-/** Whether this version recognizes the member's state. A newer version of Kafka may have written an unknown one. */
+/** Whether the member's state is recognized. A newer version of Kafka may have written an unknown state. */
 export const isKnownState = (state: number): boolean => state >= MemberState.stable && state <= MemberState.unreleased
 
 /**

@@ -155,7 +155,7 @@ export const keyOf = (prefix: number): { readonly version: number; readonly pref
 const defined = ({ epoch, metadataHash }: ConsumerGroupValue) =>
   metadataHash === undefined ? { epoch } : { epoch, metadataHash }
 
-/** The position of the epoch, after the version. */
+/** The byte position of the epoch, which follows the version field. */
 const GROUP_EPOCH_POSITION = 2
 
 /** Kafka's 64-bit metadata hash is dropped if it does not fit in a number. The next heartbeat then rechecks topics. */
@@ -173,9 +173,9 @@ export function decodeGroupValue(
 
 /**
  * The tagged fields of a member without classic metadata: one field, tag 0, size 1, and a null marker. The field must
- * be present, because Kafka treats a member without it as a classic member. Kafka's own marker is 0, which brokers up
- * to b19deae7 reject. Both implementations read the marker used here as null: Kafka as the varint -1, and Gregor as the
- * int8 -1 in its first byte.
+ * be present, because Kafka treats a member without it as a classic member. Kafka writes 0 as the marker, but Gregor
+ * brokers up to commit b19deae7 reject that value. Both implementations read the marker used here as null: Kafka reads
+ * the varint -1, and Gregor reads the first byte as the int8 -1.
  */
 const NO_CLASSIC_METADATA = Buffer.from([1, 0, 1, 0xff, 0xff, 0xff, 0xff, 0x0f])
 

@@ -12,9 +12,9 @@ interface UpdatedRegexes {
 }
 
 /**
- * Updates the topics that match the group's regular expressions, after `member` has changed. New expressions are
- * matched against all topics, and existing ones only against topics that were created or deleted. They match only
- * topics that this member is authorized to see. Expressions that no member uses anymore are deleted.
+ * Updates the topics that match the group's regular expressions after `member` has changed. A new expression is matched
+ * against all topics. An existing expression is matched only against topics that were created or deleted. Expressions
+ * match only topics that this member is authorized to see. Unused expressions are deleted.
  */
 export function updateRegexes(
   context: GroupContext,
@@ -85,7 +85,7 @@ function regexesAfter(
   return regexes
 }
 
-/** Records that topics were created or deleted. Groups with regular expressions match them on the next heartbeat. */
+/** Records that topics were created or deleted. Each group rechecks its regular expressions on its next heartbeat. */
 export function noteChangedTopics({ state }: GroupContext, names: ReadonlySet<string>): void {
   state.topicChanges++
   for (const { changedTopics } of state.consumerSoftState.values()) {

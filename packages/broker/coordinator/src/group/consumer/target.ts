@@ -10,7 +10,7 @@ interface TargetInput {
   readonly groupId: string
   readonly members: Members
   readonly regexes: Regexes
-  /** Returns a member's previous target assignment. For a replaced static member, it is found under the new id. */
+  /** Returns a member's previous target assignment. A replaced static member is looked up by its new id. */
   readonly previous: (memberId: string) => Assignment | undefined
   readonly topics: TopicsView
   /** Assignor names in the order of group.consumer.assignors. The first is the default. */
@@ -20,7 +20,7 @@ interface TargetInput {
 interface Target {
   readonly assignor: string
   readonly assignments: ReadonlyMap<string, Assignment>
-  /** The records for the differences from the previous target assignment. */
+  /** The records that turn the previous target assignment into the new one. */
   readonly records: readonly ConsumerRecord[]
 }
 
@@ -39,7 +39,7 @@ export function computeTarget(input: TargetInput): Target {
   return { assignor, assignments, records }
 }
 
-/** Returns the assignor that the most members request. Ties go to the first one in the config. */
+/** Returns the assignor requested by the most members. On a tie, the one listed first in the config wins. */
 export function chooseAssignor(members: Iterable<ConsumerMember>, configured: readonly string[]): string {
   const votes = new Map<string, number>()
   for (const { serverAssignor } of members) {

@@ -10,7 +10,7 @@ import type { GroupContext } from '../context.ts'
 import { dissolveClassicGroup } from './dissolve.ts'
 import { downgradeGroup, shouldDowngrade } from './downgrade.ts'
 
-/** Whether a static classic member is replacing the last consumer protocol member, making the group classic. */
+/** Whether a static classic member is replacing the last consumer protocol member, which downgrades the group. */
 export function takesOverFromLast(context: GroupContext, group: ConsumerGroup, request: JoinGroupRequest): boolean {
   const owner = ownerOf(group, request)
   if (owner === undefined || group.members.get(owner)!.classicMemberMetadata !== null) return false
@@ -19,8 +19,8 @@ export function takesOverFromLast(context: GroupContext, group: ConsumerGroup, r
 }
 
 /**
- * Converts the group and its other members into a classic group, or deletes it if there are no other members. The
- * joining member is new to the classic group.
+ * Converts the consumer group into a classic group without the replaced member. If no other members remain, the
+ * consumer group is deleted instead. The joining member enters the classic group as a new member.
  */
 export function takeOverFromLast(context: GroupContext, group: ConsumerGroup, request: JoinGroupRequest): void {
   const memberId = ownerOf(group, request)!
@@ -43,7 +43,7 @@ function without(group: ConsumerGroup, memberId: string): Members {
 
 /**
  * Deletes a consumer group, so that a classic group with the same id and offsets can replace it. This happens when a
- * classic member joins and the consumer group is empty, or has only the member being replaced.
+ * classic member joins an empty consumer group, or replaces the group's only member.
  */
 export function replaceConsumerGroup(context: GroupContext, group: ConsumerGroup): void {
   const { groupId } = group

@@ -28,9 +28,9 @@ interface ConvertedMember {
 }
 
 /**
- * Converts a classic group into the records of a consumer group when a consumer protocol member joins it, or returns an
- * error. The members keep their assignments and continue to use the classic protocol. The generation becomes their
- * epoch.
+ * Returns the records that convert a classic group into a consumer group, or an error. Called when a consumer protocol
+ * member joins. The existing members keep their assignments and continue to use the classic protocol. The generation
+ * becomes their epoch.
  */
 export function convertClassicGroup(
   context: GroupContext,
@@ -124,7 +124,9 @@ function convertMember(context: GroupContext, classic: ClassicGroup, member: Mem
   }
 }
 
-/** Runs just before the conversion is written. Every member gets a session; those with pending requests must rejoin. */
+/**
+ * Runs just before the conversion is written. Every member gets a session. Members with pending requests must rejoin.
+ */
 export function becomeConsumerGroup(context: GroupContext, classic: ClassicGroup): void {
   const { groupId, members, generation } = classic
   for (const member of members.values()) {

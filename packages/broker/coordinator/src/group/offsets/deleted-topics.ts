@@ -4,7 +4,7 @@ import type { CommittedOffset, GroupRecord } from '../records.ts'
 import { appendTombstones, offsetTombstones } from '../tombstones.ts'
 import type { ClusterView } from '../cluster-view.ts'
 
-/** Whether the topic of a committed offset was deleted. A new topic with the same name has a different id. */
+/** Whether a committed offset belongs to a deleted topic. A new topic with the same name has a different id. */
 export function isOfDeletedTopic({ topics }: ClusterView, { topicId }: CommittedOffset): boolean {
   return topicId !== ZERO_TOPIC_ID && topics.nameOf(topicId) === undefined
 }
@@ -21,8 +21,8 @@ export function removeOffsetsOfTopics(context: GroupContext, topics: ReadonlySet
 }
 
 /**
- * Deletes the offsets of topics that were deleted while the partition had no coordinator. Otherwise a consumer of a new
- * topic with the same name would start in the middle of it, or beyond its end.
+ * Deletes the offsets of topics that were deleted while the partition had no coordinator. Otherwise, if a topic were
+ * recreated, its consumers would start in the middle of the new topic or beyond its end.
  */
 export function removeOffsetsOfDeletedTopics(context: GroupContext): void {
   const { offsets } = context.state

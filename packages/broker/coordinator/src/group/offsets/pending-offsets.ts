@@ -13,8 +13,8 @@ interface PendingOffset {
 /**
  * Offsets of open transactions, by producer. Clients do not see them until the transaction is committed.
  *
- * Invariant: a partition's pending offsets come later in the log than its committed offset. Older ones would have no
- * effect even if their transaction were committed, so they are dropped.
+ * Invariant: a partition's pending offsets come later in the log than its committed offset. A pending offset that comes
+ * earlier is dropped, because it would have no effect even if its transaction committed.
  */
 export class PendingOffsets {
   private readonly byProducer: VersionedMap<number, readonly PendingOffset[]>
@@ -45,9 +45,9 @@ export class PendingOffsets {
   }
 
   /**
-   * Whether a partition's committed offset may still change, either because of a pending offset or because its
-   * transaction's marker is not yet committed to the log. In the latter case, the producer may already know that the
-   * transaction committed.
+   * Whether a partition's committed offset may still change. That is the case while an offset is pending, and until the
+   * marker of its transaction is committed to the log. The producer may learn that its transaction committed before the
+   * marker is committed.
    */
   isUndecided(key: OffsetKey): boolean {
     return this.has(key) || this.counts.committed(key.group)?.has(partitionText(key)) === true

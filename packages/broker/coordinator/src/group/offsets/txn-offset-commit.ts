@@ -20,8 +20,8 @@ export function commitTransactionalOffsets(
 }
 
 /**
- * A producer may specify the member that it commits for (KIP-447), which must then be a current member in the current
- * generation. Without a member, only the transactional id fences other producers.
+ * A producer may specify the member that it commits for (KIP-447). That member must belong to the current generation.
+ * If no member is specified, producers are fenced only by their transactional id.
  */
 function validate(context: GroupContext, request: TxnOffsetCommitRequest): ErrorCode {
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = request

@@ -14,7 +14,7 @@ const REFUSAL_PAUSE_MS = 1000
 
 /**
  * Appends a change to a share group. A large target assignment takes several appends. If only some of them are
- * committed, the target epoch is missing, and the next heartbeat recomputes the assignment.
+ * committed, the target epoch is never stored, so the next heartbeat recomputes the assignment.
  */
 export function appendShareChange(
   context: GroupContext,
@@ -50,7 +50,8 @@ function split(records: readonly ShareRecord[]): readonly (readonly ShareRecord[
 }
 
 /**
- * The rollback may have restored members, which need sessions, and states that are yet to be initialized or deleted.
+ * The rollback may have restored members, which need sessions. It may also have restored states that still have to be
+ * initialized or deleted.
  */
 function onRefused(context: GroupContext, groupId: string, errorCode: number): void {
   const group = context.state.shareGroups.get(groupId)
@@ -71,14 +72,14 @@ export function watchShareMembers(context: GroupContext, { groupId, members }: S
   }
 }
 
-/** Schedules upkeep of the group's states for after this input's records are applied, with backoff on failure. */
+/** Schedules upkeep of the group's states, to run once this input's records are applied. Backs off after failures. */
 export function planUpkeep(context: GroupContext, groupId: string, leastMs = 0): void {
   const soft = context.shareSoftStateOf(groupId)
   const pauseMs = soft.failure ? Math.min(RETRY_MS_MIN * 2 ** (soft.failure.count - 1), RETRY_MS_MAX) : 0
   soft.upkeepTimer ??= context.setTimer(Math.max(pauseMs, leastMs), { type: 'share-upkeep-timer', groupId })
 }
 
-/** Drops the soft state of a group that was deleted, or was not created after all. */
+/** Drops the soft state of a group that was deleted or whose creation failed. */
 function forgetIfGone(context: GroupContext, groupId: string): void {
   const { shareGroups, shareSoftState } = context.state
   const soft = shareSoftState.get(groupId)

@@ -15,7 +15,10 @@ interface Deletion {
 
 type FinishedDeletion = Deletion & { readonly outcomes: readonly CallOutcome[] }
 
-/** Returns the records and calls that delete all states of these topics (the record lists no partitions). */
+/**
+ * Returns the records and calls that delete all states of these topics. The stored record lists only the topics, not
+ * their partitions.
+ */
 export function deletionOf(context: GroupContext, group: ShareGroup, topicIds: ReadonlySet<string>): Deletion {
   const { topics } = context.cluster
   const partitions = partitionsOfTopics(topics, namesOf(topics, topicIds))

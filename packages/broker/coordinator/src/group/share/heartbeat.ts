@@ -39,7 +39,8 @@ function stay(context: GroupContext, group: ShareGroup, input: ShareHeartbeatInp
   const next = admit(context, group, { memberId, value: member })
   const isWaiting = isMissingStates(context, group, member)
   if (isWaiting) planUpkeep(context, groupId)
-  // Hold the response while the states are initialized, or the member would lose a full heartbeat interval.
+  // Hold the response while the states are being initialized. Otherwise the member would have to wait a full heartbeat
+  // interval for its partitions.
   if (isWaiting && subscribedTopicNames !== null && soft.failure === undefined && !soft.held.has(memberId)) {
     holdResponse(context, input)
     if (next !== undefined) appendShareChange(context, groupId, next.records)

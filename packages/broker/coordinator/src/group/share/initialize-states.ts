@@ -18,7 +18,7 @@ export interface PartitionStart {
 
 /**
  * Returns the records and calls that create or replace states. Each attempt uses a new group epoch as its state epoch.
- * This fences delayed earlier attempts, and leaders that read the state before.
+ * The new epoch fences earlier attempts that were delayed, as well as leaders that read the old state.
  */
 export function initializationOf(
   context: GroupContext,

@@ -5,7 +5,9 @@ import type { GroupContext } from '../context.ts'
 import { groupExists, groupTypeOf } from '../groups.ts'
 import { ShareGroup } from './share-group.ts'
 
-/** Returns the share group or an error. With `creates`, an unused id yields a new group without records. */
+/**
+ * Returns the share group or an error. If `creates` is set and the id is unused, returns a new group with no records.
+ */
 export function openShareGroup(
   context: GroupContext,
   groupId: string,
@@ -17,7 +19,7 @@ export function openShareGroup(
   return isNew ? new ShareGroup(groupId, new UndoLog()) : noShareGroup(context, groupId)
 }
 
-/** Like openShareGroup, for requests that change the group's offsets and so need it to be empty. */
+/** Like openShareGroup, but requires an empty group. Used by requests that change the group's offsets. */
 export function openEmptyShareGroup(...open: Parameters<typeof openShareGroup>): ShareGroup | Refusal {
   const group = openShareGroup(...open)
   if ('errorCode' in group || group.members.size === 0) return group

@@ -14,7 +14,7 @@ export interface ShareAssignment {
 
 /** The partitions for which a group has state on the share coordinators. The three sets are disjoint. */
 export interface StatePartitions {
-  /** Partitions that a topic had when the group first subscribed to it, and whose state may not exist yet. */
+  /** Partitions whose state may not exist yet. Includes only those that existed when the group first subscribed. */
   readonly initializing: Assignment
   /** Only initialized partitions are assigned. */
   readonly initialized: Assignment

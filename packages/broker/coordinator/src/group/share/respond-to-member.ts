@@ -15,7 +15,7 @@ import type { ShareGroup } from './share-group.ts'
 
 /** The maximum time that a response is held while the member's partitions are initialized. */
 const HOLD_MS_MAX = 2000
-/** The heartbeat interval for a member whose partitions are still not initialized when the held response is sent. */
+/** The heartbeat interval sent in a held response if the member's partitions are still not initialized. */
 const WAITING_INTERVAL_MS = 500
 
 /** Whether any of the member's topics has partitions that cannot be assigned yet. */
@@ -26,7 +26,7 @@ export function isMissingStates({ cluster }: GroupContext, { states }: ShareGrou
   })
 }
 
-/** Moves a member to its target and responds once that is committed. `next` is a change that the member caused. */
+/** Moves a member to its target assignment and responds after the commit. `next` is a change caused by the member. */
 export function respondToMember(
   context: GroupContext,
   group: ShareGroup,

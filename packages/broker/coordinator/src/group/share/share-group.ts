@@ -37,7 +37,7 @@ export class ShareGroup {
     this.partitions = new VersionedMap(undoLog)
   }
 
-  /** For a group whose offsets were set before it ever had a member, Kafka stores only the partitions. */
+  /** If a group's offsets were set before it ever had a member, Kafka stores only the record of its partitions. */
   get exists(): boolean {
     return this.value.has(ONLY) || this.partitions.has(ONLY)
   }

@@ -1,12 +1,12 @@
 /**
  * Puts each item into one of `binCount` bins, so that bin sizes differ by at most one. `before` lists each item's
- * previous bins, and an item stays in one of them if it has space. Returns the bin of each item.
+ * previous bins. An item stays in a previous bin if that bin has space. Returns the bin of each item.
  */
 export function spread(before: readonly (readonly number[])[], binCount: number): readonly number[] {
   const least = Math.floor(before.length / binCount)
   const sizes = Array<number>(binCount).fill(0)
   const bins = Array<number | undefined>(before.length).fill(undefined)
-  /** The number of bins that may still get one item more than `least`. */
+  /** The number of bins that may still grow to `least` + 1 items. */
   let extras = before.length % binCount
   const isShort = (bin: number): boolean => sizes[bin]! < least
   const hasCapacity = (bin: number): boolean => isShort(bin) || (sizes[bin] === least && extras > 0)

@@ -9,7 +9,7 @@ export interface StateCall {
   readonly start?: Parameters<ShareStates['initialize']>[1]
 }
 
-/** The calls that a group's core wants made to the share coordinators. */
+/** The share coordinator calls that the core requests for one group. */
 export interface StateTask {
   readonly type: 'share-task'
   readonly group: string

@@ -74,7 +74,7 @@ function noteFailure(context: GroupContext, groupId: string, failed: Refusal | u
   context.emit({ type: 'share-states-failed', group: groupId, reason: soft.failure.message })
 }
 
-/** Waiting requests are resumed through timers, so that each input sees the records of the inputs before it. */
+/** Waiting requests resume through timers, so that each one sees the records written by the previous ones. */
 function endJob(context: GroupContext, groupId: string): void {
   const soft = context.shareSoftStateOf(groupId)
   soft.job = undefined
@@ -87,7 +87,7 @@ function endJob(context: GroupContext, groupId: string): void {
   planUpkeep(context, groupId)
 }
 
-/** Queues a request to be handled again after the group's current job. Returns whether there is such a job. */
+/** Queues a request to be retried after the group's current job. Returns false if no job is running. */
 export function waitForJob(
   context: GroupContext,
   groupId: string,

@@ -31,8 +31,8 @@ export const knowsTopic = ({ initializing, initialized }: StatePartitions, topic
   initializing.has(topicId) || initialized.has(topicId)
 
 /**
- * Marks all partitions of topics that are new to the group as initializing. Partitions that are added to a topic later
- * are never marked this way, which distinguishes them even after a coordinator change.
+ * Marks all partitions of topics that are new to the group as initializing. Partitions added to a topic later never get
+ * this mark, so they can be told apart even after a coordinator change.
  */
 export function addNewTopics(states: StatePartitions, topics: Assignment): StatePartitions {
   const met = filterPartitions(topics, (topicId) => () => !knowsTopic(states, topicId))
@@ -63,7 +63,7 @@ export function forgetTopics(states: StatePartitions, matches: (topicId: string)
   }
 }
 
-/** Converts partitions to their stored form. Omits deleted topics, whose states the share coordinators drop. */
+/** Converts partitions to their stored form. Deleted topics are omitted; the share coordinators drop their states. */
 export function withNames(states: StatePartitions, topics: TopicsView): NamedStatePartitions {
   const topicNames = new Map<string, string>()
   for (const topicId of topicsWithState(states)) {

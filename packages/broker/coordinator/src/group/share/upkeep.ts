@@ -44,7 +44,9 @@ function resumeDeletion(context: GroupContext, group: ShareGroup): void {
   })
 }
 
-/** A partition added to one of the group's topics starts at offset 0, or `latest` would skip its first records. */
+/**
+ * Partitions added to one of the group's topics start at offset 0. With `latest`, their first records would be skipped.
+ */
 function initialize(context: GroupContext, group: ShareGroup, missing: Assignment): void {
   const { states } = group
   const added = filterPartitions(subtract(missing, states.initializing), (topicId) => () => knowsTopic(states, topicId))

@@ -32,7 +32,7 @@ const newerState = withoutState(ErrorCode.FENCED_STATE_EPOCH, 'The state of the 
 const newerLeader = withoutState(ErrorCode.FENCED_LEADER_EPOCH, 'The partition has a newer leader')
 const invalidBatch = withoutState(ErrorCode.INVALID_REQUEST, 'A state batch has invalid offsets, state or count')
 
-/** Replaces the state, unless this is a retry, because leaders may have advanced it since the first attempt. */
+/** Replaces the state. A retry leaves it unchanged, because leaders may have advanced it since the first attempt. */
 export function initialize({ shard, now }: ShareContext, input: InputOf<'initialize'>): ShareEffect[] {
   const { requestId, key, stateEpoch, startOffset } = input
   if (!shard.partitionExists(key)) return respond(requestId, unknownPartition)
@@ -55,8 +55,8 @@ export function initialize({ shard, now }: ShareContext, input: InputOf<'initial
 }
 
 /**
- * Every read writes a record, even for a known leader epoch. Once that record is committed, everything in the response
- * is committed too, and this broker was still the coordinator.
+ * Every read writes a record, even if the leader epoch is already known. Committing that record proves that everything
+ * in the response is committed, and that this broker was still the coordinator.
  */
 export function read({ shard }: ShareContext, { requestId, key, leaderEpoch }: InputOf<'read'>): ShareEffect[] {
   const state = shard.states.get(shareKeyName(key))
@@ -66,7 +66,7 @@ export function read({ shard }: ShareContext, { requestId, key, leaderEpoch }: I
     ...success,
     stateEpoch: state.origin.stateEpoch,
     startOffset: state.startOffset,
-    // Built lazily, because they may not fit in the response.
+    // Build the batches lazily, because they may not fit in the response.
     get stateBatches() {
       return stateBatchesOf(state)
     }
@@ -120,8 +120,8 @@ const whyMissing = (shard: ShareShard, key: SharePartitionKey): Refusal =>
   shard.partitionExists(key) ? notInitialized : unknownPartition
 
 /**
- * A leader may write only to the state that it has read. A group that was deleted and recreated restarts its epochs, so
- * a higher or equal state epoch proves nothing.
+ * A leader may write only to the state that it has read. The epochs of a group start over when it is deleted and
+ * recreated, so a higher or equal state epoch does not prove that the leader has read this state.
  */
 function checkChange(state: StoredState, change: StateChange): Refusal | undefined {
   if (change.leaderEpoch < state.leaderEpoch) return newerLeader

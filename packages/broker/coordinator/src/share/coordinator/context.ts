@@ -14,9 +14,9 @@ export type ShareCoordinatorSettings = Pick<
 export interface ShareCoreOptions {
   readonly settings: ShareCoordinatorSettings
   /**
-   * Whether this broker's metadata has the partition. A partition that has state but is missing must have been deleted.
-   * A coordinator creates state only for partitions that it knows, and a successor's leadership is recorded later in
-   * the metadata log.
+   * Whether the partition is in this broker's metadata. A missing partition that has state must have been deleted. A
+   * coordinator creates state only for partitions that it knows about. Its successor knows them too, because the
+   * metadata log records the leadership change after those partitions.
    */
   readonly partitionExists: (key: SharePartitionKey) => boolean
 }
@@ -35,7 +35,7 @@ export type ShareInput =
   | Call<'delete', StateOutcome>
   | { readonly type: 'topics-deleted' }
   | RelocationInput<ShareStateRecord>
-  /** The response is the offset below which no records are needed, if that offset has advanced. */
+  /** If the pruning offset has advanced, the response is the new offset. No records below it are needed. */
   | { readonly type: 'prune'; readonly requestId: RequestId<number | undefined>; readonly highWatermark: number }
   /** The log has committed the previous step's snapshots. */
   | { readonly type: 'prune-on'; readonly pruning: Pruning }
@@ -44,7 +44,7 @@ export type InputOf<Type> = Extract<ShareInput, { type: Type }>
 
 export type ShareEffect = Effect<ShareStateRecord, ShareInput, never>
 
-/** All snapshots of this round and later ones are at or above the offset. */
+/** A position in the log. All snapshots written in this round or later are at or above `offset`. */
 export interface Mark {
   readonly round: number
   readonly offset: number
@@ -53,7 +53,7 @@ export interface Mark {
 export interface Pruning {
   readonly requestId: RequestId<number | undefined>
   readonly mark: Mark
-  /** The states that may still have their snapshot below the mark. */
+  /** The states whose latest snapshot may still be below the mark. */
   readonly names: string[]
 }
 

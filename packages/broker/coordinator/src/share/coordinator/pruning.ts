@@ -9,8 +9,9 @@ const STEP_WEIGHT = 10_000
 const STEP_TIMER = 1
 
 /**
- * A pruning round marks the end of the log, and makes all records below the previous round's mark obsolete by writing a
- * new snapshot for each state whose snapshot is older. An unchanged log gets no mark, so nothing is rewritten.
+ * Starts a pruning round, which sets a mark at the end of the log. The round then writes a new snapshot for each state
+ * whose last snapshot is below the previous round's mark. This makes all records below that mark obsolete. If the log
+ * has not changed, no mark is set and nothing is rewritten.
  */
 export function beginPruning(context: ShareContext, { requestId, highWatermark }: InputOf<'prune'>): ShareEffect[] {
   const { shard } = context
@@ -48,7 +49,7 @@ const nextStep = (pruning: Pruning): ShareEffect => ({
   input: { type: 'prune-on', pruning }
 })
 
-/** Whether a committed state still depends on records below the mark, because its tombstone is not committed yet. */
+/** Whether a committed state still needs records below the mark. This happens while its tombstone is uncommitted. */
 const isNeeded = ({ states }: ShareShard, mark: Mark): boolean =>
   [...states.committedEntries()].some(([, { origin }]) => origin.round < mark.round)
 

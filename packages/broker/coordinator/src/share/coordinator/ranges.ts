@@ -64,7 +64,7 @@ export function mergeRanges(ranges: Ranges, changes: readonly Ranges[], startOff
   return merged
 }
 
-/** Uses divide and conquer, so that a range is not copied once for every other layer. */
+/** Uses divide and conquer to avoid copying each range once per layer. */
 function overlayAll(layers: readonly Ranges[], from = 0, to = layers.length): Ranges {
   if (to - from <= 1) return layers[from] ?? []
   const middle = (from + to) >> 1
@@ -86,7 +86,10 @@ function overlay(left: Ranges, right: Ranges, startOffset: number): number[] {
   }
 }
 
-/** Returns the end of the range at `at` if it contains the offset, otherwise the end of the gap before that range. */
+/**
+ * Returns the end of the range at index `at` if that range contains `offset`. Otherwise returns the end of the gap
+ * before the range.
+ */
 function sameUntil(ranges: Ranges, at: number, offset: number): number {
   const first = ranges[at] ?? Infinity
   return offset < first ? first - 1 : ranges[at + 1]!

@@ -7,7 +7,7 @@ import type { ShareStateRecord } from './record-codec.ts'
 /** An update without batches takes as much space in the log as this many batches. */
 const UPDATE_WEIGHT = 4
 
-/** Once updates total this many batches (about 1 MB), a snapshot is written, however few updates there are. */
+/** A snapshot is written once the updates add up to this many batches (about 1 MB), even if there are few updates. */
 const UPDATES_WEIGHT_MAX = 50_000
 
 /** Changes that are not merged into the ranges yet, newest first. */
@@ -52,7 +52,9 @@ export function fromSnapshot(key: SharePartitionKey, snapshot: ShareSnapshotValu
   }
 }
 
-/** Merges changes once they weigh as much as the ranges: immediately for a small state, rarely for a large one. */
+/**
+ * Merges pending changes once they are as large as the ranges. This is immediate for small states, rare for large ones.
+ */
 export function withUpdate(state: StoredState, update: ShareUpdateValue): StoredState {
   const weight = UPDATE_WEIGHT + update.stateBatches.length
   const startOffset = Math.max(state.startOffset, update.startOffset)
@@ -86,8 +88,8 @@ export const weightOf = ({ ranges, unmerged }: StoredState): number =>
   UPDATE_WEIGHT + countOf(ranges) + (unmerged?.weight ?? 0)
 
 /**
- * Whether the next update should be followed by a snapshot. A large state waits until its updates add up to its own
- * size, so that snapshots at most double the amount written.
+ * Whether the next update should be followed by a snapshot. For a large state, the snapshot is delayed until the
+ * updates are as large as the state itself. This way, snapshots at most double the amount of data written.
  */
 export function isSnapshotDue({ updateCount, updatesWeight, ranges }: StoredState, updateCountMax: number): boolean {
   return (updateCount + 1 >= updateCountMax || updatesWeight >= UPDATES_WEIGHT_MAX) && updatesWeight >= countOf(ranges)

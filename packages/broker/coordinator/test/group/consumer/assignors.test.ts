@@ -38,7 +38,7 @@ function input(
 const plan = (assignments: ReadonlyMap<string, Assignment>): Plan =>
   Object.fromEntries(Array.from(assignments, ([memberId, assignment]) => [memberId, Object.fromEntries(assignment)]))
 
-/** Returns the same members after an assignment, with the result as their previous assignment. */
+/** Runs the assignor, and returns the same members with the result as their previous assignment. */
 const after = ({ partitionCounts, members }: AssignorInput, assignor: Assignor): AssignorInput => {
   const assignments = assignor({ partitionCounts, members })
   return {
@@ -215,7 +215,7 @@ describe('uniform, with identical subscriptions', () => {
   })
 })
 
-test('with different subscriptions, the uniform assignor leaves no single move that would improve the balance', () => {
+test('with different subscriptions, no single move can improve the balance of a uniform assignment', () => {
   fc.assert(
     fc.property(anyGroup, (group) => {
       const assignments = uniform(group)

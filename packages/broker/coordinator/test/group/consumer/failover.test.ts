@@ -49,7 +49,7 @@ describe('after a failover', () => {
   })
 })
 
-/** A client that gets its responses when the log commits, and may be slow to revoke partitions. */
+/** A client that receives responses when the log commits. It may be slow to revoke partitions. */
 class Client extends StoryConsumer {
   waiting: { readonly answer: Answer<ConsumerGroupHeartbeatResponse>; readonly joins: boolean } | undefined
   joined = false
@@ -64,7 +64,7 @@ class Client extends StoryConsumer {
     this.waiting = undefined
     switch (response.errorCode) {
       case ErrorCode.NONE:
-        // C1: the epoch of a membership never decreases.
+        // C1: a member's epoch never decreases while it stays in the group.
         if (!joins) expect(response.memberEpoch).toBeGreaterThanOrEqual(this.greatest)
         this.greatest = response.memberEpoch
         this.joined = true

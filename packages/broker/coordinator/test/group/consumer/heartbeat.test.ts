@@ -104,7 +104,7 @@ describe('member epochs', () => {
     return { story, first, second }
   }
 
-  test('a higher or stale epoch is fenced, and the member may rejoin immediately', () => {
+  test('a member with a higher or stale epoch is fenced, and may rejoin immediately', () => {
     const { story, first } = pair()
     expect(first.beat(story, { memberEpoch: 3 }).errorCode).toBe(ErrorCode.FENCED_MEMBER_EPOCH)
     expect(first.beat(story, { memberEpoch: 1, topicPartitions: null }).errorCode).toBe(ErrorCode.FENCED_MEMBER_EPOCH)
@@ -140,7 +140,7 @@ describe('member epochs', () => {
     expect(story.describeConsumers()).toMatchObject({ groupEpoch: 3, assignmentEpoch: 3 })
   })
 
-  test('a full heartbeat always returns the assignment, and other heartbeats only when it has changed', () => {
+  test('a full heartbeat always returns the assignment, while other heartbeats return it only if it has changed', () => {
     const { story, first } = pair()
     expect(first.beat(story).assignment).toBeNull()
     const full = { rebalanceTimeoutMs: 60_000, subscribedTopicNames: ['t'] }
@@ -169,7 +169,7 @@ describe('topics', () => {
     expect(story.describeConsumers()).toMatchObject({ groupEpoch: 4, groupState: 'Stable' })
   })
 
-  test('topic changes during a failover are noticed by the first heartbeat afterwards', () => {
+  test('the first heartbeat after a failover picks up topic changes made during the failover', () => {
     const before = storyOf()
     const member = new StoryConsumer('a')
     member.join(before)

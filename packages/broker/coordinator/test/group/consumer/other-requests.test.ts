@@ -60,7 +60,7 @@ describe('offsets of a consumer group', () => {
     expect(story.offsets()).toEqual({ 't-0': 1 })
   })
 
-  test('expire after the retention time unless their topic is subscribed, and then the empty group is deleted', () => {
+  test('expire after the retention time unless a member subscribes to their topic, and the empty group is then deleted', () => {
     const retentionMs = 10_080 * 60_000
     const { story, member } = withMember({ 'group.consumer.session.timeout.ms': 3 * retentionMs })
     story.commitOffsets({ t: [1], u: [2] }, { memberId: 'a', generationIdOrMemberEpoch: 1 })
@@ -74,7 +74,7 @@ describe('offsets of a consumer group', () => {
   })
 })
 
-test('a consumer group is listed with its type and state, but is not described by DescribeGroups', () => {
+test('ListGroups shows a consumer group with its type and state, but DescribeGroups does not describe it', () => {
   const { story } = withMember()
   story.commitOffsets({ t: [1] }, { groupId: 'simple' })
   const listed = { groupId: 'g', groupType: 'consumer', groupState: 'Stable', protocolType: 'consumer' }
@@ -97,7 +97,7 @@ test('only an empty group can be deleted, and all its records get tombstones', (
 })
 
 describe('a classic group and a consumer group with the same name', () => {
-  test('an empty group is replaced by the other type and keeps its offsets', () => {
+  test('an empty group can be replaced by a group of the other type, which keeps the offsets', () => {
     const { story, member } = withMember()
     story.commitOffsets({ t: [7] }, { memberId: 'a', generationIdOrMemberEpoch: 1 })
     member.leave(story)

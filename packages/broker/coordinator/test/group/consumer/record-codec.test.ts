@@ -25,7 +25,7 @@ describe('the consumer group record format', () => {
     )
   })
 
-  test('reads a member as written by Kafka and earlier releases, and writes a form that both can read', () => {
+  test('reads members written by Kafka or by earlier Gregor releases, and writes members that both can read', () => {
     const value = {
       instanceId: null,
       rackId: 'r',

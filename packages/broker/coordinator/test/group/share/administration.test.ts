@@ -40,7 +40,7 @@ describe('AlterShareGroupOffsets', () => {
     expect(codes).toEqual([[0, unavailable.errorCode, unknown], [unknown]])
   })
 
-  test('creates the group, whose other partitions start according to the config', () => {
+  test('creates the group, and leaves the start offsets of unlisted partitions to the config', () => {
     const story = ShareStory.with({ t: 2 })
     story.served(story.alter({ t: [5] }))
     expect(story.describeShare().groupState).toBe('Empty')
@@ -48,7 +48,7 @@ describe('AlterShareGroupOffsets', () => {
     expect(story.calls).toEqual(['t-1 at -1'])
   })
 
-  test('does not cause the next coordinator to reset the partition if it is interrupted', () => {
+  test('does not make the next coordinator reset the partition when the request is interrupted', () => {
     const story = emptyGroup()
     story.alter({ t: [5] })
     const next = story.successor()
@@ -70,7 +70,7 @@ describe('AlterShareGroupOffsets', () => {
     expect(answers.flatMap(({ errorCode }) => errorCode ?? [])).toEqual([ErrorCode.COORDINATOR_LOAD_IN_PROGRESS])
   })
 
-  test('changes no state if the log rejects it', () => {
+  test('changes no state if the log rejects the records', () => {
     const story = emptyGroup()
     story.holdAppends()
     const response = story.alter({ t: [5] })
@@ -80,7 +80,7 @@ describe('AlterShareGroupOffsets', () => {
 })
 
 describe('DeleteShareGroupOffsets', () => {
-  test("deletes the topics' states, so that they start according to the config again", () => {
+  test("deletes the topics' states, so that the config determines their start offsets again", () => {
     const story = emptyGroup()
     const response = story.forget('t', 'unread', 'missing')
     expect(story.states).toEqual({ initializing: [], initialized: ['u-0'], deleting: ['t'] })
@@ -94,7 +94,7 @@ describe('DeleteShareGroupOffsets', () => {
     expect(story.calls).toEqual(['t-0 at -1', 't-1 at -1'])
   })
 
-  test('retries a failed deletion before a member gets the topic', () => {
+  test('retries a failed deletion before the topic is assigned to a member', () => {
     const story = emptyGroup()
     const response = story.forget('t', 'u')
     story.finishTask((partition) => (partition === 't-1' ? unavailable : undefined))
@@ -151,7 +151,7 @@ describe('DeleteGroups', () => {
     expect(story.list()).toHaveLength(1)
   })
 
-  test('lets a member that joins during the deletion start a new group', () => {
+  test('starts a new group for a member that joins during the deletion', () => {
     const story = emptyGroup()
     const deleted = story.deleteGroup()
     const joined = story.askToEnter('a')
@@ -211,7 +211,7 @@ describe('alongside other group types', () => {
   })
 })
 
-test('the history records events and the time of each last heartbeat', () => {
+test("the history records events and the time of each member's last heartbeat", () => {
   const story = ShareStory.with({ t: 1 })
   story.enter('a')
   const heardAtMs = story.now.wallMs

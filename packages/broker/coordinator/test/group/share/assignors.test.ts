@@ -36,7 +36,7 @@ const lost = (before: Target, after: Target): number =>
 const topics = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 3 }).map(partitionsOf)
 const memberCount = fc.integer({ min: 1, max: 20 })
 
-test('stays balanced after any change, with one member per partition or one partition per member', () => {
+test('the assignment stays balanced after any change, with one member per partition or one partition per member', () => {
   const property = fc.property(fc.array(fc.tuple(memberCount, topics), { minLength: 1 }), (changes) => {
     let target: Target | undefined
     for (const [count, partitions] of changes) {
@@ -64,7 +64,7 @@ test('members lose only the partitions that a new member gets, and at most one m
   fc.assert(property)
 })
 
-test('with different subscriptions, in any order, every partition has a subscriber and every subscriber has a partition', () => {
+test('with different subscriptions, every partition and every subscriber is assigned, regardless of member order', () => {
   const subscriptions = fc.array(fc.subarray(['t0', 't1', 't2']), { maxLength: 12 })
   const property = fc.property(subscriptions, subscriptions, topics, (earlier, wanted, partitions) => {
     const members = membersOf(wanted, shareAssignors.simple(membersOf(earlier), partitions))

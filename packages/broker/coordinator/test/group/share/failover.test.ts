@@ -79,7 +79,7 @@ function play(steps: readonly Step[]): ShareStory {
   return story
 }
 
-/** Lets all calls succeed for longer than any backoff, but less than a session timeout. */
+/** Lets all calls succeed for a period that is longer than any backoff but shorter than a session timeout. */
 function settle(story: ShareStory): void {
   for (let round = 0; round < 100; round++) {
     story.commit()
@@ -108,7 +108,7 @@ test('after any sequence of events, all requests complete and all subscribed par
   fc.assert(property, { numRuns: 200 })
 })
 
-test('the latest record of each key restores the state, in any order, with or without tombstones', () => {
+test('replaying the latest record of each key restores the state, regardless of order or tombstones', () => {
   const compactions = fc.array(step, { maxLength: 40, size: 'max' }).chain((steps) => {
     const story = play(steps)
     settle(story)

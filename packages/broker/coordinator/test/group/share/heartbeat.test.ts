@@ -26,7 +26,7 @@ describe('members', () => {
     expect(story.recordsSince(written)).toEqual([])
   })
 
-  test('a new member gets its share immediately, and the others get it back when the member leaves', () => {
+  test('a new member gets its share of the partitions immediately, and the other members get them back when it leaves', () => {
     const story = ShareStory.with({ t: 2 })
     story.enter('a')
     expect(story.told(story.enter('b'))).toEqual(['t-1'])
@@ -35,7 +35,7 @@ describe('members', () => {
     expect(story.told(story.beat('a'))).toEqual(['t-0', 't-1'])
   })
 
-  test('a member can change its subscription, even to no topics', () => {
+  test('a member can change its subscription, even to an empty one', () => {
     const story = ShareStory.with({ t: 1, u: 1 })
     story.enter('a')
     expect(story.told(story.beat('a', { subscribedTopicNames: ['u'] }))).toEqual(['u-0'])
@@ -179,7 +179,7 @@ describe('writes to the log', () => {
     expect(responses.map(({ response }) => story.told(response))).toEqual([['t-1'], ['t-1']])
   })
 
-  test('a member gets its session back if the log rejects its leave', () => {
+  test('a member gets its session back if the log rejects its departure', () => {
     const story = ShareStory.with({ t: 2 })
     story.enter('a')
     story.holdAppends()
@@ -207,7 +207,7 @@ describe('writes to the log', () => {
     ])
   })
 
-  test('a large assignment takes several appends, and a new coordinator completes a partial one', () => {
+  test('a large assignment takes several appends, and a new coordinator finishes a partially written assignment', () => {
     const story = ShareStory.with({})
     story.overrides.set('share.assignment', 'all')
     for (let member = 1; member <= 60; member++) story.enter(`m${member}`)

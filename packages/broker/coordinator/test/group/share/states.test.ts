@@ -42,7 +42,7 @@ describe('the state of a partition', () => {
     expect(story.states.initialized).toEqual(['t-0'])
   })
 
-  test('delays a response by at most two seconds, after which the member gets a short heartbeat interval', () => {
+  test('delays a heartbeat response by at most two seconds, after which the member gets a short heartbeat interval', () => {
     const story = ShareStory.with({ t: 1 })
     const joined = story.askToEnter('a')
     story.advance(2000)
@@ -52,7 +52,7 @@ describe('the state of a partition', () => {
     expect([story.told(response), response.heartbeatIntervalMs]).toEqual([['t-0'], 5000])
   })
 
-  test('blocks no other partition if it cannot be created, is retried with backoff, and is reported once', () => {
+  test('is retried with backoff if its creation fails, without blocking other partitions or reporting the failure twice', () => {
     const story = ShareStory.with({ t: 2 })
     const joined = story.askToEnter('a')
     story.finishTask((partition) => (partition === 't-1' ? unavailable : undefined))

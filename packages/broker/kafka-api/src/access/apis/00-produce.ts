@@ -7,7 +7,7 @@ import { topicRefusal } from '../topic-access.ts'
 
 const TOPIC_IDS_VERSION = 13
 
-/** If any batch is transactional, nothing is appended without permission on the transactional id (CVE-2018-17196). */
+/** If any batch is transactional, the entire request needs permission on the transactional id (CVE-2018-17196). */
 export const produceAccess: Access<ProduceRequest, ProduceResponseInput> = {
   needs: [{ permissions: [topic.write] }, { permissions: [transactionalId.write], when: 'transactional batches' }],
   guard: (call) => {

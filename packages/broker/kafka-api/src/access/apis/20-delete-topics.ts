@@ -10,7 +10,7 @@ type Call = GuardedCall<DeleteTopicsRequest, DeleteTopicsResponseInput>
 
 const TOPIC_IDS_VERSION = 6
 
-/** A client with only Describe permission learns whether the topic exists and which name an id belongs to. */
+/** Describe permission alone lets a client learn whether a topic exists and which name belongs to a topic id. */
 export const deleteTopicsAccess: Access<DeleteTopicsRequest, DeleteTopicsResponseInput> = {
   needs: [{ permissions: [cluster.delete, topic.delete] }],
   guard: (call) => {

@@ -6,7 +6,7 @@ import { type Access, splitItems, withResponse } from '../access.ts'
 import { topic } from '../permissions.ts'
 import { topicRefusal, withTopicOperations } from '../topic-access.ts'
 
-/** A request for all topics returns only those that the client may describe, and the cursor reveals no others. */
+/** A request for all topics returns only those that the client may describe. The cursor never names a hidden topic. */
 export const describeTopicPartitionsAccess: Access<
   DescribeTopicPartitionsRequest,
   DescribeTopicPartitionsResponseInput

@@ -79,10 +79,10 @@ const hiddenTopics = {
   errorMessage: 'The group has described topic(s) that the client is not authorized to describe.'
 }
 
-/** Means that authorized operations were not requested. Versions without the field can encode no other value. */
+/** Means that authorized operations were not requested. It is the only valid value in versions without the field. */
 const NOT_REQUESTED = -2147483648
 
-/** Narrows the handler's list of all operations, if it was requested, to the authorized ones (KIP-430). */
+/** If authorized operations were requested, removes those that the client may not perform (KIP-430). */
 function withOperations<
   Described extends { readonly groupId: string; readonly authorizedOperations?: number | undefined }
 >(described: Described, client: ClientPermissions): Described {

@@ -3,9 +3,9 @@ import { drop, take, unassigned, type Share, type Taken } from './shares.ts'
 
 /**
  * Balances members that subscribe to different topics. Each free partition goes to the subscriber with the fewest
- * partitions, starting with the topics that have the fewest subscribers. Then partitions move to members that have at
- * least two fewer, until no such move is left. This terminates, because each move reduces the sum of the squares of the
- * sizes.
+ * partitions, starting with the topics that have the fewest subscribers. Then partitions are moved from one member to
+ * another as long as the receiver has at least two fewer. The loop terminates because each move reduces the sum of the
+ * squared partition counts.
  */
 export function balanceUnequal({ partitionCounts }: AssignorInput, shares: readonly Share[], taken: Taken): void {
   const subscribers = new Map(

@@ -4,8 +4,8 @@ import { createTaken, drop, take, unassigned, type Share, type Taken } from './s
 import { balanceUnequal } from './uniform-unequal.ts'
 
 /**
- * Kafka's "uniform" assignor. Members' partition counts differ by at most one, and members keep their previous
- * partitions as far as that allows. Like Kafka since 4.0, it ignores racks.
+ * Kafka's "uniform" assignor. Members' partition counts differ by at most one. Within that constraint, members keep
+ * their previous partitions. Racks are ignored, as in Kafka 4.0 and later.
  */
 export const assignUniformly: Assignor = (input) => {
   if (input.members.length === 0) return new Map()
@@ -18,7 +18,10 @@ export const assignUniformly: Assignor = (input) => {
   )
 }
 
-/** Members keep their partitions of existing, subscribed topics. If two have the same one, the first keeps it. */
+/**
+ * Members keep their previous partitions if the topic still exists and they still subscribe to it. If two members claim
+ * the same partition, the first one keeps it.
+ */
 function keepPrevious({ members }: AssignorInput, taken: Taken): readonly Share[] {
   const ordered = [...members].sort((left, right) => compareText(left.memberId, right.memberId))
   return ordered.map((member) => {
@@ -60,7 +63,7 @@ function balanceEqual({ partitionCounts }: AssignorInput, shares: readonly Share
   }
 }
 
-/** Releases a partition of the topic in which the member has the most, so that topics stay spread across members. */
+/** Releases a partition from the topic where the member owns the most, so that topics stay spread across members. */
 function giveBack(share: Share, taken: Taken): void {
   let most: number[] | undefined
   let mostTopic = ''

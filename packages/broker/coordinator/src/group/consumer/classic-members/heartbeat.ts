@@ -9,7 +9,7 @@ import { extendConsumerSession } from '../sessions.ts'
 import { expectJoin } from './deadlines.ts'
 import { findClassicMember, hasToRejoin, isCurrentEpoch } from './members.ts'
 
-/** Heartbeat (key 12) from a consumer group's classic member, which must rejoin if its assignment is outdated. */
+/** Heartbeat (key 12) from a classic member of a consumer group. A member with an outdated assignment must rejoin. */
 export function heartbeatToConsumerGroup(context: GroupContext, group: ConsumerGroup, input: HeartbeatInput): void {
   const response = { throttleTimeMs: 0, errorCode: receive(context, group, input.request) }
   const answer = groupResponse(input.requestId, response, (errorCode) => ({ throttleTimeMs: 0, errorCode }))

@@ -5,7 +5,7 @@ import { topicsOfGroup } from '../member-records.ts'
 import { type ConsumerMember, MemberState } from '../records.ts'
 import { hashTopics } from '../subscriptions.ts'
 
-/** A member of a consumer group that uses the classic protocol. */
+/** A member that belongs to a consumer group but uses the classic protocol. */
 export interface ClassicMember extends ConsumerMember {
   readonly classicMemberMetadata: NonNullable<ConsumerMember['classicMemberMetadata']>
 }
@@ -30,8 +30,8 @@ export function findClassicMember(
 }
 
 /**
- * Whether a request's generation is the member's current epoch. Between the JoinGroup response and the SyncGroup, the
- * previous epoch is also valid, because the member may not have received the response yet. By then it has already
+ * Whether a request's generation is the member's current epoch. Between JoinGroup and SyncGroup, the previous epoch is
+ * also valid, because the member may not have received the JoinGroup response yet. At that point the member has already
  * revoked the partitions that it no longer owns.
  */
 export function isCurrentEpoch(
@@ -53,8 +53,8 @@ export const isBehind = (group: ConsumerGroup, memberId: string): boolean => {
 }
 
 /**
- * Whether a member must rejoin. It must if the group or the topics have changed, if it has to revoke partitions, or if
- * all the partitions that it is waiting for have been released.
+ * Whether a member must rejoin. This is the case if the group or the topics have changed, if the member has to revoke
+ * partitions, or if all the partitions that it is waiting for have been released.
  */
 export function hasToRejoin(context: GroupContext, group: ConsumerGroup, memberId: string): boolean {
   const { memberEpoch, state, assigned } = group.currentOf(memberId)
@@ -76,7 +76,7 @@ function waitsForOthers(
   return false
 }
 
-/** A group may have only classic members, so their heartbeats must also check for changed topics. */
+/** Classic heartbeats must also check for topic changes, because the group may have no other members. */
 function haveTopicsChanged(context: GroupContext, group: ConsumerGroup): boolean {
   const soft = context.softStateOf(group.groupId)
   if (soft.topicChangesSeen === context.state.topicChanges) return false

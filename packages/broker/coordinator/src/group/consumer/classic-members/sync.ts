@@ -41,7 +41,10 @@ function respond(context: GroupContext, group: ConsumerGroup, request: SyncGroup
   return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, protocolType, protocolName, assignment }
 }
 
-/** The member's protocol is its first one, as returned by JoinGroup. Requests before v5 do not include it (KIP-559). */
+/**
+ * JoinGroup returned the member's first protocol, so SyncGroup must name that one. Requests before v5 do not include
+ * the protocol (KIP-559).
+ */
 function contradicts(
   { classicMemberMetadata }: ClassicMember,
   { protocolType, protocolName }: SyncGroupRequest
