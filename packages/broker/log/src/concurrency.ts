@@ -12,8 +12,8 @@ export class Mutex {
 }
 
 /**
- * Shares one run of a task among many callers. Each call is completed by a run that started after the call, and calls
- * that arrive during a run share the next one.
+ * Lets many callers share one run of a task. Each caller waits for a run that starts after its call, so calls that
+ * arrive during a run share the next run.
  */
 export class Coalesced {
   readonly #work: () => Promise<void>
@@ -40,7 +40,7 @@ export class Coalesced {
   }
 }
 
-/** Runs at most `concurrencyMax` tasks at a time. Rejects on the first failure, while others may still run. */
+/** Runs at most `concurrencyMax` tasks at a time. Rejects on the first failure, without waiting for running tasks. */
 export async function forEachBounded<Item>(
   items: Iterable<Item>,
   concurrencyMax: number,

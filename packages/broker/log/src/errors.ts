@@ -1,6 +1,6 @@
 import type { Offset } from '@gregor/base'
 
-/** A read outside logStartOffset … logEndOffset. Clients get OFFSET_OUT_OF_RANGE. */
+/** Thrown for a read outside logStartOffset … logEndOffset. Clients get OFFSET_OUT_OF_RANGE. */
 export class OffsetOutOfRangeError extends Error {
   override readonly name = 'OffsetOutOfRangeError'
   readonly offset: Offset
@@ -39,7 +39,7 @@ export class LogUnusableError extends Error {
 
 /**
  * The log is, or may be, in a log dir whose disk failed. That dir is not read or written until a restart. The log may
- * come back then, so it must not be replaced with a new one while the cluster still relies on it.
+ * reappear after the restart, so it must not be replaced while the cluster still relies on it.
  */
 export class LogDirOfflineError extends LogUnusableError {
   override readonly name = 'LogDirOfflineError'

@@ -70,7 +70,7 @@ export function deletedDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${DELETED_DIRECTORY_SUFFIX}`)
 }
 
-/** The new name of a directory that belongs to another topic of the same name, or is an outdated copy. */
+/** The new name of a directory that holds an outdated copy, or belongs to another topic with the same name. */
 export function strayDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${STRAY_DIRECTORY_SUFFIX}`)
 }
@@ -85,7 +85,7 @@ export function futureDirectory(directory: string, uniqueId: string): string {
   return `${directory}.${uniqueId}${FUTURE_DIRECTORY_SUFFIX}`
 }
 
-/** Whether the name of a partition directory is too long to derive a future directory name from it. */
+/** Whether a partition directory's name is too long to take the suffix of a future directory. */
 export function isTooLongToMove(directory: string): boolean {
   return futureDirectory(directory, 'x'.repeat(FUTURE_ID_LENGTH)).length > FILE_NAME_MAX
 }

@@ -47,7 +47,7 @@ export class LeaderEpochCache {
     return NO_EPOCH
   }
 
-  /** Returns the largest known epoch <= `epoch` and its end: the start of the next epoch, or the log end offset. */
+  /** Returns the largest known epoch <= `epoch` and its end offset (the next epoch's start, or the log end offset). */
   endOffsetForEpoch(epoch: LeaderEpoch, logEndOffset: Offset): EpochEnd | undefined {
     for (let index = this.#entries.length - 1; index >= 0; index--) {
       const entry = this.#entries[index]!
@@ -69,7 +69,7 @@ export class LeaderEpochCache {
     return this.#entries.length !== before
   }
 
-  /** Drops epochs that end at or before `startOffset`, and moves the start of the oldest remaining one up to it. */
+  /** Drops epochs that end at or before `startOffset`. The oldest remaining epoch then starts no earlier than that. */
   truncateFromStart(startOffset: Offset): boolean {
     let kept = 0
     while (kept + 1 < this.#entries.length && this.#entries[kept + 1]!.startOffset <= startOffset) kept++

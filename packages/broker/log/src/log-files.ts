@@ -22,8 +22,8 @@ export class LogFiles {
   }
 
   /**
-   * Runs `work` with exclusive access to the files. If it throws, the log fails permanently. The exception is
-   * `repeatable` work that hits a resource shortage: the call then rejects, and the caller retries.
+   * Runs `work` with exclusive access to the files. If `work` throws, the log fails permanently. However, if
+   * `repeatable` work hits a resource shortage, the call only rejects, and the caller retries.
    */
   exclusively(
     work: () => Promise<void>,

@@ -6,7 +6,7 @@ import { logMetrics } from './metrics.ts'
 import type { FilePartitionLog } from './partition-log.ts'
 import type { LogIdentity } from './types.ts'
 
-/** Updates the gauges of all logs before each scrape, which keeps that work off the append path. */
+/** Updates the gauges of all logs before each scrape, so that appends do not have to update them. */
 export function registerGauges(
   metrics: Metrics,
   services: LogServices,

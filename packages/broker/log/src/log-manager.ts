@@ -33,7 +33,7 @@ import type {
 /** How long `close` waits for disk space or descriptors. Acknowledged records are already durable. */
 const CLOSE_WAIT_MS = 5000
 
-/** Logs opened or deleted concurrently per log dir. A higher limit would delay writes to other logs. */
+/** Maximum number of logs per log dir that are opened or deleted concurrently. More would delay other logs' writes. */
 const LOG_CONCURRENCY = 64
 
 /** Opens the log dirs: locks them, reads their checkpoints, and lists their logs without opening any. */
@@ -221,7 +221,7 @@ class FileLogManager implements LogManager {
 
   async #open(identity: LogIdentity, config: LogConfig, isNew: boolean): Promise<PartitionLog> {
     const name = this.#noteName(identity)
-    // This must be durable before a log is created or continued while a missing dir may hold a copy of it.
+    // A missing dir may hold a copy of this log. Durably record that the dir is offline before the log is opened.
     const away = this.#unreachable.map(({ dir }) => dir)
     if (away.length > 0) await this.#history.noteMissed(away)
     for (const dir of this.#dirs.slice()) await dir.setAsideSameName(name, identity)
@@ -241,8 +241,8 @@ class FileLogManager implements LogManager {
   }
 
   /**
-   * Removing the directory is how an operator discards a log, so the log starts empty. An error is logged because the
-   * removal may have been a mistake.
+   * An operator discards a log by removing its directory, so a log without a directory starts empty. An error is logged
+   * because the removal may have been a mistake.
    */
   async #forgetMissing(name: string, isNew: boolean): Promise<void> {
     for (const dir of this.#dirs.slice()) {
@@ -255,7 +255,7 @@ class FileLogManager implements LogManager {
     }
   }
 
-  /** Refuses to open a log while an offline log dir may hold it, or a newer copy of it. */
+  /** Refuses to open a log while an offline log dir may hold its only copy or a newer copy. */
   #rejectIfUncertain(name: string, places: readonly LogDir[]): void {
     const [first] = [...this.#unreachable, ...this.#gone]
     if (first === undefined || places.some(({ path }) => !this.#history.missed(path))) return
@@ -278,7 +278,7 @@ class FileLogManager implements LogManager {
     return { dir, state, missedSome: this.#history.missed(dir.path) }
   }
 
-  /** Chooses one of several copies of a log, after an offline log dir came back, and sets the others aside. */
+  /** Keeps one copy of a log and sets the others aside. There can be several after an offline log dir comes back. */
   async #keepOne(places: readonly LogDir[], log: LogToOpen): Promise<Copy> {
     const { services, background } = this.#context
     const copies: Copy[] = []
@@ -360,7 +360,7 @@ class FileLogManager implements LogManager {
     return dir
   }
 
-  /** Runs `work` on a partition's log while the log is not being opened or moved to another log dir. */
+  /** Runs `work` on a partition's log, making sure that the log is not being opened or moved at the same time. */
   async #undisturbed(topicId: TopicId, partition: PartitionIndex, work: () => Promise<void>): Promise<void> {
     const key = keyOf(topicId, partition)
     await this.#opening.get(key)?.catch(() => undefined)
@@ -406,7 +406,7 @@ class FileLogManager implements LogManager {
     return [...this.#dirs, ...this.#failed]
   }
 
-  /** Takes a log dir out of service. The process must stop if it was the last log dir or held the metadata log. */
+  /** Takes a log dir out of service. If this was the last dir or held the metadata log, the process must stop. */
   #dirFailed(failure: LogDirOfflineError): void {
     const { onFailure } = this.#context.settings
     const index = this.#dirs.findIndex(({ path }) => path === failure.dir)

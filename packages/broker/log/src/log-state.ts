@@ -28,7 +28,7 @@ export interface LogServices {
   readonly logger: Logger
   readonly indexMemory: IndexMemory
   readonly cacheBudget: CacheBudget
-  /** Maximum unwritten bytes per log dir before leaders reject appends. */
+  /** Leaders reject appends when the unwritten bytes of a log dir exceed this limit. */
   readonly unwrittenBytesMax: number
   /** Bytes between two recovery marks of a log. */
   readonly markBytes: number
@@ -56,8 +56,8 @@ export interface LogState {
   /** Changes when the log has moved to another log dir. */
   directory: string
   /**
-   * True once `partition.metadata` with the topic id is synced. It is written before any other file, so that a later
-   * topic with the same name cannot inherit the records.
+   * True once `partition.metadata`, which holds the topic id, is synced. That file is written before any other, so that
+   * a later topic with the same name cannot inherit the records.
    */
   identified: boolean
   diskSpace: DiskSpace
@@ -65,13 +65,13 @@ export interface LogState {
   readonly segments: Segment[]
   /** Closed segments that are not durable yet, oldest first. All earlier segments are complete and durable. */
   readonly closing: ClosingSegment[]
-  /** Empty segments that were replaced. The next flush removes their files first. */
+  /** Empty segments that were replaced. The next flush starts by removing their files. */
   readonly obsolete: Segment[]
   readonly epochs: LeaderEpochCache
   producers: ProducerStateManager
   readonly tail: TailCache
   logStartOffset: Offset
-  /** All records from the log start offset up to this offset are in tiered storage, or -1 if unknown. */
+  /** All records from the log start offset up to this offset are in tiered storage. The value is -1 if unknown. */
   tierEndOffset: Offset
   logEndOffset: Offset
   highWatermark: Offset
@@ -112,7 +112,7 @@ export function activeSegment(state: LogState): Segment {
 
 /** Records below the returned offset are deleted or exist only in tiered storage. */
 export function localStartOf({ config, segments, logStartOffset }: LogState): Offset {
-  // Without tiered storage, a gap before the first segment was left by compaction.
+  // Without tiered storage, a gap before the first segment can only come from compaction.
   return isTiered(config) && segments[0]!.baseOffset > logStartOffset ? segments[0]!.baseOffset : logStartOffset
 }
 
@@ -168,8 +168,8 @@ export function logSizeBytes(state: LogState): number {
 }
 
 /**
- * Runs a read that may overlap with changes to the files. The read is retried if a truncation or swap happened in the
- * meantime, because its result or error may then be meaningless.
+ * Runs a read that may overlap with changes to the files. If a truncation or swap happened in the meantime, the read's
+ * result or error may be meaningless, so the read is retried.
  */
 export async function withStableFiles<Value>(state: LogState, look: () => Promise<Value>): Promise<Value> {
   for (;;) {

@@ -92,7 +92,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   readonly #files: LogFiles
   /** Created only when there is something to compact, which most logs never have. */
   #compaction: LogCompaction | undefined
-  /** True if the log is in the cleaner checkpoint, so that crash recovery does not mistake gaps for damage. */
+  /** True if the log is in the cleaner checkpoint. That entry keeps crash recovery from mistaking gaps for damage. */
   #hasSavedGaps: boolean
   #listener: ((log: PartitionLog, progress: LogProgress) => void) | undefined
   #announcedOffset: Offset
@@ -164,7 +164,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   get isUnwritten(): boolean {
     return !this.#state.identified
   }
-  /** Whether the log was closed and everything that a clean startup relies on is durable. */
+  /** Whether the log was closed and everything that the next startup needs after a clean shutdown is durable. */
   get closedCleanly(): boolean {
     return this.#closedCleanly
   }
@@ -199,7 +199,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     const before = this.#state.logEndOffset
     const allowsGaps = gapsFrom === undefined ? this.mayHaveGaps : gapsFrom <= before
     if (allowsGaps && !this.#hasSavedGaps && firstGap(records, before) !== undefined) {
-      // A failure takes the log dir offline, which reports it.
+      // If the save fails, the log dir goes offline and reports the error.
       this.#saveGaps().catch(() => undefined)
       if (!isCompacted(this.#state.config)) {
         const message = `${logName(this.#state)} is still writing the marker for its offset gaps`
@@ -233,9 +233,9 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   }
 
   /**
-   * A gap in a log that this broker never compacted indicates damage, such as a wrong base offset, unless the files are
-   * consistent. In that case Kafka or another replica compacted the log, and followers must accept the gap or they
-   * could never catch up.
+   * Checks a gap in a log that this broker never compacted. If the files are inconsistent, the gap indicates damage,
+   * such as a wrong base offset. Otherwise Kafka or another replica compacted the log, and followers must accept the
+   * gap in order to catch up.
    */
   async #checkGaps(from: Offset, { records }: LogRead): Promise<void> {
     const gap = firstGap(records, from)
@@ -312,8 +312,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   startEpoch(epoch: LeaderEpoch): void {
     const { epochs, logEndOffset, config } = this.#state
-    // Skip saving the epochs of an empty log, or thousands of new partitions would each write a file. A tiered log does
-    // save them, so that the next startup can tell an empty log from a lost one.
+    // Skip saving the epochs of an empty log, or thousands of new partitions would each write a file. A tiered log is
+    // the exception: its epochs let the next startup tell an empty log from a lost one.
     if (!epochs.assign(epoch, logEndOffset) || (logEndOffset === 0 && !isTiered(config))) return
     this.#state.epochsChanged = true
     this.#host.noteEpochs(this)
@@ -458,7 +458,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     // Gaps copied from a leader remain in the log even though it is no longer configured for compaction.
     const endsCompaction = isCompacted(this.#state.config) && !isCompacted(config)
     if (endsCompaction && !this.#hasSavedGaps && this.sizeBytes > 0) this.#saveGaps().catch(() => undefined)
-    // At the moment that tiering is turned on or off, there are no records before the local files.
+    // When tiering is turned on or off, the log starts at its first local segment.
     if (switchesTier) startAtFiles(this.#state)
     this.#state.config = config
     if (switchesTier) {
@@ -484,7 +484,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
         onProgress: () => this.#announce()
       })
     }
-    // If the disk is full, this run stops and the next run continues.
+    // If the disk is full, this retention run stops early and the next run picks up the rest.
     await this.#files.exclusively(work, { repeatable: true }).catch(() => undefined)
     if (activeSegment(this.#state) !== active) this.#host.noteCleanable(this)
     if (bytes > 0) this.#noteErased()
@@ -572,8 +572,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   }
 
   /**
-   * Runs the last step of a move to another log dir with exclusive access to the files. The step calls `arrive` once
-   * the log is served from the new dir. If it fails before that, the log stays where it is.
+   * Runs the last step of a move to another log dir, with exclusive access to the files. The step calls `arrive` once
+   * the log is served from the new dir. If the step fails before that, the log stays in the old dir.
    */
   async changeDir<Value>(step: (state: LogState, arrive: (host: LogHost) => void) => Promise<Value>): Promise<Value> {
     await this.#compaction?.settled()
@@ -587,7 +587,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     return running
   }
 
-  /** Closes the log, and persists everything that startup after a clean shutdown relies on. */
+  /** Closes the log, and persists everything that the next startup needs after a clean shutdown. */
   async close(): Promise<void> {
     const state = this.#state
     await this.#files.exclusively(async () => {

@@ -43,11 +43,11 @@ export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   readonly cacheBytesMax?: number
   /** Memory for loaded indexes of all logs. */
   readonly indexBytesMax?: number
-  /** Maximum unwritten bytes across all logs before leaders reject appends. */
+  /** Leaders reject appends when the unwritten bytes of all logs exceed this limit. */
   readonly unwrittenBytesMax?: number
-  /** Bytes between two recovery marks of a log. This is roughly the most that crash recovery must check per log. */
+  /** Bytes between two recovery marks of a log. Crash recovery checks at most about this many bytes per log. */
   readonly recoveryMarkBytes?: number
-  /** The most that crash recovery must check across all logs. */
+  /** Maximum number of bytes that crash recovery must check across all logs. */
   readonly recoveryBytesMax?: number
   /** Runs compaction passes. By default they run on the current thread. */
   readonly openCompactionPass?: OpenCompactionPass

@@ -21,8 +21,8 @@ export type { AbortedTransaction }
 export type LogProgress = 'flushed' | 'start' | 'room'
 
 /**
- * Whether a disk accepts records. With 'short', produce requests are rejected to reserve space for everything else.
- * With 'full', writes are waiting for space.
+ * Whether a disk accepts records. With 'short', produce requests are rejected so that other work still has space. With
+ * 'full', writes are waiting for space.
  */
 export type DiskSpaceState = 'enough' | 'short' | 'full'
 
@@ -40,8 +40,9 @@ export interface AppendRefusal {
   /** The records that caused the error, where known. */
   readonly recordErrors?: readonly RecordError[]
   /**
-   * Set if the batch is not invalid but must first be prepared with these rules (`prepareBatch` in the protocol
-   * package), which would block the event loop for too long. Append the result with `preparedFor`.
+   * Set if the batch must first be prepared with these rules (`prepareBatch` in the protocol package), and doing so
+   * here would block the event loop for too long. The batch itself is not invalid. Append the prepared batch with
+   * `preparedFor`.
    */
   readonly rules?: BatchRules
 }
@@ -60,9 +61,9 @@ export interface LogRead {
   readonly records: Buffer
   /** Offset after the last batch in `records`, or the requested offset if there are no batches. */
   readonly nextOffset: Offset
-  /** The aborted transactions that overlap the records, when they were requested. */
+  /** The aborted transactions that overlap the records. Only set if the caller asked for them. */
   readonly aborted?: readonly AbortedTransaction[]
-  /** Size of the first batch, when nothing was read because it is larger than `batchBytesMax`. */
+  /** Size of the first batch. Only set if that batch exceeds `batchBytesMax`, in which case nothing was read. */
   readonly neededBytes?: number
 }
 
@@ -72,7 +73,10 @@ export interface LeaderAppendOptions {
   readonly origin: 'client' | 'coordinator'
   /** The config of the log for which the batch was prepared. */
   readonly preparedFor?: LogConfig | undefined
-  /** The `guard` with which a batch that may open a transaction was verified. Undefined if it needs no verification. */
+  /**
+   * For a batch that may open a transaction, the `guard` that was read before verification. Undefined if the batch
+   * needs no verification.
+   */
   readonly transactionGuard?: Offset | undefined
   /** The transaction.version of the end markers, or of the client's transaction (KIP-890). Defaults to 0. */
   readonly transactionVersion?: number | undefined
@@ -102,12 +106,12 @@ export interface ActiveProducer {
 }
 
 export interface ProducerTransaction {
-  /** True if a transaction with the given epoch is open, so that its further batches need no verification. */
+  /** True if a transaction with the given epoch is open. Its remaining batches then need no verification. */
   readonly open: boolean
   /**
-   * Changes when a transaction of the producer ends or the log is truncated. Read it before querying the transaction
-   * coordinator, and pass it with the batch that opens the transaction. The batch is rejected if an end marker was
-   * appended in between.
+   * A value that changes when one of the producer's transactions ends or the log is truncated. Read the guard before
+   * querying the transaction coordinator, and pass it with the batch that opens the transaction. The batch is rejected
+   * if an end marker was appended in between.
    */
   readonly guard: Offset
 }
@@ -138,12 +142,12 @@ export interface PartitionLog {
   /** Set by replication and saved in a checkpoint. Retention and compaction never go beyond it. */
   readonly highWatermark: Offset
   /**
-   * The first offset of the oldest transaction that is open or whose end marker is not below the high watermark. If
-   * there is no such transaction, it equals the high watermark. It only decreases together with the high watermark, and
-   * is never below the log start offset.
+   * The first offset of the oldest undecided transaction. A transaction is undecided until its end marker is below the
+   * high watermark. If all transactions are decided, the last stable offset equals the high watermark. It only
+   * decreases when the high watermark does, and is never below the log start offset.
    */
   readonly lastStableOffset: Offset
-  /** Leader epoch of the last batch, or -1 if the log is empty and knows no epoch. */
+  /** Leader epoch of the last batch, or -1 if the log is empty and its epoch cache is too. */
   readonly lastEpoch: LeaderEpoch
   readonly sizeBytes: number
   /** Whether the log's disk has space for more records. */
@@ -162,13 +166,13 @@ export interface PartitionLog {
   readonly mayHaveGaps: boolean
 
   /**
-   * Appends batches exactly as the leader stamped them. They must start at logEndOffset; batches entirely below it are
-   * skipped. A batch that follows a gap, has a bad CRC or has an older epoch is rejected entirely.
+   * Appends batches exactly as the leader stamped them. They must start at logEndOffset, and batches entirely below
+   * that offset are skipped. A batch is rejected if it follows a gap, has a bad CRC or has an older epoch.
    *
    * Gaps are accepted if `mayHaveGaps` is true. A leader whose own log may have gaps passes `gapsFrom`, the offset from
-   * which it read the records. The records are then accepted with their gaps if this log has reached that offset, and
-   * rejected otherwise. In a non-compacted log, the first gap is rejected until the log has durably recorded that it
-   * has gaps, and the caller must retry.
+   * which it read the records. If this log has reached that offset, the records are accepted with their gaps. Otherwise
+   * they are rejected. A non-compacted log must first durably record that it has gaps, so it rejects its first gap and
+   * the caller must retry.
    */
   appendAsFollower(records: Buffer, gapsFrom?: number): Result<{ readonly nextOffset: Offset }, AppendRefusal>
 
@@ -177,9 +181,9 @@ export interface PartitionLog {
    * `minOneBatch`, at least one batch is returned regardless of its size. Resolves with no records if `from` equals
    * `upTo`. Rejects with OffsetOutOfRangeError outside localStartOffset … logEndOffset.
    *
-   * `checkCrc` verifies data read from files, and fails the log if it is damaged. `withAborted` adds the aborted
-   * transactions. A first batch larger than `batchBytesMax` is not read from a file, so that the caller can reserve
-   * memory for it first.
+   * `checkCrc` verifies data read from files, and fails the log if the data is damaged. `withAborted` adds the aborted
+   * transactions. If the first batch is in a file and exceeds `batchBytesMax`, nothing is read, so that the caller can
+   * reserve memory first.
    */
   read(
     from: Offset,
@@ -237,21 +241,21 @@ export interface PartitionLog {
   setHighWatermark(offset: Offset): void
   /** Removes everything at and above `offset`. Resolves when that is durable. */
   truncateTo(offset: Offset): Promise<void>
-  /** Removes all records and restarts the log at `offset`, for when the leader has no older records. */
+  /** Removes all records and restarts the log at `offset`. Used when the leader has no older records. */
   resetTo(offset: Offset): Promise<void>
   /** Advances the log start offset, for DeleteRecords or to follow the leader. Resolves when the change is durable. */
   setLogStartOffset(offset: Offset): Promise<void>
   setConfig(config: LogConfig): void
 
-  /** Sets the only listener, which is replication. See `LogProgress` for the events. */
+  /** Sets the log's single listener, which belongs to replication. See `LogProgress` for the events. */
   onProgress(listener: (log: PartitionLog, progress: LogProgress) => void): void
   /** Applies retention once. Resolves with the number of bytes removed. */
   applyRetention(): Promise<number>
 }
 
 /**
- * The dynamic compaction settings. `log.cleaner.dedupe.buffer.size` limits the memory for the keys of one pass. A pass
- * with more keys ends early, and the next pass continues from there.
+ * The dynamic compaction settings. `log.cleaner.dedupe.buffer.size` limits the memory for the keys of one pass. If the
+ * keys do not fit, the pass ends early and the next pass continues where it stopped.
  */
 export type CleanerSettings = Pick<
   BrokerConfigValues,
@@ -300,7 +304,7 @@ export interface LogManager {
   readonly paths: readonly string[]
   /** Log dirs whose disks failed. They are not used until a restart. */
   readonly offlineDirs: readonly string[]
-  /** What the logs are waiting for, such as disk space. */
+  /** The resources that the logs are waiting for, such as disk space. */
   readonly shortages: readonly Shortage[]
   /** Whether any log dir is too low on space to accept produce requests. */
   readonly isShort: boolean
@@ -308,14 +312,14 @@ export interface LogManager {
   readonly usable: boolean
   /**
    * Opens or creates a log, and recovers it after an unclean shutdown. Rejects with a LogDirOfflineError while an
-   * offline log dir may hold the log or a newer copy of it. `isNew` skips that check, for cases where nothing relies on
-   * an earlier log of the partition on this broker.
+   * offline log dir may hold the log or a newer copy of it. `isNew` skips that check. Set it only if nothing relies on
+   * records that this broker may previously have stored for the partition.
    */
   open(identity: LogIdentity, config: LogConfig, options?: { readonly isNew?: boolean }): Promise<PartitionLog>
   get(topicId: TopicId, partition: PartitionIndex): PartitionLog | undefined
   /** Deletes a log. Its directory is renamed immediately, and removed after file.delete.delay.ms. */
   delete(topicId: TopicId, partition: PartitionIndex): Promise<void>
-  /** Removes a directory in `foundUnwritten` unless it contains a file. Do not open the log concurrently. */
+  /** Removes a directory listed in `foundUnwritten` if it is empty. Do not open the log concurrently. */
   removeUnwritten(name: string): Promise<void>
   /**
    * Sets a damaged log aside: its directory is renamed and kept for an operator, and `open` creates an empty log.
@@ -327,15 +331,15 @@ export interface LogManager {
   /** Describes every log dir, in the order of `log.dirs`. */
   describeDirs(): Promise<LogDirDescription[]>
   /**
-   * Moves a log to another log dir while it is in use. Resolves with 0 once the move has started, or with one of
-   * Kafka's AlterReplicaLogDirs error codes if it cannot start. A move to the current log dir cancels the move in
-   * progress. If the partition has no log yet, it will be created in that dir.
+   * Moves a log to another log dir while the log is in use. Resolves with 0 once the move has started, or with one of
+   * Kafka's AlterReplicaLogDirs error codes if the move cannot start. Passing the current log dir cancels a move in
+   * progress. If the partition has no log yet, the log will be created in `dir`.
    */
   moveReplica(place: Pick<LogIdentity, 'topic' | 'partition'>, dir: string): Promise<number>
-  /** Whether all log dirs are cordoned, so that none accepts new logs. */
+  /** Whether all log dirs are cordoned, which leaves no dir for new logs. */
   readonly isCordoned: boolean
   configureDirs(settings: LogDirSettings): void
-  /** Takes a log dir and all its logs offline after another component has failed to use it. */
+  /** Takes a log dir and all its logs offline because another component got an error in that dir. */
   failDir(path: string, cause: Error): void
   configureCleaner(settings: CleanerSettings): void
   /** Flushes and closes all logs, and writes the checkpoints and the clean-shutdown marker with the broker epoch. */

@@ -123,7 +123,7 @@ describe('a leader', () => {
     expect(await valuesOf(log)).toEqual(['0:a', '1:b', '2:c'])
   })
 
-  test('holds the last stable offset at an open transaction until its marker is replicated', async () => {
+  test('holds the last stable offset at the start of an open transaction until the end marker is replicated', async () => {
     const log = await newLog()
     append(log, ['a'])
     append(log, ['t'], { producerId: 8, producerEpoch: 1, baseSequence: 0, transactional: true })
@@ -261,7 +261,7 @@ describe('timestamp lookup', () => {
     expect(await log.maxTimestampOffset(at(4))).toEqual({ offset: 1, timestampMs: 900, epoch: 2 })
   })
 
-  test('ignores larger timestamps before the log start offset or at and after the limit', async () => {
+  test('ignores larger timestamps below the log start offset, and at or above the upper limit', async () => {
     const log = await newLog({ 'segment.bytes': 300 })
     for (const timestamp of [100, 900, 200, 500, 400, 950]) append(log, ['x'], { timestamp })
     await flushed(log)

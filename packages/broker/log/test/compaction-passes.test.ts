@@ -7,7 +7,7 @@ import { ManualTime } from '../../../../test/support/manual-time.ts'
 const KEY_BYTES = 16
 const keys = Array.from({ length: 300 }, (_, index) => `key${index}`)
 
-test('log.cleaner.dedupe.buffer.size: a log with more keys than fit is fully compacted in back-to-back passes', async () => {
+test('log.cleaner.dedupe.buffer.size: if the keys do not fit, back-to-back passes compact the entire log', async () => {
   const disk = memoryFileSystem()
   const time = new ManualTime()
   const config = { ...compacted, 'segment.bytes': 2000 }

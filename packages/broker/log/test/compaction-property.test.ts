@@ -1,5 +1,5 @@
-// Runs random histories of a compacted log against a model that restates, per record and without segments, what
-// compaction may remove.
+// Runs random histories of a compacted log against a model. The model decides for each record whether compaction may
+// remove it, and knows nothing about segments.
 import { expect, test } from '@jest/globals'
 import { batchesOf, ControlRecordType, isControl, recordsOf } from '@gregor/protocol'
 import { type LogConfig, memoryFileSystem, type MemoryFileSystem, type PartitionLog } from '../src/index.ts'
@@ -35,7 +35,7 @@ class Life {
   readonly #time = new JumpingTime()
   readonly #config: LogConfig
   readonly #written = new Map<number, Written>()
-  /** When the value that each tombstone deletes was last seen in the log. */
+  /** For each tombstone, when the deleted value was last seen in the log. */
   readonly #deletedSeenMs = new Map<number, number>()
   readonly #sequences = new Map<number, number>()
   #latestMs = 0
@@ -174,7 +174,7 @@ class Life {
 const byProducer = (left: { readonly producerId: number }, right: { readonly producerId: number }): number =>
   left.producerId - right.producerId
 
-test('compaction never removes a record that a consumer reading from the start needs', async () => {
+test('compaction never removes a record that a consumer needs when reading from the start', async () => {
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
     try {
       await new Life(seed).run(25)

@@ -49,7 +49,7 @@ describe('compaction', () => {
     expect(await left(log)).toEqual(['a=4', 'last=1'])
   })
 
-  test('max.compaction.lag.ms: old records are rolled and compacted even if little is dirty', async () => {
+  test('max.compaction.lag.ms: a segment with old records is rolled and compacted even if the dirty ratio is low', async () => {
     const config = {
       ...compacted,
       'min.cleanable.dirty.ratio': 1,
@@ -71,7 +71,7 @@ describe('compaction', () => {
     expect(await left(log)).toEqual(['a=2', 'b=1', 'b=2'])
   })
 
-  test('max.compaction.lag.ms: a log without further appends is compacted too', async () => {
+  test('max.compaction.lag.ms: an idle log is compacted too', async () => {
     const config = { ...compacted, 'max.compaction.lag.ms': HOUR_MS, 'segment.bytes': 1 << 20 }
     const log = await openCompacted(disk, time, { config })
     fill(log, ['a=1', 'a=2'])

@@ -85,7 +85,7 @@ describe('compaction', () => {
     expect((await entriesOf(log)).filter((entry) => entry.includes('key='))).toHaveLength(1)
   })
 
-  test('removes a tombstone one day after the older values of its key', async () => {
+  test('removes a tombstone one day after removing the older values of its key', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
@@ -174,7 +174,7 @@ describe('compaction', () => {
     expect(reopened.activeProducers().every((producer) => producer.currentTransactionStartOffset === -1)).toBe(true)
   })
 
-  test('removes an end marker and its aborted-transaction entry one day after the last record of its transaction', async () => {
+  test("removes an end marker and its aborted-transaction entry one day after removing the transaction's last record", async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
@@ -210,7 +210,7 @@ describe('compaction', () => {
     expect(await entriesOf(log)).toContain('2:a=2')
   })
 
-  test("keeps a marker that is the only record of a producer's epoch", async () => {
+  test("keeps a marker if nothing else records the producer's epoch", async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)

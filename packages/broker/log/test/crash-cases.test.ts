@@ -113,7 +113,7 @@ describe('the tail of a log after a crash', () => {
     await expectTrueAnswers(log, content)
   })
 
-  test('is not truncated if valid data follows the damage, and the log fails to open', async () => {
+  test('is not truncated if valid data follows the damage: the log fails to open instead', async () => {
     const { disk } = await stoppedLog('killed')
     const path = (await filesOf(disk, '.log')).at(-1)!
     const whole = await disk.readFile(path)
@@ -172,7 +172,7 @@ describe.each(['clean', 'killed'] as const)('an index (%s)', (stopped) => {
     'of another segment': (_content, _suffix, others) => others[0]!
   }
 
-  test.each(Object.keys(edits))('%s: lookups return the same results, also after another restart', async (name) => {
+  test.each(Object.keys(edits))('%s: lookups return the same results, even after another restart', async (name) => {
     const { disk, content } = await stoppedLog(stopped)
     for (const suffix of ['.index', '.timeindex']) {
       const paths = await filesOf(disk, suffix)
@@ -205,7 +205,7 @@ describe('segments', () => {
     await expect(reopen(disk)).rejects.toThrow(CorruptLogError)
   })
 
-  test('receive the next append if they are empty and at the end of the log', async () => {
+  test('receive the next append if they are empty and last in the log', async () => {
     const { disk, content } = await stoppedLog('killed')
     await disk.replaceFile(`${directory}/${String(79).padStart(20, '0')}.log`, '')
     const log = await reopen(disk)
@@ -245,7 +245,7 @@ describe('the clean-shutdown marker', () => {
     ['for another epoch', '{"version":0,"brokerEpoch":2}', 2],
     ['without an epoch', '', -1],
     ['that is damaged', 'x', -1]
-  ])('yields the broker epoch to register with, or -1, for a marker %s', async (_, text, wanted) => {
+  ])('determines the broker epoch for registration, or -1 (marker %s)', async (_, text, wanted) => {
     const { disk } = await stoppedLog('clean')
     await disk.replaceFile(marker, text)
     expect((await openLogs(disk)).cleanShutdownEpoch).toBe(wanted)

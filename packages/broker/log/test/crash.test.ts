@@ -69,7 +69,9 @@ function restart(disk: MemoryFileSystem, random: Random, tear: 'none' | 'tail' |
   return tear === 'none' ? disk.crash() : disk.crash({ random, tear })
 }
 
-/** Resolves when `operations` more operations have started. The last of them, and all later ones, never complete. */
+/**
+ * Resolves when `operations` more operations have started. The last of these never completes, nor does any later one.
+ */
 function crashAfter(disk: MemoryFileSystem, operations: number): Promise<void> {
   let left = operations
   return new Promise((resolve) => {
@@ -162,8 +164,8 @@ async function truncate(log: PartitionLog, model: Model, offset: Offset): Promis
 }
 
 /**
- * The log must know the last sequence of every producer that has a record in it, so that duplicates are detected. It
- * may also know producers whose records are gone, which continue from the sequence that the log reports.
+ * To detect duplicates, the log must know the last sequence of every producer that still has records. The log may also
+ * know producers whose records are gone. Those producers continue from the sequence that the log reports.
  */
 function resumeSequences(log: PartitionLog, model: Model): void {
   model.sequences.clear()

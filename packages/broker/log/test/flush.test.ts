@@ -79,7 +79,7 @@ describe('group commit', () => {
     expect(done).toEqual(['write'])
   })
 
-  test('waits for the sync according to the topic config, and catches up when the config changes', async () => {
+  test('waits for the sync if the topic config says so, and catches up when that config changes', async () => {
     const { disk, done } = gatedDisk()
     const logs = await openLogs(disk)
     const log = await logs.open(orders, { ...smallLog, 'flush.before.ack': false })
@@ -100,7 +100,7 @@ describe('group commit', () => {
     expect(done).toEqual(['write', 'sync', 'write', 'sync', 'write', 'sync'])
   })
 
-  test('flushes a bounded number of logs of a log dir at a time', async () => {
+  test('limits the number of concurrent flushes per log dir', async () => {
     const { disk, done, shut, open } = gatedDisk()
     const logs = await openLogs(disk, { flushConcurrencyMax: 2 })
     const opened = await Promise.all(

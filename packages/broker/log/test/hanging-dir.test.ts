@@ -76,9 +76,9 @@ test('a hanging log dir occupies only a few threads, and logs in other dirs keep
   expect(seen.begun).toBeLessThanOrEqual(4)
 })
 
-/** More logs than are flushed, checked or closed concurrently. */
+/** Exceeds the number of logs that can be flushed, checked or closed concurrently. */
 const LOGS_PER_DIR = 20
-/** More logs than are opened or deleted concurrently. */
+/** Exceeds the number of logs that can be opened or deleted concurrently. */
 const MANY_LOGS_PER_DIR = 70
 
 interface Bench {
@@ -87,7 +87,7 @@ interface Bench {
   readonly logs: LogManager
 }
 
-/** A task on one log. It is finished when the promise resolves or, for background work, when `isDone` returns true. */
+/** A task on one log. It is finished when its promise resolves. Background work is finished when `isDone` is true. */
 interface Work {
   readonly logsPerDir?: number
   readonly begin: (log: PartitionLog, bench: Bench) => unknown
@@ -96,7 +96,7 @@ interface Work {
 
 const partitionOf = (log: PartitionLog) => [log.identity.topicId, log.identity.partition] as const
 
-/** Adds two segments that have the same key, and may be compacted or deleted. */
+/** Adds two segments with records for the same key. Both are eligible for compaction and deletion. */
 async function addOldSegments(log: PartitionLog): Promise<void> {
   for (let count = 0; count < 4; count++) put(log, [`key=${'x'.repeat(300)}`])
   await flushed(log)

@@ -48,7 +48,7 @@ const turns = async (count = 50): Promise<void> => {
 const isJournal = (path: string): boolean => path.endsWith('.journal')
 
 describe('many logs flushed together', () => {
-  test('become durable with one sync, and their own files are written later without a sync', async () => {
+  test('become durable with one sync, and write their own files later without syncing', async () => {
     const done: string[] = []
     const disk = memoryFileSystem({
       before: ({ kind, path }) => {
@@ -82,7 +82,7 @@ describe('many logs flushed together', () => {
     expect((await survivor.list('/data')).filter(isJournal)).toEqual([])
   })
 
-  test('log.journal.partitions.min: use their own files if fewer logs than that are flushing', async () => {
+  test('log.journal.partitions.min: bypass the journal if fewer logs than the minimum are flushing', async () => {
     const syncs: string[] = []
     const disk = memoryFileSystem({ before: ({ kind, path }) => void (kind === 'sync' && syncs.push(path)) })
     const { crowd } = await openCrowd(disk)
@@ -149,7 +149,7 @@ describe('journal files', () => {
     for (const log of again.crowd) expect(log.logEndOffset).toBe(31)
   })
 
-  test('are reused after release, and their old contents are not replayed', async () => {
+  test('are reused after release without their old contents being replayed', async () => {
     const disk = memoryFileSystem()
     const { crowd } = await openCrowd(disk, { 'log.journal.file.bytes': 2000 })
     let rounds = 0
@@ -172,7 +172,7 @@ describe('journal files', () => {
     return others.some((sequence) => sequence < first)
   }
 
-  test('are kept while a log cannot be synced, and the other logs continue in their own files', async () => {
+  test('are kept while one log cannot be synced, which makes the other logs use their own files', async () => {
     let broken = false
     const disk = memoryFileSystem({
       before: ({ kind, path }) => {
@@ -202,7 +202,7 @@ describe('journal files', () => {
 
 describe('a journal failure', () => {
   test.each(['write', 'sync'] as const)(
-    'does not fail logs that had no data in the journal if it happens during a %s',
+    'during a %s does not fail logs that had no data in the journal',
     async (failing) => {
       let broken = false
       const disk = memoryFileSystem({
@@ -225,7 +225,7 @@ describe('a journal failure', () => {
   )
 })
 
-test('a disk failure under the journal takes the log dir offline, including logs with no data in the journal', async () => {
+test('a disk error in the journal takes the entire log dir offline, including logs with no journaled data', async () => {
   let broken = false
   const disk = memoryFileSystem({
     before: ({ kind, path }) => {
@@ -273,7 +273,7 @@ describe('a damaged journal', () => {
     await disk.replaceFile(path, content)
   }
 
-  test('marks the logs that lost data as damaged, and reports it', async () => {
+  test('is reported, and causes the logs that lost data to be marked as damaged', async () => {
     const { disk, path } = await cutOff()
     const content = await disk.readFile(path)
     const first = readBlock(content, 0)!
@@ -289,7 +289,7 @@ describe('a damaged journal', () => {
     for (const outcome of outcomes) if (outcome.status === 'fulfilled') expect(outcome.value.logEndOffset).toBe(4)
   })
 
-  test('marks every log as damaged if an entire block is unreadable', async () => {
+  test('causes every log to be marked as damaged if an entire block is unreadable', async () => {
     const { disk, path } = await cutOff()
     await flip(disk, path, 30)
     const logs = await openLogs(disk)

@@ -23,7 +23,7 @@ describe('directory names', () => {
   )
 
   test.each(['orders', 'orders-', 'orders-x', '.lock', 'orders-0.abc-delete', 'orders-0.abc-stray'])(
-    'are not parsed as partitions if they are %s',
+    'such as %s are not parsed as partitions',
     (name) => expect(parsePartitionDirectory(name)).toBeUndefined()
   )
 

@@ -21,7 +21,7 @@ describe('the epoch cache', () => {
     expect(cache.latestEpoch).toBe(5)
   })
 
-  test('replaces an epoch without records with the next epoch at the same offset', () => {
+  test('replaces an empty epoch when the next epoch starts at the same offset', () => {
     const cache = cacheOf([1, 0], [3, 10])
     cache.assign(epoch(4), at(10))
     expect(entriesOf(cache)).toEqual([

@@ -129,7 +129,7 @@ describe('a log dir that fails', () => {
     }
   )
 
-  test('goes offline after a failed checkpoint, and the checkpoints of the other dirs are still written', async () => {
+  test('goes offline after a failed checkpoint write, without affecting the checkpoints of other dirs', async () => {
     const { disk, fail } = mounts()
     const time = new ManualTime()
     const logs = await threeLogs(disk, { time, 'replica.high.watermark.checkpoint.interval.ms': 10 })
@@ -153,7 +153,7 @@ describe('a log dir that fails', () => {
     ])
   })
 
-  test('is distinguished from a full one, whose logs wait for space', async () => {
+  test('is treated differently from a full dir, where logs wait for space', async () => {
     const { disk, fail, repair } = mounts()
     const time = new ManualTime()
     const logs = await threeLogs(disk, { time })
@@ -241,7 +241,7 @@ describe('startup with a missing log dir', () => {
     expect(await valuesOf(await logs.open(partition(0), smallLog))).toEqual(['0:first'])
   })
 
-  test('does not recreate a log that may be in the missing dir, unless nothing relies on it', async () => {
+  test('recreates a log that may be in the missing dir only if nothing relies on the old log', async () => {
     const { logs } = await restarted(await stopped())
     await expect(logs.open(partition(1), smallLog)).rejects.toThrow(
       'the log dir /b is offline: the log of orders-1 may be in it'
@@ -250,7 +250,7 @@ describe('startup with a missing log dir', () => {
     expect(await logs.open(partition(7), smallLog, { isNew: true })).toMatchObject({ logEndOffset: 0 })
   })
 
-  test('fails if the dir held the metadata log, another process has locked it, or the disk is full', async () => {
+  test('fails if the dir held the metadata log, is locked by another process, or is on a full disk', async () => {
     const disk = await stopped()
     await expect(restarted(disk, { metadataDirectory: '/b' })).rejects.toThrow('the log dir /b is offline')
     const acquire = (directory: string) =>
@@ -263,7 +263,7 @@ describe('startup with a missing log dir', () => {
     await expect(openLogs(full.disk, { directories })).rejects.toThrow('ENOSPC')
   })
 
-  test('distrusts old copies in that dir on a later startup where another dir is missing', async () => {
+  test('makes a later startup distrust the old copies in that dir while another dir is missing', async () => {
     const disk = await stopped()
     const first = await restarted(disk, { metadataDirectory: '/c' })
     const fresh = await first.logs.open(partition(1), smallLog, { isNew: true })
@@ -329,7 +329,7 @@ describe('a log dir that comes back', () => {
     expect(lines).toEqual([expect.stringMatching(/^warn two log dirs have a copy of this log.*"kept":"\/b"/)])
   })
 
-  test('has its copy set aside if the other copy has a later leader epoch', async () => {
+  test('has its copy set aside if the new copy has a later leader epoch', async () => {
     const { values, places } = await twoCopies(
       [
         ['a', 1],
@@ -345,7 +345,7 @@ describe('a log dir that comes back', () => {
     expect(places).toEqual(noneAndStray)
   })
 
-  test('keeps its copy if that extends the new copy', async () => {
+  test('keeps its copy if the new copy is only a prefix of it', async () => {
     const { values } = await twoCopies(
       [
         ['a', 1],
@@ -356,7 +356,7 @@ describe('a log dir that comes back', () => {
     expect(values).toEqual(['a', 'b'])
   })
 
-  test('has its copy set aside if the copies diverge, even if that copy ends with its own leader epoch', async () => {
+  test('has its copy set aside if the copies diverge, even if the old copy ends with a later leader epoch', async () => {
     const { values } = await twoCopies(
       [
         ['a', 1],
@@ -372,7 +372,7 @@ describe('a log dir that comes back', () => {
 
   test('is trusted again once no log has two copies', async () => {
     const { disk } = await twoCopies([['a', 1]], [['b', 3]])
-    // A log dir without a log is not remembered.
+    // The history does not record log dirs that contain no logs.
     expect((await disk.readFile('/a/log-dirs-history')).toString()).toBe('')
     const second = mounts(disk)
     second.fail('/nowhere', everything)
@@ -385,7 +385,7 @@ describe('a log dir that comes back', () => {
     ['an empty disk', []],
     // Another broker on this host started first.
     ['a disk that only another broker uses', ['/b/brokers/2']]
-  ])('only gets new logs that nothing relies on if it was replaced by %s', async (_, found) => {
+  ])('as %s does not get new logs in place of logs that the cluster still relies on', async (_, found) => {
     const disk = memoryFileSystem()
     await (await threeLogs(disk)).close()
     await disk.removeDirectory('/b')

@@ -9,7 +9,7 @@ const savedIn = async (disk: MemoryFileSystem, name: string) =>
   parseOffsetCheckpoint((await disk.readFile(`/data/${name}`)).toString())
 
 describe('a log', () => {
-  test('returns appended records in order, from memory and, after a restart, from its files', async () => {
+  test('returns appended records in order, first from memory and then from its files after a restart', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     const log = await logs.open(orders, smallLog)
@@ -34,7 +34,7 @@ describe('a log', () => {
     await again.close()
   })
 
-  test('starts empty, logs an error and survives the next crash if its directory was removed', async () => {
+  test('whose directory was removed starts empty, logs an error and survives the next crash', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     append(await logs.open(orders, smallLog), ['a', 'b', 'c'])
@@ -70,7 +70,7 @@ describe('a log', () => {
 })
 
 describe('the log manager', () => {
-  test('leaves no timers behind after closing, whatever work was pending', async () => {
+  test('leaves no timers behind after closing, even if work was pending', async () => {
     const time = new ManualTime()
     const logs = await openLogs(memoryFileSystem(), { time, 'log.journal.partitions.min': 1 })
     const inJournal = await logs.open(orders, smallLog)
@@ -105,7 +105,7 @@ describe('the log manager', () => {
     }
   })
 
-  test('deletes hundreds of logs without scanning all other logs for each', async () => {
+  test('deletes hundreds of logs without scanning all logs on each deletion', async () => {
     const logs = await openLogs(memoryFileSystem())
     let looks = 0
     const counted = Array.from({ length: 300 }, (_, index) => ({
@@ -212,7 +212,7 @@ describe('the log manager', () => {
     expect((await disk.list('/data')).filter((name) => name.startsWith('orders'))).toEqual(['orders-0'])
   })
 
-  test('deletes logs that were found but never opened, and leftovers of an earlier deletion', async () => {
+  test('deletes logs that were found but never opened, as well as leftovers of an earlier deletion', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     append(await logs.open(orders, smallLog), ['x'])

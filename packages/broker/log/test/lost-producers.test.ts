@@ -16,7 +16,7 @@ interface Kept {
 
 const reopened = async (disk: MemoryFileSystem): Promise<PartitionLog> => (await openLogs(disk)).open(orders, config)
 
-/** The ways in which a log can lose the state of a producer that has written three records and keeps producing. */
+/** Ways in which a log can lose a producer's state. The producer has written three records and keeps producing. */
 const losses: readonly [string, (kept: Kept) => Promise<PartitionLog>][] = [
   ['its topic was deleted and recreated', () => reopened(memoryFileSystem())],
   [

@@ -182,7 +182,7 @@ describe('a log that moves to another log dir', () => {
     await again.logs.close()
   })
 
-  test('has almost all of its copy synced before its flushes are blocked', async () => {
+  test('blocks flushes only after almost all of the copy is synced', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 0)
     log.setConfig({ ...config, 'segment.bytes': 1 << 30 })
@@ -260,14 +260,14 @@ test('a log dir that was emptied can be removed', async () => {
   const warnings: string[] = []
   const logger = { ...silentLogger, warn: (_: object, message: string) => void warnings.push(message) }
   const logs = await openLogs(dirs.disk, { directories: ['/a', '/c'], logger })
-  // Must succeed, because the log is not suspected to be in the missing dir.
+  // This must succeed, because there is no reason to suspect that the log is in the missing dir.
   await logs.open(partition(3), config)
   expect(warnings).toEqual([])
   await logs.close()
 })
 
 describe('a request to move a replica', () => {
-  test('cancels the move if it names the current log dir, and redirects it if it names a third', async () => {
+  test('cancels the move in progress if it names the current log dir, and redirects the move if it names a third dir', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 50)
     dirs.logs.configureDirs({ cordoned: [], moveBytesPerSecond: 1000 })
@@ -337,7 +337,7 @@ describe('a disk involved in a move', () => {
     }
   }
 
-  test('leaves the log where it is if it fails while receiving the copy', async () => {
+  test('does not affect the original log by failing while it receives the copy', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 50)
     failing(dirs.disk)('EIO', ({ kind, path }) => kind === 'sync' && path.startsWith('/b/orders'))
@@ -353,7 +353,7 @@ describe('a disk involved in a move', () => {
     await dirs.logs.close()
   })
 
-  test('does not destroy the copy if it fails while releasing the log', async () => {
+  test('does not destroy the copy by failing while it releases the log', async () => {
     const dirs = await Dirs.open(undefined, { metadataDirectory: '/c' })
     const log = await dirs.log(0, 50)
     failing(dirs.disk)('EIO', ({ kind, path }) => kind === 'rename' && path.startsWith('/a/orders'))
@@ -366,7 +366,7 @@ describe('a disk involved in a move', () => {
     await dirs.logs.close()
   })
 
-  test('blocks neither its own logs nor other moves if it has no space for the copy', async () => {
+  test('that has no space for the copy blocks neither its own logs nor other moves', async () => {
     const dirs = await Dirs.open()
     const logs = [await dirs.log(0, 50), await dirs.log(1, 50), await dirs.log(2, 50)]
     const fail = failing(dirs.disk)

@@ -64,7 +64,7 @@ describe.each([
     expect(nothing).toEqual({ records: Buffer.alloc(0), nextOffset: 3 })
   })
 
-  test('is rejected with the valid range if it is outside the log', async () => {
+  test('outside the log is rejected with an error that states the valid range', async () => {
     const log = await filledLog(options)
     log.setHighWatermark(at(10))
     await log.setLogStartOffset(at(5))
@@ -79,7 +79,7 @@ describe.each([
 })
 
 describe('the tail cache', () => {
-  test('serves new batches synchronously, and leaves old batches to the files', async () => {
+  test('serves new batches synchronously, while old batches are read from files', async () => {
     const log = await filledLog({ cacheBytesMaxPerLog: 4096 })
     const limits = { maxBytes: 100_000, upTo: log.logEndOffset, minOneBatch: true }
     for (let index = 0; index < 200; index++) append(log, [`more ${index}`])
@@ -119,7 +119,7 @@ test('bytes between offsets are estimated without reading', async () => {
   expect(half).toBeLessThan(log.sizeBytes * 0.6)
 })
 
-test('the first timestamp lookup after startup reads segments concurrently, and the next uses cached results', async () => {
+test('the first timestamp lookup after startup reads segments concurrently, and the next lookup uses cached results', async () => {
   const config = { ...smallLog, 'segment.bytes': 150 }
   const disk = memoryFileSystem()
   const logs = await openLogs(disk)

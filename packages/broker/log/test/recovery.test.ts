@@ -103,7 +103,7 @@ describe('after a crash', () => {
     await expect(reopen(disk)).rejects.toThrow(/orders-0.*damaged.*position 0 of .*\.log.*move the directory away/)
   })
 
-  test('no bit flip in a batch followed by valid batches causes a truncation (simulator seed 3723)', async () => {
+  test('a flipped bit never truncates the log if valid batches follow it (simulator seed 3723)', async () => {
     const { disk } = await stoppedLog('killed')
     const path = await lastSegment(disk)
     const whole = Buffer.from(await disk.readFile(path))
@@ -118,7 +118,7 @@ describe('after a crash', () => {
     }
   })
 
-  test('no bit flip in the last batch, outside its leader epoch, causes a truncation (seed 1508)', async () => {
+  test('a flipped bit in the last batch never truncates the log, unless it is in the leader epoch (seed 1508)', async () => {
     const { disk } = await stoppedLog('killed', 28)
     const path = await lastSegment(disk)
     const whole = Buffer.from(await disk.readFile(path))
@@ -214,7 +214,7 @@ describe('after a crash', () => {
     expect(await valuesOf(await (await openLogs(killed)).open(orders, config))).toEqual(['0:a'])
   })
 
-  test('a damaged producer snapshot is replaced by an older snapshot plus the batches', async () => {
+  test('the producer state is rebuilt from an older snapshot and the batches if the newest snapshot is damaged', async () => {
     const { disk } = await stoppedLog('killed')
     await change(disk, (await filesOf(disk, '.snapshot')).at(-1)!, (content) => {
       content[12]! ^= 1
@@ -246,7 +246,7 @@ describe('after a crash', () => {
     expect(log.highWatermark).toBe(0)
   })
 
-  test('a log start offset beyond the log end restarts the log empty', async () => {
+  test('the log restarts empty if its start offset is beyond its end', async () => {
     const { disk } = await stoppedLog('killed')
     await disk.replaceFile('/data/log-start-offset-checkpoint', '0\n1\norders 0 100\n')
     const log = await reopen(disk)
@@ -290,7 +290,7 @@ describe('after a clean shutdown', () => {
     expect((await openLogs(disk.kill())).cleanShutdown).toBe(false)
   })
 
-  test('a directory written by Kafka opens without a final snapshot or a topic id', async () => {
+  test('a directory written by Kafka can be opened even though it has no final snapshot or topic id', async () => {
     const { disk, content } = await stoppedLog('clean')
     for (const path of await filesOf(disk, '.snapshot')) await disk.remove(path)
     await disk.remove(`${directory}/partition.metadata`)

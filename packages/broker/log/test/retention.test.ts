@@ -64,7 +64,7 @@ describe('retention', () => {
     await expect(log.read(at(3), { maxBytes: 1, upTo: at(6), minOneBatch: true })).rejects.toThrow(/outside 4 … 6/)
   })
 
-  test('empties a fully expired log, which continues at its end offset', async () => {
+  test('empties a fully expired log without changing its end offset', async () => {
     const { disk, time, log, logs } = await agingLog({ 'retention.ms': 500 })
     log.setHighWatermark(at(6))
     time.advance(900)
@@ -76,7 +76,7 @@ describe('retention', () => {
     expect(append(again, ['y'])).toBe(6)
   })
 
-  test('removes a last segment whose records were all deleted, even without limits', async () => {
+  test('removes the last segment if all its records were deleted, even if there are no retention limits', async () => {
     const { disk, log, logs } = await agingLog({ 'segment.bytes': 10_000 })
     log.setHighWatermark(at(6))
     await log.setLogStartOffset(at(5))

@@ -65,7 +65,7 @@ async function flip(disk: MemoryFileSystem, path: string, position: number, bit 
 const roundMs = 20_000
 
 describe('the scrubber', () => {
-  test('finds a flipped bit in a closed segment, fails the log with the position, and prevents reopening', async () => {
+  test('finds a flipped bit in a closed segment, reports its position, fails the log and keeps it from reopening', async () => {
     const { disk, time, logs, log, counts } = await world()
     let told = 0
     log.onProgress(() => void told++)
@@ -267,7 +267,7 @@ describe('a damaged log', () => {
     expect(log.logEndOffset).toBe(0)
   })
 
-  test('is not treated as gone if its directory cannot be renamed', async () => {
+  test('can still be set aside after an attempt to rename its directory has failed', async () => {
     const { disk, time, logs } = await world()
     await flip(disk, first, 70)
     await pass(time, roundMs)
@@ -305,7 +305,7 @@ describe('a damaged log', () => {
     expect(await disk.readFile(first)).toEqual(content)
   })
 
-  test('is not reported if only the index is invalid', async () => {
+  test('is not reported when only an index is invalid', async () => {
     const { disk, logs } = await world()
     await logs.close()
     const index = first.replace('.log', '.index')

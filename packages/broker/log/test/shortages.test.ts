@@ -79,7 +79,7 @@ describe('a temporary resource shortage', () => {
       fileIdleMs: 1
     }
     const logs = await openLogs(disk, options)
-    // The first operation of each kind fails, and after that one in four.
+    // The first operation of each kind fails. After that, one operation in four fails.
     const random = seededRandom()
     const failed = new Set<string>()
     disk.intercept(({ kind }) => {
@@ -99,7 +99,7 @@ describe('a temporary resource shortage', () => {
     expect(await valuesOf(await again.open(orders, smallLog), at(20))).toEqual(expected)
   })
 
-  test('is reported once with advice, and cleared when it is over', async () => {
+  test('is reported once with advice for the operator, and is cleared when it ends', async () => {
     const time = new ManualTime()
     const disk = memoryFileSystem()
     const warnings: string[] = []
@@ -152,7 +152,7 @@ describe('a sync that fails on a full disk', () => {
     ['even though the journal has it', { 'log.journal.partitions.min': 1, cacheBytesMaxPerLog: 0 }, {}]
   ]
 
-  test.each(ways)('may have dropped data, which is rewritten %s', async (_, options, config) => {
+  test.each(ways)('may have dropped data, so the data is rewritten %s', async (_, options, config) => {
     const time = new ManualTime()
     const disk = memoryFileSystem()
     const logs = await openLogs(disk, { time, ...options })
@@ -168,7 +168,7 @@ describe('a sync that fails on a full disk', () => {
     disk.intercept(({ kind, path }) => {
       if (kind === 'sync' && path.endsWith('.log') && failures-- > 0) throw failure('ENOSPC')
     })
-    // Rolling the next segment requires this one to be durable.
+    // This segment must be durable before the next one can be written.
     append(log, ['x'.repeat(400)])
     await whileTimePasses(time, flushed(log))
     expect(failures).toBeLessThan(0)
@@ -227,7 +227,7 @@ describe('a full disk', () => {
   })
 
   const journals = [0, 1]
-  test.each(journals)('is freed up by retention (log.journal.partitions.min: %i)', async (logsMin) => {
+  test.each(journals)('regains space through retention (log.journal.partitions.min: %i)', async (logsMin) => {
     const { time, log } = await twoLogs({ 'log.journal.partitions.min': logsMin })
     append(log, ['waits'])
     log.setConfig({ ...log.config, 'retention.bytes': 400 })
@@ -238,15 +238,18 @@ describe('a full disk', () => {
     await flushed(log)
   })
 
-  test.each(journals)('is freed up by deleting a log whose own writes are waiting (journal: %i)', async (logsMin) => {
-    const { time, logs, log, other } = await twoLogs({ 'log.journal.partitions.min': logsMin })
-    append(log, ['waits'])
-    append(other, ['waits too'])
-    await pass(time)
-    await whileTimePasses(time, logs.delete(orders.topicId, other.identity.partition))
-    await whileTimePasses(time, flushed(log))
-    expect(await valuesOf(log, at(5))).toEqual(['5:waits'])
-  })
+  test.each(journals)(
+    'regains space when a log is deleted, even if that log has writes waiting (journal: %i)',
+    async (logsMin) => {
+      const { time, logs, log, other } = await twoLogs({ 'log.journal.partitions.min': logsMin })
+      append(log, ['waits'])
+      append(other, ['waits too'])
+      await pass(time)
+      await whileTimePasses(time, logs.delete(orders.topicId, other.identity.partition))
+      await whileTimePasses(time, flushed(log))
+      expect(await valuesOf(log, at(5))).toEqual(['5:waits'])
+    }
+  )
 
   test('leaves no gap in a log if the power fails while retention frees space', async () => {
     const { time, disk, log } = await twoLogs()

@@ -8,7 +8,10 @@ import { append, at, epoch, flushed, openLogs, orders, readAll, smallLog } from 
 const tiered: LogConfig = { ...smallLog, 'segment.bytes': 200, 'remote.storage.enable': true }
 const producer = { producerId: ProducerId(7), producerEpoch: ProducerEpoch(0) }
 
-/** Six segments of one record each, two in each epoch. A transaction begins in the second one, and is aborted after the last. */
+/**
+ * Six segments with one record each, and two segments per epoch. A transaction begins in the second segment and is
+ * aborted after the last.
+ */
 async function sixSegments(config: Partial<LogConfig> = {}, timestamp?: number) {
   const disk = memoryFileSystem()
   const time = new ManualTime()
@@ -31,7 +34,7 @@ describe('local retention', () => {
     ['local.retention.bytes', { 'local.retention.bytes': 1 }],
     ['local.retention.ms', { 'local.retention.ms': 1000 }],
     ['retention.ms, which is its default', { 'retention.ms': 1000 }]
-  ])('deletes only tiered segments when limited by %s, and does not move the log start offset', async (_, config) => {
+  ])('deletes only tiered segments and does not move the log start offset (limit: %s)', async (_, config) => {
     const { time, log } = await sixSegments(config)
     time.nowMs += 2000
     expect(await log.applyRetention()).toBe(0)
@@ -41,7 +44,7 @@ describe('local retention', () => {
     await expect(readAll(log, at(2))).rejects.toThrow(OffsetOutOfRangeError)
   })
 
-  test('local.retention.ms: rolls the active segment of an idle log when it expires, even if it has future timestamps', async () => {
+  test('local.retention.ms: rolls the expired active segment of an idle log, even if its timestamps are in the future', async () => {
     const { time, log } = await sixSegments(
       { 'local.retention.ms': 1000, 'message.timestamp.after.max.ms': 2 ** 63 },
       2_000_000_000_000

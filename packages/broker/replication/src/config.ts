@@ -23,11 +23,14 @@ export interface ReplicationLimits {
   readonly streamsWindowBytes: number
   /**
    * Maximum number of unacknowledged pushes per partition. Records appended in the meantime are combined into the next
-   * push, so pushes get larger as the load increases. With a limit of two, heavy writes used 10 % more CPU time. A
+   * push, so pushes get larger as the load increases. A limit of two used 10 % more CPU time under heavy writes. A
    * distant follower gets a higher limit; see `pushSpacingMs`.
    */
   readonly pushesAheadMax: number
-  /** One extra push may be in flight per interval of this length in the round trip, spaced by the same interval. */
+  /**
+   * A distant follower gets one extra in-flight push for each multiple of this interval in its round-trip time. The
+   * extra pushes are sent this far apart.
+   */
   readonly pushSpacingMs: number
   /**
    * Pushes from one event-loop iteration are combined into messages of at most this size. Larger pushes are sent in
@@ -43,17 +46,17 @@ export interface ReplicationLimits {
   /** A stream that receives nothing for this long is considered broken: the peer is frozen or unreachable. */
   readonly streamTimeoutMs: number
   /**
-   * How long a high watermark update waits to be piggybacked on a push, unless a consumer is waiting on the follower. A
-   * new leader would soon recover the high watermark anyway, and a separate message after each write would cost as much
-   * as the write.
+   * How long a high watermark update waits to be piggybacked on a push. Updates do not wait if a consumer is waiting on
+   * the follower. The delay is harmless because a new leader soon recovers the high watermark anyway. Sending a
+   * separate message after each write would cost as much as the write itself.
    */
   readonly highWatermarkLingerMs: number
   /** Initial and maximum backoff before a follower reopens a broken stream. */
   readonly reconnectMsMin: number
   readonly reconnectMsMax: number
-  /** Backoff before following a partition again after it failed on a live stream. */
+  /** Backoff before a failed partition is followed again, if the stream itself is still working. */
   readonly followRetryMs: number
-  /** An ISR member without a stream for this long does not count towards min.insync.replicas for new writes. */
+  /** An ISR member that has had no stream for this long no longer counts towards min.insync.replicas for new writes. */
   readonly reachGraceMs: number
   /** Backoff before retrying an ISR change that the controller rejected or did not respond to. */
   readonly isrRetryMs: number

@@ -9,7 +9,7 @@ import type { ControllerContact, OwnRegistration } from './ports.ts'
 import type { ColdRecordsOf, TierRemainsOf } from './requests/cold-records.ts'
 import type { ReplicationThrottles } from './throttle/replication-throttles.ts'
 
-/** Memory must be reserved before a larger batch is read from a file, or concurrent reads could use too much. */
+/** A batch above this size needs a memory reservation before it is read from a file, to bound concurrent reads. */
 export const LARGE_BATCH_BYTES = 4 * 1024 * 1024
 
 export interface ReplicationContext {
@@ -27,11 +27,14 @@ export interface ReplicationContext {
   readonly detector: FailureDetector
   readonly image: MetadataImage
   readonly brokers: BrokerDirectory
-  /** Like `brokers`, but a follower is active only if it is in `contacts`. Others could not keep up in an ISR. */
+  /**
+   * Like `brokers`, but a follower counts as active only if it is in `contacts`. A follower that is out of contact
+   * could not keep up in an ISR.
+   */
   readonly connectedBrokers: BrokerDirectory
   readonly contacts: FollowerContacts
   readonly controller: ControllerContact
-  /** Limits file reads for followers to one large batch at a time per log dir. */
+  /** Allows only one large batch per log dir to be read for followers at a time. */
   readonly largeReads: KeyedSemaphore<string>
   readonly throttles: ReplicationThrottles
 }
@@ -46,7 +49,7 @@ export function brokerDirectory(image: MetadataImage): BrokerDirectory {
   }
 }
 
-/** Whether the metadata contains the registration of this process rather than of an earlier one. */
+/** Whether the broker registration in the metadata belongs to this process rather than to an earlier one. */
 export function isRegistered({ self, brokers }: ReplicationContext): boolean {
   const epoch = self.brokerEpoch()
   return epoch >= 0 && brokers.epochOf(self.brokerId) === epoch

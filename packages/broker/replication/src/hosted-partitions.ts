@@ -114,7 +114,9 @@ export class HostedPartitions {
     return { ok: true, log: partition.log }
   }
 
-  /** Reserves the sequence of a rejected batch that the client will retry. The next leader does not inherit this. */
+  /**
+   * Reserves the sequence of a rejected batch that the client will retry. The reservation is lost on a leader change.
+   */
   postpone({ topicId, partition, records }: AppendEntry): void {
     this.get(topicId, partition)?.log?.postpone(records)
   }
@@ -136,7 +138,7 @@ export class HostedPartitions {
    * newer one must wait for this broker to catch up. (KIP-320)
    */
   #roleIn(partition: Partition, currentLeaderEpoch: LeaderEpoch): Exclude<PartitionRole, { kind: 'offline' }> | number {
-    // Take the role immediately, because an error from the expected leader causes a long client backoff.
+    // Take the role immediately, because clients back off for a long time after an error from the expected leader.
     partition.takeRoleNow()
     const { role } = partition.state
     if (role.kind === 'offline') return ErrorCode.KAFKA_STORAGE_ERROR

@@ -16,8 +16,8 @@ export interface LivenessOptions {
 }
 
 /**
- * Monitors one stream: sends a heartbeat if nothing else was sent recently, and reports a peer that has been silent for
- * too long. The checks of all streams are aligned in time.
+ * Monitors one stream. Sends a heartbeat if nothing else was sent recently, and reports a peer that has been silent for
+ * too long. The checks of all streams run at the same time.
  */
 export class Liveness {
   readonly #options: LivenessOptions

@@ -45,7 +45,7 @@ export interface ReplicaFetcher {
   follow(partition: Partition): void
   unfollow(partition: Partition): void
   acknowledge(partition: Partition): void
-  /** Whether the leader has verified that the log matches its own, and is pushing new records. */
+  /** Whether the leader has verified that this replica's log matches the leader's, and is pushing new records. */
   isFollowing(partition: Partition): boolean
 }
 
@@ -78,7 +78,7 @@ export interface PartitionPorts {
 export interface LeaderAppend {
   readonly request: Pick<AppendRequest, 'acks' | 'origin'>
   readonly entry: AppendEntry
-  /** The log config for which the records were prepared, or undefined if they are unmodified. */
+  /** The log config for which the records were prepared, or undefined if they were not prepared. */
   readonly preparedFor: LogConfig | undefined
 }
 
@@ -98,10 +98,12 @@ export class Partition {
   /** An operation that needs exclusive access to the log, such as opening or truncating it. */
   busy: Promise<void> | undefined
   /**
-   * Whether the log may start empty, because nothing relies on records that this broker may have had. True for a
-   * replica assigned while this process was running, since the controller only counts it as in sync if the partition is
-   * empty or once it has caught up. Also true after the controller has withdrawn a damaged replica. False for replicas
-   * that predate this process, whose records may be in an offline log dir.
+   * Whether the log may start empty, because nothing relies on records that this broker may have had.
+   *
+   * - True for a replica that was assigned while this process was running. The controller counts such a replica as in
+   *   sync only if the partition is empty or the replica has caught up.
+   * - True after the controller has withdrawn a damaged replica.
+   * - False for a replica that predates this process, because its records may be in an offline log dir.
    */
   isNew: boolean
   /** Bytes appended as leader since this process started hosting the partition. */
@@ -167,7 +169,7 @@ export class Partition {
     return this.log
   }
 
-  /** Records below this offset count as durable here: flushed, or merely appended if flush.before.ack is off. */
+  /** The end of the locally durable records. If flush.before.ack is off, records count as durable once appended. */
   get durableOffset(): Offset {
     return this.settings['flush.before.ack'] ? this.openLog.flushedOffset : this.openLog.logEndOffset
   }
@@ -195,8 +197,8 @@ export class Partition {
   }
 
   /**
-   * Continues as leader in the next epoch. No other broker has led in between, so the log continues and pending
-   * requests keep waiting. The end of a reassignment must not fail them.
+   * Continues as leader in the next epoch. No other broker has led in between, so the log is unchanged and pending
+   * requests keep waiting. This keeps requests from failing when a reassignment ends.
    */
   continueLeading(): void {
     const { role } = this.state
@@ -228,7 +230,7 @@ export class Partition {
     this.#endRole(role)
   }
 
-  /** Called after the state changed, so that requests that fail here already find the new role. */
+  /** Called after the state has changed, so that the requests that are failed here already see the new role. */
   #endRole(role: PartitionState['role']): void {
     for (const fetch of this.fetches) fetch.lost()
     if (role.kind === 'follower') return this.#ports.fetcher.unfollow(this)
@@ -274,8 +276,8 @@ export class Partition {
   }
 
   /**
-   * Appends the records that the leader pushed, and adopts its high watermark. Only called after the log was verified
-   * to match the leader's. (B12, P11)
+   * Appends the records that the leader pushed, and adopts the leader's high watermark. Only called after the log has
+   * been verified to match the leader's. (B12, P11)
    */
   appendAsFollower(
     records: Buffer | undefined,
@@ -313,7 +315,7 @@ export class Partition {
 
   // --- consumers
 
-  /** Whether this follower will soon have all committed records. If not, only the leader knows of any more. */
+  /** Whether this follower will soon have all committed records. If not, only the leader knows whether more exist. */
   get keepsUp(): boolean {
     return this.metadata.isr.includes(this.state.self) && this.#ports.fetcher.isFollowing(this)
   }
@@ -365,7 +367,10 @@ export class Partition {
     this.completeDeletions()
   }
 
-  /** Records waiting on a full disk are durable on other replicas, so this or the next leader can ack them. */
+  /**
+   * If records are stuck on a full disk, hands over leadership. Other replicas have stored those records durably, so
+   * either this leader or the next one can acknowledge them.
+   */
   #diskSpaceChanged(log: PartitionLog): void {
     if (this.state.role.kind === 'follower') this.#ports.fetcher.acknowledge(this)
     if (log.room === 'full' && this.committed.size + this.flushed.size > 0) this.#handOver()
@@ -386,7 +391,7 @@ export class Partition {
     this.advanceHighWatermark()
   }
 
-  /** Called when a follower's flushed or log start offset advances. `pushMs` is its time to acknowledge a push. */
+  /** Called when a follower's flushed or log start offset advances. `pushMs` is how long its acknowledgements take. */
   followerProgressed(follower: BrokerId, pushMs = 0): void {
     this.advanceHighWatermark()
     const { leader } = this
@@ -426,8 +431,9 @@ export class Partition {
   }
 
   /**
-   * Completes DeleteRecords requests that the low watermark has passed. None are completed below min.insync.replicas,
-   * because an offline replica that still has the records could become the next leader (KIP-966).
+   * Completes DeleteRecords requests once the low watermark reaches their offsets. Requests keep waiting while the ISR
+   * is below min.insync.replicas, because an offline replica that still has the records could become the next leader
+   * (KIP-966).
    */
   completeDeletions(): void {
     const { leader, deletions, settings } = this
@@ -453,12 +459,14 @@ export class Partition {
     return `${this.name}: the in-sync replicas [${lost.join(', ')}] are not connected, and no controller is reachable to remove them from the ISR`
   }
 
-  /** On the leader, whether another broker may have become leader without this one knowing. */
+  /** Whether another broker may have taken over as leader without this broker knowing. Only set on a leader. */
   get isolation(): Isolation | undefined {
     return isolationOf(this.#ports.context, this)
   }
 
-  /** Keeps reviewing the ISR while records wait for a disconnected follower. An idle partition keeps its ISR. */
+  /**
+   * Keeps reviewing the ISR while records wait for a disconnected follower. The ISR of an idle partition is left alone.
+   */
   watchAbsentFollowers(): void {
     const { leader, log } = this
     if (leader === undefined || log === undefined || log.highWatermark === log.logEndOffset) return

@@ -21,7 +21,7 @@ export interface IsrAuthority {
 
 /** Tracks whether the active controller responds to this broker. */
 export interface ControllerContact {
-  /** The monotonic time since which a heartbeat or registration has been awaiting a response, if one has. */
+  /** The monotonic time since which a heartbeat or registration has been unanswered, or undefined if none is. */
   silentSinceMs(): number | undefined
   /** Sends a heartbeat now. */
   probe(): void
@@ -29,7 +29,7 @@ export interface ControllerContact {
 
 /**
  * Validates and recompresses a client's batch (`prepareBatch` in the protocol package) without blocking the event loop.
- * Rejects if the failure is not caused by the batch, which can then be retried.
+ * Rejects only for failures that are not caused by the batch. The client can then retry.
  */
 export type PrepareBatch = (batch: Buffer, rules: BatchRules) => Promise<Result<Buffer, RecordsFault>>
 

@@ -170,7 +170,9 @@ export class ReplicaManager implements Replicas {
     this.#metadata.start()
   }
 
-  /** Whether this broker serves all partitions that the metadata assigns it to lead, with no log still opening. */
+  /**
+   * Whether this broker is serving all partitions that the metadata says it leads, and no log is still being opened.
+   */
   get settled(): boolean {
     return this.#lifecycle.settled
   }

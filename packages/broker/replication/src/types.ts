@@ -57,7 +57,7 @@ export interface FetchEntry {
   readonly maxBytes: number
   /** -1 if the client does not know the epoch. Fenced or unknown epochs are rejected (KIP-320). */
   readonly currentLeaderEpoch: LeaderEpoch
-  /** The leader uses this to detect divergence (KIP-595), unless it is -1. */
+  /** The leader uses this epoch to detect divergence (KIP-595). A value of -1 skips the check. */
   readonly lastFetchedEpoch: LeaderEpoch
 }
 
@@ -69,11 +69,11 @@ export interface FetchMemory {
    */
   tryTake(atLeastBytes: number, wantedBytes: number): number
   /**
-   * Use this after `tryTake` returned 0. Calls `granted` once memory is available, or with 0 on timeout. It is not
-   * called if the client is no longer waiting for the response.
+   * Use this after `tryTake` has returned 0. Calls `granted` once memory is available, or with 0 on timeout. The
+   * callback is skipped if the client is no longer waiting for the response.
    */
   wait(atLeastBytes: number, wantedBytes: number, granted: (bytes: number) => void): void
-  /** Requests memory for one batch that needs more than was granted. Calls `granted`, with false on timeout. */
+  /** Requests extra memory for a batch that exceeds the grant. Calls `granted` with true, or with false on timeout. */
   waitForBatch(bytes: number, granted: (has: boolean) => void): void
   took(bytes: number): void
 }
@@ -94,7 +94,7 @@ export interface FetchRequest {
   readonly followerReads?: FollowerReads | undefined
   /** If false, tiered records are requested but not awaited beyond `maxWaitMs`. */
   readonly waitsForTier?: boolean | undefined
-  /** For readers that decode records. A damaged batch then fails the log, so that another replica takes over. */
+  /** Set by readers that decode records. A damaged batch then fails the log, so that another replica takes over. */
   readonly checkCrc?: boolean | undefined
   /** If undefined, memory for `maxBytes` is assumed to be available. */
   readonly room?: FetchMemory | undefined
@@ -149,7 +149,7 @@ export interface DeleteRecordsEntry {
 
 export interface DeleteRecordsOutcome {
   readonly errorCode: number
-  /** No live replica has records below this offset, or -1 if unknown. */
+  /** No live replica has records below this offset. The value is -1 if unknown. */
   readonly lowWatermark: Offset
 }
 
@@ -160,9 +160,12 @@ export interface EpochEndOutcome {
 }
 
 /**
- * Why a leader may have been replaced without knowing, after losing both the controller and an electable replica.
- * 'cut-off': messages are being dropped, so the other nodes are probably running. 'alone': connections were reset or
- * closed, so the other nodes have probably stopped, although a firewall or proxy can have the same effect.
+ * How a leader has lost contact with both the controller and an electable replica. Such a leader may have been replaced
+ * without knowing it.
+ *
+ * - 'cut-off': messages are being dropped, so the other nodes are probably running.
+ * - 'alone': connections were reset or closed, so the other nodes have probably stopped. A firewall or proxy can have
+ *   the same effect.
  */
 export type Isolation = 'cut-off' | 'alone'
 
@@ -173,9 +176,12 @@ export type Isolation = 'cut-off' | 'alone'
 export interface Replicas {
   /** Appends as leader. With acks=-1, `done` is called once the records are committed, or on timeout. */
   append(request: AppendRequest, done: (outcomes: readonly AppendOutcome[]) => void): void
-  /** Reads as leader, or as follower for `followerReads`, and waits up to maxWaitMs for minBytes. Returns a function that cancels the wait. */
+  /**
+   * Reads as leader, or also as follower if `followerReads` is set. Waits up to maxWaitMs for minBytes. Returns a
+   * function that cancels the wait.
+   */
   fetch(request: FetchRequest, done: (outcomes: readonly FetchOutcome[]) => void): () => void
-  /** Reads local replicas, leader or not, without waiting. Used by tools that compare replicas. */
+  /** Reads local replicas, as leader or follower, without waiting. Used by tools that compare replicas. */
   readCopies(entries: readonly FetchEntry[], maxBytes: number): Promise<readonly FetchOutcome[]>
   listOffset(entry: ListOffsetEntry, options: { readonly readCommitted: boolean }): Promise<ListOffsetOutcome>
   endOffsetForEpoch(
@@ -184,9 +190,9 @@ export interface Replicas {
     options: { readonly leaderEpoch: LeaderEpoch; readonly currentLeaderEpoch: LeaderEpoch }
   ): EpochEndOutcome
   /**
-   * Deletes the records below an offset, as leader. Resolves when all live replicas have deleted them, or with
-   * REQUEST_TIMED_OUT if that takes too long. In that case this broker has deleted them, and the other replicas
-   * eventually will.
+   * Deletes the records below an offset, as leader. Resolves when all live replicas have deleted the records, or with
+   * REQUEST_TIMED_OUT if that takes too long. After a timeout, the records are gone from this broker, and the other
+   * replicas will delete them eventually.
    */
   deleteRecords(entry: DeleteRecordsEntry, options: { readonly timeoutMs: number }): Promise<DeleteRecordsOutcome>
   /** The log of a partition that this broker leads, or an error code. */
@@ -209,18 +215,23 @@ export interface Replicas {
    * state. `onRecords` receives complete batches in order. Rejects if the leadership is lost.
    */
   scan(topicId: TopicId, partition: PartitionIndex, onRecords: (records: Buffer) => void): Promise<void>
-  /** Whether this broker, or a leader it follows, may have been replaced without knowing. Cheap to call per request. */
+  /**
+   * Whether this broker, or a leader that it follows, may unknowingly have been replaced as leader. Cheap enough to
+   * call on every request.
+   */
   isolation(): Isolation | undefined
   onLeadership(listener: (event: LeadershipEvent) => void): void
 }
 
 /**
- * The log of a partition that this broker leads, for a long-lived reader such as a share group. It is valid until its
- * watchers are notified of the lost leadership.
+ * The log of a partition that this broker leads, for a long-lived reader such as a share group. The log is valid until
+ * its watchers are notified that the leadership was lost.
  */
 export interface LedLog {
   readonly topic: string
-  /** The epoch in which the log was obtained. The log stays valid in later epochs unless another broker leads. */
+  /**
+   * The epoch in which the log was obtained. The log stays valid in later epochs as long as this broker keeps leading.
+   */
   readonly leaderEpoch: LeaderEpoch
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
@@ -229,8 +240,8 @@ export interface LedLog {
   readableEnd(readCommitted: boolean): Offset
   bytesBetween(fromOffset: number, toOffset: number): number
   /**
-   * Given that the leader of `epoch` served the records below `endOffset`, checks whether some of them were lost before
-   * this broker became leader, as in an unclean election. If so, returns the offset from which this log may differ.
+   * Checks whether records that the leader of `epoch` served below `endOffset` were lost before this broker became
+   * leader, for example in an unclean election. If so, returns the first offset at which this log may differ.
    */
   divergedAt(epoch: number, endOffset: number): Offset | undefined
   watch(watcher: LogWatcher): void

@@ -51,7 +51,7 @@ async function expectRepaired(cluster: SimCluster, id: number): Promise<void> {
 }
 
 describe('a damaged replica', () => {
-  test('is recopied from the leader if its log cannot be opened, and the old log is kept', async () => {
+  test('is copied from the leader again if its log cannot be opened, and keeps the old log as a backup', async () => {
     const lines: string[] = []
     const cluster = await filled({ logger: recordingLogger(lines) })
     await cluster.kill(3)
@@ -81,7 +81,7 @@ describe('a damaged replica', () => {
     expect(next.outcome).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 5 })
   })
 
-  test('leaves the ISR in a new leader epoch if it is a follower, so that its old progress cannot readmit it', async () => {
+  test('that is a follower leaves the ISR in a new leader epoch, so that it cannot rejoin based on its old progress', async () => {
     const cluster = await filled()
     const { leaderEpoch } = cluster.image
     await flip(cluster.node(2).disk)
@@ -124,7 +124,7 @@ describe('a damaged replica', () => {
     expect(await valuesOf(cluster.log(3))).toEqual(await valuesOf(cluster.log(2)))
   })
 
-  test('never leads, and yields to a complete replica if it is elected before reporting the damage', async () => {
+  test('never leads, and hands over to an intact replica if it is elected before it has reported the damage', async () => {
     const cluster = await filled()
     for (const id of [3, 2, 1]) await cluster.kill(id)
     expect(cluster.image).toMatchObject({ leader: -1 })
@@ -165,7 +165,7 @@ describe('a damaged replica', () => {
     expect(await cluster.node(1).disk.list('/data/orders-0')).toContain('damaged.txt')
   })
 
-  test('waits for the last remaining replica to return, and is copied from it', async () => {
+  test('waits for the only intact replica to return, and then copies the log from that replica', async () => {
     const cluster = await filled({ replicas: [1, 2], minIsr: 2 })
     await cluster.kill(2)
     await flip(cluster.node(1).disk)

@@ -41,7 +41,7 @@ describe('when a leader dies', () => {
     expect(await allEqual(cluster)).toEqual(['0:a', '1:b', '2:c', '3:d'])
   })
 
-  test('P12: the high watermark does not decrease, although the new leader knew an older one', async () => {
+  test('P12: the high watermark does not decrease, even if the new leader had a stale value', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.append(1, ['a'])
     await cluster.settle()
@@ -143,7 +143,7 @@ test('B14, B13: replicas converge after two fast failovers with no records in be
   expect(cluster.image.isr).toHaveLength(3)
 })
 
-test('B18: a replica that comes back with an empty disk replicates, and does not lead', async () => {
+test('B18: a replica that comes back with an empty disk copies the log again and does not become leader', async () => {
   const cluster = await SimCluster.start({ minIsr: 2 })
   for (const value of ['a', 'b']) cluster.append(1, [value])
   await cluster.settle()
@@ -154,7 +154,7 @@ test('B18: a replica that comes back with an empty disk replicates, and does not
   expect(await allEqual(cluster)).toEqual(['0:a', '1:b'])
 })
 
-test('P14: an isolated old leader acknowledges nothing, since its followers have left', async () => {
+test('P14: an isolated former leader acknowledges nothing, since its followers have moved to the new leader', async () => {
   const cluster = await SimCluster.start({ minIsr: 2 })
   cluster.controller.fence(BrokerId(1))
   const forOne = cluster.controller.log.length
@@ -173,7 +173,7 @@ test('P14: an isolated old leader acknowledges nothing, since its followers have
   expect(await valuesOf(cluster.log(1))).toEqual(['0:new'])
 })
 
-test('reads below the high watermark and ListOffsets still work on a leader below min ISR', async () => {
+test('a leader below min ISR still serves ListOffsets and reads below the high watermark', async () => {
   const cluster = await SimCluster.start({ minIsr: 2 })
   cluster.append(1, ['a'])
   await cluster.advance(10)

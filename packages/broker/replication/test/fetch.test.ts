@@ -46,7 +46,7 @@ class TestRoom implements FetchMemory {
 describe('fetch memory', () => {
   const values = Array.from({ length: 10 }, (_, index) => `${index}`.padEnd(1000, '.'))
 
-  test('is requested once, limits the response, and the unused part is reported', async () => {
+  test('is requested once and limits the size of the response, and any unused memory is reported', async () => {
     const cluster = await withRecords(values)
     const room = new TestRoom(3500)
     const fetched = cluster.fetch(1, 0, { maxBytes: 100_000, room })
@@ -58,7 +58,7 @@ describe('fetch memory', () => {
     expect(room.read).toEqual([fetched.outcome!.records.length])
   })
 
-  test('is awaited, after which at least one batch is returned and the fetch is counted once', async () => {
+  test('can be granted late, in which case the fetch returns at least one batch and is counted once', async () => {
     const recorded = recordingMetrics()
     const cluster = await withRecords(values, { metrics: recorded.metrics })
     const room = new TestRoom(0)
@@ -72,7 +72,7 @@ describe('fetch memory', () => {
     expect(room.read).toEqual([fetched.outcome!.records.length])
   })
 
-  test('results in a response without records if it is not granted in time', async () => {
+  test('that is not granted in time leads to a response without records', async () => {
     const cluster = await withRecords(values)
     const room = new TestRoom(0)
     const fetched = cluster.fetch(1, 8, { room })
@@ -90,7 +90,7 @@ describe('fetch memory', () => {
     expect([room.asked, room.read]).toEqual([[], []])
   })
 
-  test('is awaited again if a batch in a file is larger than the requested memory', async () => {
+  test('is requested again if a batch in a file needs more than the first request', async () => {
     const cluster = await SimCluster.start({ replicas: [1] })
     cluster.setSettings(topic, { 'max.message.bytes': 2 ** 31 - 1 })
     await cluster.settle()
@@ -196,7 +196,7 @@ describe('a waiting fetch', () => {
 })
 
 describe('a fetch', () => {
-  test('P13: returns no records and no error between the high watermark and the log end', async () => {
+  test('P13: returns neither records nor an error for an offset between the high watermark and the log end', async () => {
     const cluster = await withRecords(['a'])
     cluster.stickDisk(2)
     cluster.append(1, ['b'])
@@ -217,7 +217,7 @@ describe('a fetch', () => {
     expect(cluster.fetch(1, 1).outcome).toMatchObject({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset: 2 })
   })
 
-  test('is not out of range beyond the log end while a replica that left the ISR may be the leader', async () => {
+  test('beyond the log end is not out of range while a former ISR member may have become leader', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     await cluster.kill(2)
     await cluster.kill(3)
@@ -225,7 +225,7 @@ describe('a fetch', () => {
     expect(cluster.fetch(1, 1).outcome?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
   })
 
-  test('is out of range beyond the log end only if the leader cannot have been replaced unknowingly', async () => {
+  test('beyond the log end is out of range only if the leader is sure that it has not been replaced', async () => {
     const cluster = await withRecords(['a'])
     expect(cluster.fetch(1, 2).outcome?.errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)
     cluster.link(3, 1).end('broken')
@@ -263,7 +263,7 @@ describe('a fetch', () => {
     expect(lengths).toEqual([1, 1, 0])
   })
 
-  test('reads uncached records from files, in order with cached ones', async () => {
+  test('reads uncached records from files, and returns them in order with cached records', async () => {
     const values = Array.from({ length: 100 }, (_, index) => `${index}`.padEnd(200, '.'))
     const cluster = await withRecords(values)
     const fetched = cluster.fetch(1, 0)
@@ -272,7 +272,7 @@ describe('a fetch', () => {
     expect(valuesIn(fetched.outcome!.records)).toEqual(values.map((value, index) => `${index}:${value}`))
   })
 
-  test('P14: does not return records that were read from disk while the leader was fenced', async () => {
+  test('P14: does not return records if the leader was fenced while reading them from disk', async () => {
     const cluster = await withRecords(Array.from({ length: 100 }, () => 'v'.repeat(200)))
     const fetched = cluster.fetch(1, 0)
     cluster.controller.moveLeader(topicId, 0, BrokerId(2))
@@ -296,7 +296,7 @@ describe('leader epochs of clients (KIP-320)', () => {
 
   const codeOf = (outcome: FetchOutcome | undefined): number | undefined => outcome?.errorCode
 
-  test('an old epoch is fenced, and a newer epoch must wait', async () => {
+  test('a client with an old epoch is fenced, and a client with a newer epoch must wait', async () => {
     const cluster = await inEpochTwo()
     const fetch = (epoch: number): number | undefined =>
       codeOf(cluster.fetch(1, 0, { currentLeaderEpoch: LeaderEpoch(epoch) }).outcome)
@@ -379,7 +379,7 @@ describe('ListOffsets', () => {
 })
 
 describe('a coordinator scan', () => {
-  test('reads everything up to the high watermark, once that is known (B20)', async () => {
+  test('waits until the high watermark is known, and then reads everything below it (B20)', async () => {
     const cluster = await withRecords(['a', 'b', 'c'])
     cluster.stickDisk(3)
     cluster.append(1, ['d'])

@@ -35,7 +35,7 @@ describe("a leader's preferred read replica", () => {
   const preferred = (cluster: SimCluster, from: number, ...ids: number[]): number | undefined =>
     cluster.fetch(1, from, { ...near(...ids), maxWaitMs: 60_000 }).outcome?.preferredReplica
 
-  test('is a follower near the consumer, returned immediately and without records', async () => {
+  test('is a follower near the consumer, and is returned immediately in a response without records', async () => {
     const cluster = await withRecords(['a', 'b'])
     const fetched = cluster.fetch(1, 0, near(3))
     expect(fetched.outcome).toMatchObject({ errorCode: ErrorCode.NONE, preferredReplica: 3, highWatermark: 2 })
@@ -79,7 +79,7 @@ describe("a leader's preferred read replica", () => {
     await cluster.settle()
   })
 
-  test('is never a follower with an earlier version or other settings, which would redirect the consumer back', async () => {
+  test('is never a follower that would send the consumer back because of an earlier version or different settings', async () => {
     const cluster = await withRecords(['a'], { earlierVersions: [3] })
     expect(cluster.fetch(1, 0, near(3)).outcome?.preferredReplica).toBeUndefined()
     const plain = await withRecords(['a'], { config: { 'replica.selector.class': undefined } })
@@ -176,7 +176,7 @@ describe('a fetch waiting on a follower', () => {
     expect(valuesIn(waiting.outcome!.records)).toEqual(['1:b'])
   })
 
-  test('gets a record even if it arrives between the record and its high watermark update', async () => {
+  test('gets a record even if the fetch arrives after the record but before the high watermark update', async () => {
     const cluster = await withRecords(['a'])
     cluster.append(1, ['b'])
     await cluster.settle()
@@ -187,7 +187,7 @@ describe('a fetch waiting on a follower', () => {
     expect(cluster.log(2).highWatermark).toBe(1)
   })
 
-  test('causes no messages while nothing is written', async () => {
+  test('causes no replication traffic while nothing is written', async () => {
     const cluster = await withRecords(['a'])
     const { delivered } = cluster
     cluster.fetch(3, 1, { ...anywhere, maxWaitMs: 100 })
@@ -220,7 +220,7 @@ describe('a fetch waiting on a follower', () => {
   })
 })
 
-describe('a follower asked for data that only the leader has', () => {
+describe('a follower that is asked for data that only the leader has', () => {
   test('redirects to the leader for an offset that it does not have', async () => {
     const cluster = await withRecords(['a', 'b'])
     await cluster.log(3).setLogStartOffset(Offset(1))
@@ -243,7 +243,7 @@ describe('a follower asked for data that only the leader has', () => {
     expect(cluster.fetch(3, 1, anywhere).outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('redirects to the leader for newer records while it is out of sync, for example when fenced', async () => {
+  test('redirects to the leader for newer records while the follower is out of sync, for example when fenced', async () => {
     const cluster = await withRecords(['a'])
     cluster.controller.fence(BrokerId(3))
     await cluster.settle()

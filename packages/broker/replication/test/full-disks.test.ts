@@ -11,7 +11,7 @@ async function filled(): Promise<SimCluster> {
   return cluster
 }
 
-/** Reduces the free space of a log dir below log.dir.reserved.bytes, which its broker notices within a second. */
+/** Reduces the free space of a log dir below log.dir.reserved.bytes. The broker notices within a second. */
 async function shorten(cluster: SimCluster, ...ids: number[]): Promise<void> {
   for (const id of ids) {
     cluster.disks.get(id)!.room = () => 200_000_000
@@ -81,7 +81,7 @@ describe('a follower whose disk is full', () => {
 })
 
 describe('a leader whose disk is full', () => {
-  test('hands over its partition, including the records waiting for the disk, and follows once it has space', async () => {
+  test('hands over its partition along with the records waiting for the disk, and becomes a follower once it has space', async () => {
     const cluster = await filled()
     cluster.fillDisk(1)
     const waiting = cluster.append(1, ['second'])
@@ -96,7 +96,7 @@ describe('a leader whose disk is full', () => {
     expect(await valuesOf(cluster.log(1))).toEqual(['0:first', '1:second', '2:third'])
   })
 
-  test('resumes serving its partition once it has space, if too few other replicas remain', async () => {
+  test('stays the leader if too few other replicas remain, and resumes serving once it has space', async () => {
     const cluster = await filled()
     await cluster.kill(3)
     cluster.fillDisk(1)

@@ -164,7 +164,7 @@ describe('when the controller does not respond', () => {
   })
 })
 
-test('a rejected change is dropped, and requested again when it can succeed', async () => {
+test('a rejected change is dropped, and is requested again once it can succeed', async () => {
   const cluster = await SimCluster.start({ minIsr: 2 })
   await dropByLag(cluster, 3)
   // The controller has fenced 3, and the leader does not know yet.
@@ -184,7 +184,7 @@ test('a rejected change is dropped, and requested again when it can succeed', as
   expect(cluster.image.isr).toEqual([1, 2, 3])
 })
 
-test('B21: a replica that restarted after catching up is not added based on its previous incarnation', async () => {
+test('B21: a replica that restarts after catching up does not join based on the progress of its previous incarnation', async () => {
   const cluster = await SimCluster.start({ minIsr: 1 })
   await dropByLag(cluster, 3)
   cluster.controllerSilent = true

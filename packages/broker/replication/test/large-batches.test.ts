@@ -84,7 +84,7 @@ describe('a batch that is larger than a message', () => {
     expect(await bytesOf(cluster, 2)).toBe(await bytesOf(cluster, 1))
   })
 
-  test('leaves a follower of an earlier version behind until that follower is upgraded', async () => {
+  test('is not sent to a follower of an earlier version until that follower is upgraded', async () => {
     const warnings: unknown[] = []
     const logger: Logger = {
       ...silentLogger,
@@ -100,7 +100,7 @@ describe('a batch that is larger than a message', () => {
     const large = cluster.append(1, ['v'.repeat(70_000)], { timeoutMs: 60_000 })
     const other = cluster.append(1, ['a'], { partition: 1 })
     await cluster.advance(25_000)
-    // The ISR has continued without the follower, which still replicates its other partitions.
+    // The partition's ISR has shrunk to exclude the follower. The follower still replicates its other partitions.
     expect(large.outcome?.errorCode).toBe(ErrorCode.NONE)
     expect(other.outcome?.errorCode).toBe(ErrorCode.NONE)
     expect(cluster.image.isr).toEqual([1, 2])

@@ -99,7 +99,7 @@ describe('topics', () => {
     expect(await cluster.node(3).disk.list('/data')).toContain('orders-0')
   })
 
-  test('leave no directory behind if they had no records and were deleted while the broker was down', async () => {
+  test('that had no records and were deleted while the broker was down leave no directory behind', async () => {
     const cluster = await SimCluster.start()
     const directories = async () =>
       (await cluster.node(3).disk.list('/data')).filter((name) => name.startsWith('orders'))
@@ -162,7 +162,7 @@ describe('config changes', () => {
 })
 
 describe('a disk failure', () => {
-  test('is logged on a leader, and leadership moves to another broker', async () => {
+  test('on a leader is logged, and moves leadership to another broker', async () => {
     const lines: string[] = []
     const cluster = await SimCluster.start({ minIsr: 2, logger: recordingLogger(lines) })
     cluster.failDisk(1)
@@ -179,7 +179,7 @@ describe('a disk failure', () => {
     expect(cluster.image.isr).toEqual([2, 3])
   })
 
-  test('removes a follower from the ISR, while the other replicas continue', async () => {
+  test('on a follower removes that follower from the ISR, while the other replicas continue', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.failDisk(3)
     const appended = cluster.append(1, ['a'])
@@ -245,7 +245,7 @@ test('metrics use the names that Kafka dashboards expect', async () => {
   cluster.stickDisk(3)
   cluster.append(1, ['c', 'd', 'e'])
   await cluster.advance(16_000)
-  // All brokers of this cluster write to the same registry, and none reports partitions that other brokers lead.
+  // All brokers of this cluster write to the same registry. Each broker only reports the partitions that it leads.
   scrape()
   expect(values.get('gregor_replication_follower_lag_records 3')).toBe(3)
   expect(values.get('gregor_replication_follower_lag_records 2')).toBe(0)

@@ -47,7 +47,7 @@ describe('a broker with one failed log dir', () => {
     const appended = cluster.append(1, ['lost'], { partition: inB[0]!, acks: 1 })
     await cluster.settle()
     expect(appended.outcome?.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
-    // The other partition in that dir is affected too, without having had an error itself.
+    // The other partition in that dir is affected too, even though none of its own operations failed.
     for (const partition of inB) {
       const { leader, isr, leaderEpoch } = imageOf(cluster, partition)
       expect(leader).not.toBe(1)
@@ -104,7 +104,7 @@ describe('a broker that starts without one of its log dirs', () => {
     expect(await partitionsIn(cluster, 3, '/a')).toEqual(partitions)
   })
 
-  test('never leads with an empty log after acknowledging records, even if no other replica is available', async () => {
+  test('never leads with an empty log in place of acknowledged records, even if no other replica is available', async () => {
     const cluster = await filled()
     for (const id of [3, 2, 1]) await cluster.kill(id)
     const inB = await partitionsIn(cluster, 1, '/b')
@@ -128,7 +128,7 @@ describe('a broker that starts without one of its log dirs', () => {
     }
   })
 
-  test('discards nothing that only it has, and leads those partitions again once the log dir is back', async () => {
+  test('does not discard partitions for which it has the only copy, and leads them again once the log dir is back', async () => {
     const lines: string[] = []
     const cluster = await filled({ replicas: [1], minIsr: 1, logger: recordingLogger(lines) })
     const inB = await partitionsIn(cluster, 1, '/b')
@@ -159,7 +159,7 @@ describe('a broker that starts without one of its log dirs', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('chooses between two copies when the log dir is back, and all replicas agree again', async () => {
+  test('chooses between two copies when the log dir is back, so that all replicas agree again', async () => {
     const lines: string[] = []
     const cluster = await filled({ logger: recordingLogger(lines) })
     const inB = await partitionsIn(cluster, 3, '/b')

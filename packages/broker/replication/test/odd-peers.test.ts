@@ -79,7 +79,7 @@ const push = fc.record(
   { requiredKeys: ['handle', 'session', 'leaderEpoch', 'highWatermark', 'logStartOffset'] }
 )
 
-test('a leader keeps serving other followers whatever one follower sends', async () => {
+test('a leader keeps serving its other followers no matter what one follower sends', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(fromFollower, { minLength: 1, maxLength: 4 }), async (messages) => {
       const cluster = await SimCluster.start({ partitions: 2 })
@@ -99,7 +99,7 @@ test('a leader keeps serving other followers whatever one follower sends', async
   )
 }, 60_000)
 
-test('a follower keeps replicating other partitions whatever the leader sends for one partition', async () => {
+test('a follower keeps replicating its other partitions no matter what the leader sends for one partition', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(push, { minLength: 1, maxLength: 4 }), async (pushes) => {
       const cluster = await SimCluster.start({ partitions: 2, replicas: [1, 2] })
@@ -108,8 +108,8 @@ test('a follower keeps replicating other partitions whatever the leader sends fo
       await cluster.settle()
       // Handles start at 1, so partition 1 has the second handle.
       for (const each of pushes) {
-        // A leader that receives an acknowledgement for records that it never had breaks the stream, and the follower
-        // opens another.
+        // The leader breaks the stream if it gets an acknowledgement for records that it never had. The follower then
+        // opens a new stream.
         while (cluster.liveLinks().length === 0) await cluster.advance(100)
         cluster.link(2, 1).follower.inbox.push({
           push: [{ ...each, handle: 1 } as Push],

@@ -64,7 +64,7 @@ describe('acks=all', () => {
     expect(cluster.log(1).logEndOffset).toBe(0)
   })
 
-  test('B23: batches after a rejected first batch wait for its retry', async () => {
+  test('B23: if a first batch is rejected, later batches wait until it is retried', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.crash(2)
     cluster.crash(3)
@@ -194,7 +194,7 @@ describe('acks=1', () => {
     await cluster.settle()
   })
 
-  test('works below min.insync.replicas, and consumers do not see the record before it is committed', async () => {
+  test('works below min.insync.replicas, but hides the record from consumers until it is committed', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     await cluster.kill(2)
     await cluster.kill(3)

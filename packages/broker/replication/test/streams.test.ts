@@ -64,7 +64,7 @@ describe('pushes', () => {
     expect(cluster.log(2).flushedOffset).toBe(51)
   })
 
-  test('stop at an equal share of the window for all followers', async () => {
+  test("stop when a follower has used its equal share of the leader's total window", async () => {
     const config = { streamsWindowBytes: 20_000, 'replica.fetch.max.bytes': 2000, pushesAheadMax: 100 }
     const cluster = await SimCluster.start({ replicas: [1, 2, 3], config })
     cluster.stickDisk(2)
@@ -151,7 +151,7 @@ describe('pushes', () => {
     expect(cluster.log(2, 0).flushedOffset).toBe(100)
   })
 
-  test('carry the high watermark, which is otherwise sent separately after a short delay', async () => {
+  test('carry the high watermark, which is sent on its own after a short delay if there is no push', async () => {
     const cluster = await SimCluster.start()
     cluster.append(1, ['a'])
     await cluster.settle()
@@ -161,7 +161,7 @@ describe('pushes', () => {
     expect(cluster.log(2).highWatermark).toBe(1)
   })
 
-  test('B16: restart a follower at the log start offset if retention has passed its position', async () => {
+  test('B16: restart a follower at the log start offset if retention has deleted the records that it needs', async () => {
     const cluster = await SimCluster.start({ minIsr: 1 })
     await cluster.kill(3)
     for (let index = 0; index < 20; index++) cluster.append(1, [`${index}`])
@@ -186,7 +186,7 @@ describe('pushes', () => {
 })
 
 describe('a stream', () => {
-  test('carries heartbeats while it is idle, and nothing polls', async () => {
+  test('carries only heartbeats while it is idle, with no polling', async () => {
     const cluster = await SimCluster.start({ partitions: 100 })
     await cluster.advance(5000)
     const before = cluster.delivered
@@ -197,7 +197,7 @@ describe('a stream', () => {
     expect(cluster.delivered - before).toBeGreaterThanOrEqual(4 * 0.9 * beats)
   })
 
-  test('is reported by both sides and reopened immediately if it breaks', async () => {
+  test('that breaks is reported by both sides and reopened immediately', async () => {
     const cluster = await SimCluster.start()
     cluster.link(2, 1).end('broken')
     expect(cluster.peersDown).toEqual(['2>1', '1>2'])
@@ -312,7 +312,7 @@ describe('when leader and follower learn of a new leadership in any order', () =
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('records that the follower flushes while it waits are counted', async () => {
+  test('records that a waiting follower flushes in the meantime still count as replicated', async () => {
     const cluster = await SimCluster.start({ minIsr: 3 })
     cluster.stickDisk(3)
     cluster.append(1, ['a'])

@@ -65,7 +65,7 @@ function stampAndAppend(
   return { baseOffset, lastOffset: Offset(state.logEndOffset - 1), logAppendTimeMs, duplicate: false }
 }
 
-/** Appends batches as the leader stamped them, up to the first invalid one. Skips those already in the log. */
+/** Appends the leader's batches unchanged, stopping at the first invalid one. Skips batches already in the log. */
 export function appendAsFollower(
   state: LogState,
   services: LogServices,
@@ -85,7 +85,7 @@ export function appendAsFollower(
   return ok({ nextOffset: state.logEndOffset })
 }
 
-/** Lowers the base offset of the log's only, empty segment to fit a batch that starts before the log start. */
+/** Lowers the base offset of an empty log's only segment to fit a batch that starts before the log start offset. */
 function rebase(state: LogState, services: LogServices, baseOffset: Offset): void {
   const createdMs = TimestampMs(services.clock.wallMs())
   const [empty] = state.segments.splice(0, 1, new Segment({ directory: state.directory, baseOffset, createdMs }))
@@ -120,7 +120,7 @@ function appendBatch(state: LogState, services: LogServices, source: Buffer, hea
   state.logEndOffset = nextOffset
 }
 
-/** The next flush completes the previous segment before it writes to the new one. */
+/** The next flush completes the previous segment before writing to the new one. */
 export function roll(state: LogState, services: LogServices, baseOffset: Offset): void {
   const closed = activeSegment(state)
   const snapshot = encodeProducerSnapshot([...state.producers.entries()])

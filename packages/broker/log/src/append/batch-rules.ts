@@ -7,9 +7,9 @@ import type { AppendRefusal } from '../types.ts'
 const QUICK_BYTES_MAX = 256 * 1024
 
 /**
- * Returns the record-level checks that the log config requires: keys in a compacted log, recompression, or timestamps
- * that cannot be validated from the header. Returns undefined if there are none, as for most topics, whose records are
- * never decoded.
+ * Returns the record-level work that the log config requires: checking keys in a compacted log, recompressing, or
+ * checking timestamps that cannot be validated from the header. Returns undefined if no such work is needed. That is
+ * true of most topics, so their records are never decoded.
  */
 export function batchRules(header: BatchHeader, config: LogConfig, wallMs: number): BatchRules | undefined {
   const needsKeys = isCompacted(config)
@@ -34,7 +34,7 @@ function isTimely({ baseTimestamp, maxTimestamp, count }: BatchHeader, config: L
 
 /**
  * Prepares a small batch synchronously. A large batch would block the event loop, so it is rejected with its rules
- * attached, and the caller prepares it in another thread.
+ * attached. The caller then prepares that batch in another thread.
  */
 export function prepareQuickly(records: Buffer, header: BatchHeader, rules: BatchRules): Result<Buffer, AppendRefusal> {
   const { compression } = rules

@@ -103,7 +103,7 @@ function checkOwnBatch(
 
 /**
  * A batch that opens a transaction must have been verified after the producer's last transaction ended in this
- * partition. A late batch would open a hanging transaction and block all read_committed consumers (KIP-890).
+ * partition. Otherwise a late batch could open a hanging transaction and block all read_committed consumers (KIP-890).
  */
 function checkVerified(state: LogState, header: BatchHeader, guard: Offset | undefined): AppendRefusal | undefined {
   if (guard === undefined || !isTransactional(header.attributes) || isControl(header.attributes)) return undefined

@@ -32,13 +32,13 @@ export interface CleaningRules {
   readonly transactions: TransactionsInPass
   readonly nowMs: number
   /**
-   * `delete.retention.ms`: how long tombstones and end markers are retained after the first pass that finds no other
-   * records for their key or transaction.
+   * `delete.retention.ms`: how long a tombstone or end marker is retained. The period starts with the first pass that
+   * finds no other records of the same key or transaction.
    */
   readonly deleteRetentionMs: number
-  /** The end offset of the pass. The header of the last batch before it is always kept, to preserve that offset. */
+  /** The end offset of the pass. To preserve this offset, the header of the last batch below it is always kept. */
   readonly endOffset: Offset
-  /** Whether the batch is its producer's latest, in which case its sequence and epoch must stay in the log. */
+  /** Whether this is its producer's latest batch, whose sequence and epoch must stay in the log. */
   readonly isProducersNewest: (header: BatchHeader) => boolean
   /** Set if a batch could not be decoded. That batch may contain a value that a later tombstone deletes. */
   leftAlone: boolean
@@ -78,9 +78,9 @@ export function cleanBatch(batch: Buffer, header: BatchHeader, rules: CleaningRu
 }
 
 /**
- * An end marker is retained for a while after the records of its transaction are removed, so that a replica or consumer
- * that has read some of them still sees it. The first pass that finds no records of the transaction writes the delete
- * horizon into the marker.
+ * An end marker is retained for a while after the records of its transaction are removed. A replica or consumer that
+ * has read some of those records must still see the marker. The first pass that finds no records of the transaction
+ * writes the delete horizon into the marker.
  */
 function cleanMarker(batch: Buffer, header: BatchHeader, rules: CleaningRules): Buffer | undefined {
   if (readEndMarker(batch, header) === undefined) return batch
@@ -105,8 +105,8 @@ function isKept(bytes: Buffer, record: SkimmedRecord, header: BatchHeader, rules
 }
 
 /**
- * Returns the time at which the tombstones in a batch may be deleted. The first pass that finds no older records for
- * their keys writes this delete horizon into the batch (KIP-534).
+ * Returns the delete horizon: the time at which the tombstones in a batch may be deleted. The first pass that finds no
+ * older records with the same keys writes the horizon into the batch (KIP-534).
  */
 function horizonOf(kept: readonly SkimmedRecord[], header: BatchHeader, rules: CleaningRules): number | undefined {
   const known = horizonIn(header)
@@ -124,7 +124,7 @@ const newHorizon = ({ nowMs, deleteRetentionMs }: CleaningRules): number =>
 const mustStay = (header: BatchHeader, rules: CleaningRules): boolean =>
   rules.isProducersNewest(header) || header.lastOffset + 1 === rules.endOffset
 
-/** Drops the batch, or keeps only its header if that holds the producer's last sequence number. */
+/** Drops the batch. Its header is kept if it holds the producer's last sequence number. */
 function withoutRecords(batch: Buffer, header: BatchHeader, rules: CleaningRules): Buffer | undefined {
   if (!mustStay(header, rules)) return undefined
   if (header.count === 0) return batch

@@ -13,13 +13,13 @@ import { swapGroup } from './swap-segments.ts'
 import type { Throttler } from './throttler.ts'
 import { cleanGroup } from './write-cleaned.ts'
 
-/** Each producer takes three numbers. */
+/** Each producer is encoded as three numbers. */
 const PRODUCER_NUMBERS_PER_SLICE = 3000
 
 export interface CompactionProgress {
   /** The log is compacted up to this offset. */
   readonly cleanedOffset: Offset
-  /** The last pass ended early. */
+  /** True if the last pass ended early. */
   readonly isUnfinished: boolean
 }
 
@@ -88,7 +88,7 @@ export async function compactLog(
   host: CompactionHost
 ): Promise<CompactionResult> {
   const result = { readBytes: 0, writtenBytes: 0, endedEarly: false }
-  // The plan is only valid for the current log, so a truncation aborts the pass.
+  // A truncation invalidates the plan, so it aborts the pass.
   const { generation } = state
   const { endOffset, isDue } = await planLog(state, services, host)
   if (!isDue || state.generation !== generation) return result

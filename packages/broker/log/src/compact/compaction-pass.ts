@@ -64,7 +64,7 @@ export class CompactionPass {
     }
   }
 
-  /** Collects keys. If the offset map fills up, returns the offset at which it did, which ends the pass. */
+  /** Collects keys. If the offset map fills up, returns the offset at which the pass has to end. */
   noteKeys(batches: Buffer): Result<Offset | undefined, DamagedAt> {
     const damagedAt = findDamaged(batches)
     if (damagedAt !== undefined) return err(damagedAt)
@@ -129,7 +129,7 @@ function newestOf(producers: Float64Array): CleaningRules['isProducersNewest'] {
 }
 
 /**
- * A pass that may run in another thread. Calls must not overlap. The pass takes ownership of the buffers passed to it,
+ * A pass that may run in another thread. Calls must not overlap. It takes ownership of the buffers that it is given,
  * because copying large batches would take too long.
  */
 export interface RunningPass {

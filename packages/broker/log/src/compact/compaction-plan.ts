@@ -23,7 +23,7 @@ export interface CompactionRules {
   readonly isUnfinished: boolean
   /** Base offset of the active segment. */
   readonly activeOffset: Offset
-  /** First offset that is unreplicated, part of an undecided transaction, or not yet written to disk. */
+  /** The first offset that is unreplicated, belongs to an undecided transaction, or is not on disk yet. */
   readonly stableOffset: Offset
   readonly nowMs: number
   readonly config: Pick<LogConfig, 'min.compaction.lag.ms' | 'max.compaction.lag.ms' | 'min.cleanable.dirty.ratio'>
@@ -35,7 +35,9 @@ export interface CompactionPlan {
   /** Ratio of cleanable dirty bytes to all bytes below `endOffset`. */
   readonly dirtyRatio: number
   readonly isDue: boolean
-  /** Time until this plan may change without appends, or Infinity. Closing a segment also changes the plan. */
+  /**
+   * Time until the plan may change even if nothing is appended, or Infinity. Closing a segment also changes the plan.
+   */
   readonly waitMs: number
 }
 
@@ -75,7 +77,7 @@ function oldestOf(segments: readonly SegmentToCompact[]): number {
   return segments.reduce((oldest, { oldestMs }) => (oldestMs > 0 ? Math.min(oldest, oldestMs) : oldest), Infinity)
 }
 
-/** Groups adjacent segments for merging, within one segment's limits on bytes, offsets and index entries. */
+/** Groups adjacent segments for merging. Each group fits one segment's limits on bytes, offsets and index entries. */
 export function groupSegments(segments: readonly Segment[], endOffset: Offset, config: LogConfig): Segment[][] {
   const groups: Segment[][] = []
   let [bytes, entries, times] = [0, 0, 0]

@@ -6,7 +6,7 @@ import type { CompactionPlan } from './compaction-plan.ts'
 import { Throttler } from './throttler.ts'
 
 export interface CleanableLog {
-  /** Returns undefined if the log is not, or no longer, configured for compaction. */
+  /** Returns undefined unless the log is currently configured for compaction. */
   planCompaction(): Promise<CompactionPlan | undefined>
   /** Runs a pass if one is due. Returns undefined if the pass failed. */
   compact(means: CompactionResources): Promise<CompactionResult | undefined>
@@ -29,8 +29,8 @@ const BACKOFF_MS_MIN = 100
 const FAILURE_BACKOFF_MS = 300_000
 
 /**
- * Compacts the logs of one log dir, one at a time and the dirtiest first. It only checks logs that report a change or
- * whose plan has a due time, so idle logs cost nothing.
+ * Compacts the logs of one log dir, one at a time and dirtiest first. A log is only checked when it reports a change or
+ * when its plan becomes due, so idle logs cost nothing.
  */
 export class LogCleaner {
   readonly #options: LogCleanerOptions

@@ -41,7 +41,7 @@ export class LogCompaction implements CleanableLog {
     return this.#dirtyRatio
   }
 
-  /** The last compaction failed. */
+  /** Whether the last compaction failed. */
   get failed(): boolean {
     return this.#failed
   }
@@ -78,7 +78,7 @@ export class LogCompaction implements CleanableLog {
     if (this.#cleanedOffset > offset) await this.#saveCleanedOffset(offset)
   }
 
-  /** Saves even if there is no progress, because the entry tells recovery that the log may have offset gaps. */
+  /** Saves the offset even if it has not advanced, because the entry tells recovery that the log may have gaps. */
   saveProgress(): Promise<void> {
     return this.#saveCleanedOffset(this.#cleanedOffset)
   }

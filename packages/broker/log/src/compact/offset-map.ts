@@ -36,7 +36,7 @@ export class OffsetMap {
     this.#hash = new KeyHash(secret)
   }
 
-  /** Newest offset of the key in `data` from `start` to `end`. */
+  /** Returns the newest offset of a key. The key is the range of `data` from `start` to `end`. */
   get(data: Uint8Array, start: number, end: number): Offset | undefined {
     const number = this.#slots[this.#slotOf(data, start, end) + 3]! >>> 0
     return number === 0 ? undefined : Offset(this.#from + number - 1)
@@ -58,7 +58,7 @@ export class OffsetMap {
     return true
   }
 
-  /** Position of the key, or of the free slot where it belongs. */
+  /** Returns the position of the key's slot, or of the free slot where the key belongs. */
   #slotOf(data: Uint8Array, start: number, end: number): number {
     const hash = this.#hash
     hash.of(data, start, end)

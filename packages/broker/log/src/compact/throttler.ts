@@ -6,7 +6,7 @@ const SLICE_MS = 5
 /** Thrown when a shutdown stops background work. */
 export class StoppedError extends Error {}
 
-/** Makes long background work yield every few milliseconds, and keeps its reads and writes within a rate. */
+/** Makes long-running background work yield every few milliseconds, and limits its I/O rate. */
 export class Throttler {
   readonly #clock: Clock
   readonly #scheduler: Scheduler

@@ -2,14 +2,14 @@ import type { BatchHeader } from '@gregor/protocol'
 import type { AbortedTransaction } from '../types.ts'
 
 /**
- * Tracks the transactions in a compaction pass: which batches were aborted, and which end markers still have records.
- * All of these transactions are decided.
+ * Tracks the transactions in a compaction pass, all of which are already decided. It knows which batches were aborted,
+ * and which end markers belong to transactions that still have records.
  */
 export class TransactionsInPass {
   /** Aborted transactions by producer id, in ascending order. */
   readonly #abortedOf = new Map<number, AbortedTransaction[]>()
   readonly #byMarker = new Map<number, AbortedTransaction>()
-  /** Producers whose current transaction has had records in this pass. */
+  /** Producers for which this pass has seen records of the current transaction. */
   readonly #withRecords = new Set<number>()
 
   constructor(aborted: readonly AbortedTransaction[]) {

@@ -52,13 +52,13 @@ export async function cleanGroup(
   }
 }
 
-/** Avoids copying a byte more than a few times, however many small segments follow. */
+/** Merges only if no segment is more than half of the group, so that no byte is copied more than a few times. */
 function isWorthMerging(group: readonly Segment[]): boolean {
   const sizes = group.map(({ sizeBytes }) => sizeBytes)
   return group.length > 1 && 2 * Math.max(...sizes) <= sizes.reduce((sum, size) => sum + size, 0)
 }
 
-/** Copies the batches before the first change. */
+/** Copies the unchanged batches that precede the first change. */
 async function copyUpTo(
   output: CleanedFile,
   services: LogServices,

@@ -28,7 +28,7 @@ export class BackgroundWork {
     this.#timers.add(timer)
   }
 
-  /** Runs `work` repeatedly, each time `pauseMs` after the last run ended. */
+  /** Runs `work` repeatedly, with a pause of `pauseMs` between runs. */
   repeat(pauseMs: number, work: () => Promise<void>): void {
     this.runAfter(pauseMs, async () => {
       await work().catch((error: unknown) => this.#logFailure(error))

@@ -16,16 +16,16 @@ export interface ClaimDirectoriesOptions {
 }
 
 export interface ClaimedDirectories {
-  /** Hands out the directories without locking them again. */
+  /** Hands out the locks that are already held instead of acquiring them again. */
   readonly locks: DirectoryLocks
   /** Call this once nothing writes to the directories any more. */
   release(): Promise<void>
 }
 
 /**
- * Locks all directories of a node before anything in them is read or written, so that a second broker started on them
- * cannot change anything. A log dir with a failed disk is left to the log manager, unless the node cannot run without
- * it.
+ * Locks all directories of a node before any file is read or written, so that a second broker started on the same
+ * directories cannot change anything. If the disk of a log dir has failed, the log manager handles the failure later,
+ * unless the node cannot run without that dir.
  */
 export async function claimDirectories(options: ClaimDirectoriesOptions): Promise<ClaimedDirectories> {
   const { directories, metadataDirectory, locks } = options
@@ -72,7 +72,7 @@ async function claim(
   return lock
 }
 
-/** Earlier versions take only a pid lock, which other containers cannot see, so check their LevelDB lock. */
+/** Earlier versions take only a pid lock, which other containers cannot see. Their LevelDB lock reveals them. */
 async function rejectEarlierVersion({ metadataDirectory, locks, fileSystem }: ClaimDirectoriesOptions): Promise<void> {
   const path = join(metadataDirectory, METADATA_LOG_LOCK)
   if ((await fileSystem.stat(path)) === undefined || !(await locks.isHeld(path))) return
@@ -81,7 +81,7 @@ async function rejectEarlierVersion({ metadataDirectory, locks, fileSystem }: Cl
   )
 }
 
-/** If startup cannot succeed, fails it before anything changes in the healthy directories. */
+/** Aborts a startup that cannot succeed, before anything is changed in the healthy directories. */
 function rejectFatalFailures(
   { directories, metadataDirectory }: ClaimDirectoriesOptions,
   failures: ReadonlyMap<string, Error>

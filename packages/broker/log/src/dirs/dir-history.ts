@@ -11,11 +11,10 @@ type Mark =
   | 'lost'
 
 /**
- * Records across restarts which log dirs were used and which were offline. A log that is not found may be in a missing
- * dir, and a dir that was offline may hold outdated copies. This cannot be determined from one log dir alone, because
- * the newer copy may be in a dir that is missing now. The history is therefore stored next to the metadata log, which
- * the broker always needs to run. The file has one line per mark, such as `used /path`, and an operator may delete
- * lines.
+ * Records which log dirs were used and which were offline, across restarts. A log that cannot be found may be in a
+ * missing dir, and a dir that was offline may hold outdated copies. One log dir alone cannot reveal this, because the
+ * newer copy may be in a dir that is missing now. The history is therefore stored next to the metadata log, without
+ * which the broker cannot run. The file has one line per mark, such as `used /path`, and an operator may delete lines.
  */
 export class DirHistory {
   readonly #fileSystem: FileSystem
@@ -71,7 +70,9 @@ export class DirHistory {
     })
   }
 
-  /** Call when all log dirs are online and no log has two copies. Never rejects: a stale mark does little harm. */
+  /**
+   * Call this when all dirs are online and no log has two copies. Never rejects, since a stale mark does little harm.
+   */
   forgetMissed(logger: Logger): Promise<void> {
     const changing = this.#change((marks) => {
       for (const dir of this.dirsWith('missed')) marks.delete(lineOf('missed', dir))

@@ -10,15 +10,17 @@ export interface DiskSpaceOptions {
   readonly path: string
   /** `log.dir.reserved.bytes`. A value of 0 disables the reserve. */
   readonly reservedBytes: number
-  /** Whether writes are waiting for disk space. A quota or the inodes can run out while bytes are still free. */
+  /**
+   * Whether writes are waiting for disk space. A disk with free bytes can still exceed a quota or run out of inodes.
+   */
   readonly isFull: () => boolean
   readonly logger: Logger
 }
 
 /**
- * Tracks the free disk space of a log dir. Part of the space is reserved: below the reserve, produce requests are
- * rejected so that deletes, retention, compaction, metadata changes and a restart still work. Internal writes by
- * leaders and coordinators are small or already agreed on, and may use half of the reserve.
+ * Tracks the free disk space of a log dir. When free space falls below a reserve, produce requests are rejected so that
+ * deletes, retention, compaction, metadata changes and restarts still work. Internal writes by leaders and coordinators
+ * may use half of the reserve, because they are small or have already been agreed on.
  */
 export class DiskSpace {
   readonly #options: DiskSpaceOptions

@@ -1,5 +1,5 @@
 export interface DirectoryLock {
-  /** Set if the lock does not work across containers, and explains why. */
+  /** Explains why the lock does not work across containers. Undefined if it does work. */
   readonly weakness?: string
   release(): Promise<void>
 }

@@ -2,20 +2,22 @@ import { lastEpochOf, type LogState } from '../log-state.ts'
 
 export interface LogCopy {
   readonly state: Pick<LogState, 'epochs' | 'logStartOffset' | 'logEndOffset'>
-  /** True if the copy's log dir was offline for a while, during which another copy may have been created. */
+  /** True if the copy's log dir was offline for a while. Another copy may have been created during that time. */
   readonly missedSome: boolean
 }
 
 /**
- * Whether to keep `other` rather than `one` when a log dir comes back and a new copy of a log was created while it was
- * offline.
+ * Whether to keep `other` rather than `one`. A log has two copies if it was recreated while its log dir was offline,
+ * and that dir has since come back.
  *
- * Two logs that both contain a leader epoch are identical up to the end of that epoch in the shorter log, because the
- * same leader wrote both. So a copy with the same last epoch and at least the same end offset contains all records of
- * the other, and is kept. If the copies diverge, the newer copy is correct: it was created after the controller removed
- * the old replica from the ISR, and it follows leaders that had all acknowledged records. Its last epoch is almost
- * always higher, except if the old copy ends with an epoch in which it led without followers. Only if both log dirs
- * have been offline does the higher last epoch decide, and then the length.
+ * If two logs contain the same leader epoch, the same leader wrote both, so they are identical up to the end of that
+ * epoch in the shorter log. A copy with the same last epoch and at least the same end offset therefore contains all
+ * records of the other copy, and is kept.
+ *
+ * If the copies diverge, the newer copy is correct. It was created after the controller removed the old replica from
+ * the ISR, and it replicated from leaders that had every acknowledged record. The newer copy almost always has the
+ * higher last epoch, but not if the old copy ends with an epoch in which it led without followers. The last epoch
+ * therefore decides only if both log dirs have been offline, and the length breaks a tie.
  */
 export function isBetterCopy(other: LogCopy, one: LogCopy): boolean {
   if (other.missedSome !== one.missedSome) {

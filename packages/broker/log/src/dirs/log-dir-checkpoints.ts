@@ -66,7 +66,7 @@ export interface LogDirCheckpointsOptions {
   readonly saved: SavedByName
 }
 
-/** Writes the checkpoints of a log dir. Each write replaces the entire file, and concurrent callers share it. */
+/** Writes the checkpoints of a log dir. Each write replaces the entire file. Concurrent callers share one write. */
 export class LogDirCheckpoints {
   readonly #options: LogDirCheckpointsOptions
   readonly #recoveryPoints = new Coalesced(() => this.#writeRecoveryPoints())
@@ -105,7 +105,7 @@ export class LogDirCheckpoints {
     if (offsets.cleanedOffset !== undefined) await this.#cleanedOffsets.run()
   }
 
-  /** Removes a log from the checkpoints. Zero offsets may remain: they are harmless to a new log of that name. */
+  /** Removes a log from the checkpoints. Entries with offset 0 may remain, since they cannot harm a new log. */
   async forget(name: string): Promise<void> {
     const { saved } = this.#options
     const { recoveryPoint = 0, logStartOffset = 0, highWatermark = 0, cleanedOffset } = saved.get(name) ?? noOffsets

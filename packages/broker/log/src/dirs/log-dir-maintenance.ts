@@ -9,10 +9,10 @@ import type { LogSettings } from '../settings.ts'
 import type { DiskSpaceState } from '../types.ts'
 import type { DiskSpace } from './disk-space.ts'
 
-/** How often the free space is measured. Appends in between are subtracted. */
+/** How often the free space is measured. Bytes appended between measurements are subtracted from the last value. */
 const DISK_SPACE_CHECK_MS = 1000
 
-/** How often retention runs while the disk is low on space, since an operator may have shortened it to free some. */
+/** How often retention runs while disk space is low, since an operator may have lowered retention to free space. */
 const LOW_SPACE_RETENTION_MS = 10_000
 
 const RETENTION_CONCURRENCY = 16

@@ -63,7 +63,7 @@ export interface LogDirContext extends MaintenanceContext {
   readonly watch: LogDirWatch
 }
 
-/** A directory into which a log of another log dir was being copied. */
+/** The target directory of an unfinished move from another log dir. */
 export interface FutureDirectory {
   readonly path: string
   /** Undefined if the move had only just started. */
@@ -83,7 +83,7 @@ export interface FoundLogDir {
   readonly unopened: Map<string, string | undefined>
   readonly futures: ReadonlyMap<string, FutureDirectory>
   readonly saved: Map<string, SavedOffsets>
-  /** The end offsets of logs that have records according to the checkpoints but whose directory is missing. */
+  /** The checkpointed end offsets of non-empty logs whose directories are missing. */
   readonly missing: Map<string, number>
 }
 
@@ -95,15 +95,15 @@ export interface LogToOpen {
 }
 
 /**
- * One log dir with its logs, their checkpoints, and group commit through the journal. Each dir works independently, so
- * that a hanging disk does not block the others.
+ * One log dir: its logs, their checkpoints, and the journal used for group commit. Each dir works independently, so
+ * that a hanging disk does not block the other dirs.
  */
 export class LogDir implements LogHost {
   readonly path: string
   readonly lock: DirectoryLock
   readonly diskSpace: DiskSpace
   readonly cleanEpoch: number | undefined
-  /** Unfinished moves into this dir from the previous run, by partition directory name. */
+  /** Moves into this dir that the previous run did not finish, by partition directory name. */
   readonly futures: Map<string, FutureDirectory>
   readonly flusher: FlushScheduler
   readonly journal: Journal
@@ -194,7 +194,7 @@ export class LogDir implements LogHost {
     return this.#logs.size + this.#unopened.size + this.#expected.size
   }
 
-  /** The partitions with a known topic id that were found at startup and have not been opened. */
+  /** The partitions that were found at startup, have a known topic id, and have not been opened. */
   get unopened(): LogIdentity[] {
     const identities: LogIdentity[] = []
     for (const [name, topicId] of this.#unopened) {
@@ -241,8 +241,8 @@ export class LogDir implements LogHost {
   }
 
   /**
-   * Removes a log whose directory is gone from the checkpoint files, and returns its checkpointed end offset. After a
-   * crash, the stale entries would make the replacement log look damaged.
+   * Removes the checkpoint entries of a log whose directory is gone, and returns the checkpointed end offset. Otherwise
+   * the stale entries would make the replacement log look damaged after a crash.
    */
   async forgetMissing(name: string): Promise<number | undefined> {
     const endOffset = this.#missing.get(name)
@@ -370,11 +370,11 @@ export class LogDir implements LogHost {
     const topicId = this.#logs.get(name)?.identity.topicId
     options.onAside?.()
     const { delayMs } = options
-    // Scheduled first, because the following steps may need the disk space.
+    // Schedule the removal first, because the following steps may need the disk space.
     if (delayMs !== undefined) this.#background.runAfter(delayMs, () => this.#removeDirectory(aside))
     if (topicId !== undefined) await this.journal.forget({ name, topicId })
     this.noteErased(name)
-    // Done last, because the log must still be listed if the rename fails.
+    // Do this last, because the log must still be listed if the rename fails.
     this.#logs.delete(name)
     this.#forgetUnopened(name)
     await this.#checkpoints.forget(name)
@@ -386,7 +386,7 @@ export class LogDir implements LogHost {
     return this.#checkpoints.get(name)?.cleanedOffset
   }
 
-  /** Creates the directory into which a log of another log dir is copied. Resolves with its path. */
+  /** Creates the target directory for a move from another log dir. Resolves with its path. */
   async createFuture({ name, topicId }: { readonly name: string; readonly topicId: TopicId }): Promise<string> {
     const { fileSystem, random, impatient } = this.#context.services
     const directory = join(this.path, futureDirectory(name, Buffer.from(random.bytes(16)).toString('hex')))
@@ -410,7 +410,9 @@ export class LogDir implements LogHost {
     if (!this.has(name)) await this.#checkpoints.forget(name)
   }
 
-  /** Durably takes over the copy of a log from another dir. Call `adopt` once that dir has released the log. */
+  /**
+   * Durably takes over a log that was copied from another dir. Call `adopt` once the source dir has released the log.
+   */
   async receive(
     name: string,
     copy: { readonly directory: string; readonly topicId: TopicId; readonly offsets: SavedOffsets }
@@ -424,7 +426,7 @@ export class LogDir implements LogHost {
     await fileSystem.syncDirectory(this.path)
   }
 
-  /** Serves a log that was open in another dir. */
+  /** Starts serving a log that was open in another dir. */
   adopt(name: string, log: FilePartitionLog): void {
     this.#forgetUnopened(name)
     this.#logs.set(name, log)
@@ -433,7 +435,7 @@ export class LogDir implements LogHost {
     log.diskSpaceChanged()
   }
 
-  /** Releases a log that another dir serves from now on. */
+  /** Releases a log that is now served by another dir. */
   release(name: string): void {
     const log = this.#logs.get(name)
     if (log?.compaction !== undefined) this.maintenance.cleaner.forget(log.compaction)
@@ -490,7 +492,7 @@ export class LogDir implements LogHost {
 
   /**
    * Writes the checkpoints and the clean-shutdown marker after the logs are closed. The marker applies to all logs in
-   * the dir, so it is omitted if any log has failed or has not been checked since a crash.
+   * the dir, so it is omitted if any log has failed or has not been checked since the last crash.
    */
   async #leaveClean(brokerEpoch: number): Promise<void> {
     const { fileSystem, logger } = this.#context.services

@@ -26,14 +26,14 @@ const METADATA_READS = 16
 export interface OpenedLogDirs {
   readonly dirs: LogDir[]
   readonly history: DirHistory
-  /** Log dirs that are missing or were found empty, and why. */
+  /** Errors for the log dirs that are missing or were found empty. */
   readonly gone: readonly LogDirOfflineError[]
 }
 
 /**
  * Locks the log dirs and reads their checkpoints. A dir with a failed disk is skipped with a warning. Startup fails if
- * no dir is left or the dir with the metadata log fails. It also fails if another process has locked a dir, since that
- * is a temporary condition or a misconfiguration rather than a disk failure.
+ * no usable dir is left, or if the dir with the metadata log has failed. Startup also fails if another process has
+ * locked a dir, since that is a temporary condition or a misconfiguration rather than a disk failure.
  */
 export async function openLogDirs(context: LogDirContext): Promise<OpenedLogDirs> {
   const { settings, services, watch } = context
@@ -146,7 +146,7 @@ async function listFutures(fileSystem: FileSystem, dir: string): Promise<Map<str
   return futures
 }
 
-/** Returns the log dirs that are now empty or no longer in `log.dirs`, but may have held logs still needed. */
+/** Returns the log dirs that may have held needed logs, but are now empty or no longer listed in `log.dirs`. */
 function goneDirs(history: DirHistory, { directories, logger }: LogSettings): LogDirOfflineError[] {
   const lost = history.dirsWith('lost').map((dir) => new LogDirOfflineError(dir, 'it was found empty at a startup'))
   const removed = history

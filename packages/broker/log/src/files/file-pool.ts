@@ -12,7 +12,7 @@ export interface FilePoolOptions {
   readonly fileSystem: FileSystem
   readonly scheduler: Scheduler
   readonly openMax: number
-  /** Each log dir gets an equal share of the open files, so that a hung disk cannot use them all. */
+  /** Each log dir gets an equal share of the open-file limit, so that a hanging disk cannot use all of it. */
   readonly dirOf: (path: string) => string | undefined
   readonly dirs: number
   /** A file is closed after this time without use. */
@@ -24,7 +24,7 @@ export class FilePool {
   readonly #options: FilePoolOptions
   /** Least recently used first. */
   readonly #files = new Map<string, PooledFile>()
-  /** Limits concurrent file users per log dir. */
+  /** Limits the number of concurrent file users per log dir. */
   readonly #semaphores: KeyedSemaphore<string | undefined>
   #sweep: Timer | undefined
   #closed = false

@@ -26,12 +26,14 @@ export interface LogDirFilesOptions {
 export interface LogDirFiles {
   readonly fileSystem: FileSystem
   readonly watch: LogDirWatch
-  /** Retries operations that fail for lack of disk space, memory or file descriptors, until it is stopped. */
+  /**
+   * Retries operations that fail for lack of disk space, memory or file descriptors. Retries end when it is stopped.
+   */
   readonly retry: ShortageRetry
   readonly dirOf: (path: string) => string | undefined
   /**
-   * Log directories in which operations fail instead of waiting for disk space. The caller retries the entire task,
-   * which lets other tasks use the log in between, such as retention, which frees space.
+   * Log directories in which operations fail instead of waiting for disk space. The caller retries its entire task.
+   * Between attempts, other tasks can use the log, so retention gets a chance to free space.
    */
   readonly impatient: Set<string>
 }
@@ -68,8 +70,8 @@ export function logDirFinder(dirs: readonly string[]): LogDirFiles['dirOf'] {
 }
 
 /**
- * Operations that make records durable. Other operations are unbounded in number, since thousands of logs may be
- * created, read or deleted concurrently.
+ * Operations that make records durable. They need a reserve because there is no limit to the other operations:
+ * thousands of logs may be created, read or deleted concurrently.
  */
 const RECORD_WRITES: ReadonlySet<FileOperation['kind']> = new Set(['write', 'sync', 'truncate'])
 
@@ -91,7 +93,7 @@ export function boundedFiles(inner: FileSystem, dirOf: LogDirFiles['dirOf'], ope
   })
 }
 
-/** After these errors, a retried sync may succeed although data was dropped, so the data must be rewritten. */
+/** After these errors, a retried sync may succeed even though data was dropped, so the data must be rewritten. */
 const LOSSY_SYNC_CODES: ReadonlySet<TransientErrorCode> = new Set(['ENOSPC', 'EDQUOT', 'ENOMEM'])
 
 /**

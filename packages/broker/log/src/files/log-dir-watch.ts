@@ -13,8 +13,8 @@ export function isDiskFailure(error: unknown): boolean {
 }
 
 /**
- * Whether an error at startup makes a log dir unusable. A temporary error, such as a full disk, aborts startup instead,
- * so that nothing is lost.
+ * Whether an error at startup makes a log dir unusable. A temporary error such as a full disk does not: it aborts
+ * startup instead, so that nothing is lost.
  */
 export function isUnusable(error: unknown): boolean {
   if (error instanceof DirectoryLockedError) return false
@@ -25,7 +25,7 @@ function isLastingError(error: unknown): boolean {
   return /^E[A-Z0-9]+$/.test(errorCode(error) ?? '') && transientErrorCode(error) === undefined
 }
 
-/** Creates the error that stops the process when it cannot run without the log dir. */
+/** Creates the error that stops the process when the broker cannot run without the failed log dir. */
 export function fatalFailure(failure: LogDirOfflineError, why: 'metadata' | 'last'): Error {
   const reason = why === 'last' ? 'no log dir is left' : 'it contains the metadata log'
   return new Error(`${failure.message}; ${reason}: repair the disk, or correct log.dirs`, { cause: failure })
@@ -33,8 +33,8 @@ export function fatalFailure(failure: LogDirOfflineError, why: 'metadata' | 'las
 
 /**
  * Takes a log dir offline on the first write, sync, rename or other change that fails with a disk error. All later
- * changes in the dir are rejected, and changes in progress fail. The disk is never retried, because after a failed sync
- * it may have dropped data and still report success for the next sync. Reads are still allowed.
+ * changes in the dir are rejected, and changes in progress fail. Nothing is retried, because a disk may drop data after
+ * a failed sync and still report success for the next sync. Reads are still allowed.
  */
 export class LogDirWatch {
   readonly fileSystem: FileSystem
@@ -97,7 +97,7 @@ export class LogDirWatch {
     }
   }
 
-  /** Closes a file whose dir went offline while it was being opened, because the handle would otherwise leak. */
+  /** Opens a file. If its dir goes offline in the meantime, closes the file again so that the handle does not leak. */
   async #opened(dir: string | undefined, open: () => Promise<FileHandle>): Promise<FileHandle> {
     let file: FileHandle | undefined
     try {

@@ -12,13 +12,13 @@ export interface MemoryFileSystemOptions {
   readonly before?: (operation: FileOperation) => void | Promise<void>
 }
 
-/** What a power cut does to unsynced data. Without `random` all of it is lost. */
+/** What a power cut does to unsynced data. Without `random`, all unsynced data is lost. */
 export interface CrashOptions {
   readonly random?: Random
   /**
    * With 'tail' (the default), a file keeps a random prefix of its unsynced bytes. With 'sectors', a random subset of
-   * the unsynced sectors is written, and the rest keep their old contents or zeros. Each creation, rename and removal
-   * in an unsynced directory independently survives or is lost.
+   * the unsynced sectors is written, and the other sectors keep their old contents or read as zeros. Each creation,
+   * rename and removal in an unsynced directory survives or is lost independently of the others.
    */
   readonly tear?: 'tail' | 'sectors'
 }
@@ -33,7 +33,7 @@ export interface MemoryFileSystem extends FileSystem {
   kill(): MemoryFileSystem
   intercept(before: MemoryFileSystemOptions['before']): void
   readonly openFiles: number
-  /** Returns the value for `freeBytes`, by default Infinity. Writes ignore it. */
+  /** Returns the value that `freeBytes` reports, which defaults to Infinity. It does not limit writes. */
   room: () => number
 }
 
@@ -49,7 +49,7 @@ interface File {
    * treats all bytes as clean (Rebello et al., Can Applications Recover from fsync Failures?, ATC 2020).
    */
   dirty: Range[]
-  /** The smallest size since the last successful sync. Data that was truncated beyond it does not reappear. */
+  /** The file's smallest size since the last successful sync. Truncated data beyond this size does not reappear. */
   leastSize: number
 }
 
@@ -211,7 +211,7 @@ class SimulatedDisk implements MemoryFileSystem {
     this.#syncNames(path)
   }
 
-  /** Every operation yields to the microtask queue, and none completes once the process is dead. */
+  /** Every operation yields to the microtask queue. No operation completes once the process is dead. */
   async #begin(kind: FileOperation['kind'], path: string): Promise<void> {
     this.operations++
     if (this.#dead) await never()
@@ -348,7 +348,7 @@ function writeAt(file: File, chunk: Uint8Array, position: number): void {
   else file.dirty.push({ start: position, end })
 }
 
-/** Returns the file as a power cut leaves it, with a random choice of the losses that the options allow. */
+/** Returns the file's state after a power cut. Data is lost at random, within what the options allow. */
 function survivingFile(file: File, options: CrashOptions): File {
   const current = file.data.subarray(0, file.size)
   const data = options.random === undefined ? file.synced : tornData(file.synced, current, options.random, options.tear)

@@ -5,7 +5,7 @@ import { Coalesced } from '../concurrency.ts'
 export interface SurveyedFile {
   readonly size: number
   readonly modifiedMs: number
-  /** The start of the file: all of it if the file is small, and possibly nothing if the directory has many files. */
+  /** The first bytes of the file. A small file is included in full. May be empty if the directory has many files. */
   readonly head: Uint8Array
 }
 
@@ -26,9 +26,9 @@ interface Queue {
 }
 
 /**
- * Serves reads of a log's directory from prefetched data while the log is being opened. Opening takes about twenty
- * small reads, which are ten times as expensive when issued individually. No other process changes the directory,
- * because its log dir is locked. Files that this process changes are read from disk again.
+ * Serves reads of a log's directory from prefetched data while the log is being opened. Opening a log takes about
+ * twenty small reads, which cost ten times as much if they are issued individually. No other process can change the
+ * directory, because the log dir is locked. Files that this process changes are read from disk again.
  */
 export class SurveyedFiles {
   readonly fileSystem: FileSystem

@@ -10,25 +10,25 @@ import { dueMark, isMarkDue, placeMark } from './recovery-mark.ts'
 import { identifyDirectory, persistIndexes, saveEpochs, writeSnapshot } from './save-log.ts'
 import { syncSegment, rewriteSegment } from './rewrite-segment.ts'
 
-/** Pending index entries are written once there are this many, so that few need to be rebuilt after a crash. */
+/** Pending index entries are written once this many have accumulated, so that little is rebuilt after a crash. */
 const INDEX_ENTRIES_PENDING_MAX = 1024
-/** Largest flush of one log that goes through the journal. */
+/** Maximum size of a log's flush that may go through the journal. */
 const JOURNAL_BYTES_MAX = 128 * 1024
 
 export interface FlushOptions {
   /** Makes the data durable in the log's own files, even if acknowledgements do not require it. */
   readonly sync: boolean
-  /** The journal, in which the data may be made durable instead. */
+  /** If set, the data may be made durable in this journal instead of in the log's own files. */
   readonly journal?: Journal | undefined
   readonly onProgress: () => void
 }
 
 /**
- * Writes everything that was appended before the call, oldest segment first, and syncs it if acknowledgements or `sync`
- * require it. Needs exclusive access to the log's files.
+ * Writes everything that was appended before the call, oldest segment first. The data is synced if acknowledgements
+ * require it or `sync` is set. Needs exclusive access to the log's files.
  *
- * A closed segment is complete and durable before any of the next segment is written, so a crash always leaves a prefix
- * of the log.
+ * A closed segment is complete and durable before anything is written to the next segment, so a crash always leaves a
+ * prefix of the log.
  */
 export async function flushLog(state: LogState, services: LogServices, options: FlushOptions): Promise<void> {
   const goal = state.logEndOffset
@@ -50,8 +50,9 @@ export async function flushLog(state: LogState, services: LogServices, options: 
 
 /**
  * Whether the next flush may go through the journal. The segment file must exist durably, because recovery replays the
- * journal into the last segment that it finds, and the file must have no earlier unsynced data. Recovery marks require
- * the log's own files to be durable. For large flushes, writing twice costs more than a sync.
+ * journal into the last segment that it finds. The file must also have no earlier unsynced data. A flush that sets a
+ * recovery mark bypasses the journal, because the mark requires the log's own files to be durable. A large flush
+ * bypasses it too, because writing the data twice would cost more than a sync.
  */
 export function isJournalable(state: LogState, services: LogServices): boolean {
   const segment = activeSegment(state)
@@ -86,7 +87,7 @@ async function journalActive(state: LogState, journal: Journal, options: FlushOp
   options.onProgress()
 }
 
-/** Persists everything that startup after a clean shutdown relies on. Needs exclusive access to the log's files. */
+/** Persists everything that the next startup needs after a clean shutdown. Needs exclusive access to the files. */
 export async function flushBeforeClose(state: LogState, services: LogServices, onProgress: () => void): Promise<void> {
   await flushLog(state, services, { sync: true, onProgress })
   const active = activeSegment(state)

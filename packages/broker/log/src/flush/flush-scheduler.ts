@@ -11,16 +11,19 @@ export interface FlushSchedulerOptions {
   readonly scheduler: Scheduler
   /** Maximum number of logs that are written and synced concurrently. */
   readonly concurrencyMax: number
-  /** How long a flush waits for other logs, unless `isUrgent`. Defaults to the end of the event-loop iteration. */
+  /**
+   * How long a flush waits for other logs to join, unless `isUrgent` returns true. By default it waits until the end of
+   * the event-loop iteration.
+   */
   readonly delay?: { readonly ms: number; readonly isUrgent: () => boolean }
   /** The journal is used when at least `logsMin` logs are waiting or being flushed. */
   readonly journal?: { readonly journal: Journal; readonly logsMin: number }
 }
 
 /**
- * Group commit for one log dir. Appends that arrive while a log is waiting for a flush, or is being flushed, are
- * flushed together. If only a few logs need a flush, each is written and synced separately. If many do, their data goes
- * into the journal with a single sync, so groups get larger as the load increases.
+ * Group commit for one log dir. Appends are flushed together if they arrive while their log is waiting for a flush or
+ * being flushed. If only a few logs need a flush, each log is written and synced separately. If many logs need one,
+ * their data goes into the journal with a single sync. Groups therefore get larger as the load increases.
  */
 export class FlushScheduler {
   readonly #options: FlushSchedulerOptions

@@ -7,8 +7,8 @@ import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { persistIndexes, saveEpochs, writeSnapshot } from './save-log.ts'
 
 /**
- * A position in the active segment below which crash recovery can skip its checks, because all batches, index entries
- * and epochs below it are durable. The mark is a producer snapshot at that offset. A log gets a mark at regular
+ * A position in the active segment. All batches, index entries and epochs below the mark are durable, so crash recovery
+ * does not check them. The mark is stored as a producer snapshot at that offset. A log gets a mark at regular
  * intervals, so that recovery time does not grow with segment.bytes.
  */
 export interface RecoveryMark {

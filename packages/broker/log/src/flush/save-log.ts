@@ -8,8 +8,8 @@ import type { LogServices, LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
 
 /**
- * Writes the topic id into the log's directory. A new log defers this until just before it writes its first other file,
- * so that creating thousands of topics does not write and sync a file for each.
+ * Writes the topic id into the log's directory. A new log defers this until it is about to write another file, so that
+ * creating thousands of topics does not write and sync thousands of files.
  */
 export async function identifyDirectory(
   log: Pick<LogState, 'directory' | 'identity' | 'identified'>,
@@ -23,8 +23,8 @@ export async function identifyDirectory(
 
 /**
  * Appends new index entries to the index files. With `sync`, the directory entry of the transaction index is made
- * durable too, because a producer snapshot may follow and recovery only looks for aborted transactions after the
- * snapshot.
+ * durable too. This is needed because a producer snapshot may follow, and recovery only looks for transactions that
+ * were aborted after the snapshot.
  */
 export async function persistIndexes(
   segment: Segment,
@@ -33,9 +33,9 @@ export async function persistIndexes(
 ): Promise<void> {
   const { offsetIndex, timeIndex, transactionIndex } = segment
   const persist = async (index: IndexFile): Promise<void> => {
-    // Missing transaction index entries would go undetected, so they are only written together with a sync.
+    // Lost transaction index entries would go undetected, so this index is only written if it is also synced.
     if (index === transactionIndex && !options.sync) return
-    // Kafka's tools expect both indexes of a complete segment, even without entries.
+    // Kafka's tools expect a complete segment to have an offset index and a time index, even if they are empty.
     const mayBeMissing = index === transactionIndex || !options.sync || segment.sizeBytes === 0
     if (index.count === 0 && mayBeMissing) return
     await services.files.use(index.path, 'create', (file) =>

@@ -1,7 +1,7 @@
 import { invariant } from '@gregor/base'
 
 const FIRST_CAPACITY = 8
-/** A buffer shared by all empty indexes, since each idle log has six of them. */
+/** A buffer shared by all empty indexes. Each idle log has six empty indexes. */
 const NOTHING = Buffer.alloc(0)
 
 /** Fixed-size index entries, sorted by their first field, in one buffer that grows by doubling. */
@@ -46,7 +46,9 @@ export class IndexEntries {
     this.#count = Math.min(this.#count, count)
   }
 
-  /** Counts the entries before the first one that satisfies `isBeyond`. All later entries must satisfy it too. */
+  /**
+   * Counts the entries before the first one that satisfies `isBeyond`. The predicate must hold for all later entries.
+   */
   countUntil(isBeyond: (buffer: Buffer, at: number) => boolean): number {
     let low = 0
     let high = this.#count

@@ -11,8 +11,8 @@ export interface IndexKind {
 }
 
 /**
- * An index of a segment. New entries are kept in memory until they are written to the file; those in the file are loaded
- * when needed. An index can always be rebuilt from its segment, so it is only synced when the segment is closed.
+ * An index of a segment. New entries are kept in memory until they are written to the file. Entries in the file are
+ * loaded on demand. An index can always be rebuilt from its segment, so it is only synced when the segment is closed.
  */
 export class IndexFile {
   #directory: string
@@ -99,7 +99,7 @@ export class IndexFile {
     }
   }
 
-  /** Replaces the entries of an invalid file with those of `rebuilt`, up to the first that is `isPending`. */
+  /** Replaces the entries of an invalid file with those of `rebuilt`, stopping where `isPending` first returns true. */
   replaceLoaded(rebuilt: IndexFile, isPending: (buffer: Buffer, at: number) => boolean): void {
     const entries = new IndexEntries(this.entryBytes)
     entries.append(rebuilt.pending)

@@ -4,8 +4,8 @@ import type { IndexFile } from './index-file.ts'
 
 /**
  * Kafka's offset index entry: int32 offset relative to the segment's base offset, int32 position in the segment file.
- * An entry holds the last offset of a batch and the position where that batch starts. The batch that contains an offset
- * therefore starts at or after the position of the last entry that does not exceed the offset.
+ * An entry holds the last offset of a batch and the position where that batch starts. To find an offset, take the last
+ * entry that does not exceed the offset, and scan forward from that entry's position.
  */
 export const OFFSET_INDEX_ENTRY_BYTES = 8
 

@@ -9,9 +9,8 @@ import { readTimeEntry } from './time-index.ts'
 const INTERVAL_BYTES = 4096
 
 /**
- * Rebuilds the invalid indexes of a segment in memory from its batches. Entries that have not been written yet are
- * correct and are kept. Resolves with the segment as described by its batches. Rejects with a CorruptLogError if the
- * batches are damaged.
+ * Rebuilds the invalid indexes of a segment in memory, from its batches. Pending entries are correct and are kept.
+ * Resolves with a segment object built from the batches. Rejects with a CorruptLogError if the batches are damaged.
  */
 export async function rebuildIndexes(services: LogServices, segment: Segment): Promise<Segment> {
   services.logger.warn({ segment: segment.path }, 'an index does not match its segment; rebuilding it in memory')

@@ -43,7 +43,7 @@ export function readAborted(buffer: Buffer, at: number): AbortedTransaction {
   }
 }
 
-/** Encodes transactions as index entries, which are ten times cheaper than objects to pass between threads. */
+/** Encodes transactions as index entries, because passing objects between threads costs ten times as much. */
 export function packAborted(transactions: readonly AbortedTransaction[]): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(transactions.length * TRANSACTION_INDEX_ENTRY_BYTES)
   const buffer = Buffer.from(bytes.buffer)

@@ -8,7 +8,7 @@ export type FileLock =
   | { readonly type: 'taken'; release(): Promise<void> }
   /** Another process, possibly in another container, holds the lock. */
   | { readonly type: 'held' }
-  /** The file system does not support locks (like some network mounts), or supports neither kind of link. */
+  /** The file system does not support locks (some network mounts do not), or has neither symbolic nor hard links. */
   | { readonly type: 'unsupported'; readonly reason: string }
 
 const NO_LOCKS = /No locks available|not supported|not implemented/i
@@ -27,7 +27,7 @@ export function isLinkRefused(error: unknown): boolean {
  * namespaces, and lasts until the process exits. Node has no API for this, but LevelDB takes such a lock on its LOCK
  * file. This function therefore opens a database whose LOCK is a link to the file, and immediately removes the database
  * directory, leaving only the lock. Symbolic and hard links resolve to the same inode, so processes exclude each other
- * whichever kind they use.
+ * no matter which kind of link they use.
  *
  * While a process holds the lock, it must not open and close the file in any other way, because that would release the
  * lock.
@@ -62,8 +62,8 @@ interface Attempt {
 }
 
 /**
- * Tries a memory-backed directory first, because the database needs no sync there. Windows allows only privileged users
- * to create symbolic links.
+ * Tries a memory-backed directory first, because the database needs no sync there. Hard links are needed because
+ * Windows allows only privileged users to create symbolic links.
  */
 function attemptsFor(path: string): Attempt[] {
   const byHardLink = { parent: dirname(path), link: fs.link }

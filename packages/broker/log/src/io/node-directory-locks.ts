@@ -6,7 +6,7 @@ import { LOCK_FILE, LOCK_HOLDER_FILE, SYSTEM_LOCK_FILE } from '../layout.ts'
 import { lockFile } from './file-lock.ts'
 import { lockedBy, takePidLock } from './pid-lock.ts'
 
-/** Directories locked by this process, by device and inode. The OS would let one process lock them twice. */
+/** Directories locked by this process, by device and inode. The OS would let a process lock the same one twice. */
 const held = new Set<string>()
 
 /** Takes an OS lock on each directory, as well as the pid lock that earlier versions use. */

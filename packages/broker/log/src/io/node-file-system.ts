@@ -15,8 +15,8 @@ const VECTOR_MAX = 1024
 const READ_BYTES_MAX = 1024 * 1024 * 1024
 
 /**
- * Whether a write with O_DSYNC is durable. Windows has no such flag. On macOS it leaves the data in the drive's cache, which only
- * F_FULLFSYNC flushes, and Node's `fdatasync` uses that.
+ * Whether a write with O_DSYNC is durable. Windows has no such flag. On macOS the flag leaves the data in the drive's
+ * cache. Only F_FULLFSYNC flushes that cache, and Node's `fdatasync` uses F_FULLFSYNC.
  */
 const hasDurableFlag = (): boolean => process.platform !== 'win32' && process.platform !== 'darwin'
 
@@ -61,7 +61,7 @@ export const nodeFileSystem: FileSystem = {
 
   async removeDirectory(path) {
     try {
-      // For an empty directory, `rm` makes four times as many system calls.
+      // For an empty directory, `rm` makes four times as many system calls as `rmdir`.
       await settled((done) => fs.rmdir(path, done))
     } catch {
       await fsPromises.rm(path, { recursive: true, force: true })
@@ -98,7 +98,7 @@ export const nodeFileSystem: FileSystem = {
 /** Running and pending directory syncs. */
 const directorySyncs = new Map<string, { readonly sync: Coalesced; users: number }>()
 
-/** Syncs a directory. Concurrent callers share a sync, so that thousands of new logs need only a few. */
+/** Syncs a directory. Concurrent callers share a sync, so that thousands of new logs need only a few syncs. */
 async function syncDirectory(path: string): Promise<void> {
   const shared = directorySyncs.get(path) ?? { sync: new Coalesced(() => syncDirectoryNow(path)), users: 0 }
   directorySyncs.set(path, shared)

@@ -5,8 +5,8 @@ import { isLinkRefused } from './file-lock.ts'
 const ATTEMPTS = 5
 
 /**
- * Takes a lock file that contains the holder's pid, which keeps out brokers of earlier versions. Unlike the OS lock, it
- * only works within one PID namespace. A lock held by a dead process is taken over.
+ * Creates a lock file that contains the holder's pid, to keep out brokers of earlier versions. Unlike the OS lock, this
+ * lock only works within one PID namespace. A lock held by a dead process is taken over.
  */
 export async function takePidLock(directory: string, path: string): Promise<void> {
   const own = `${path}.${process.pid}`
@@ -48,7 +48,7 @@ async function readLock(path: string): Promise<string | undefined> {
   }
 }
 
-/** Removes the lock of a dead process, and restores the file if another process has replaced it in the meantime. */
+/** Removes the lock file of a dead process. If another process has taken the lock meanwhile, its file is restored. */
 async function removeStale(path: string, holder: string): Promise<void> {
   const aside = `${path}.stale.${process.pid}`
   try {

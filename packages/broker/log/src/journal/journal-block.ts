@@ -19,7 +19,7 @@ export const BLOCK_HEADER_BYTES = 24
 /** Upper bound for the table size. Each log has one or two entries of a few hundred bytes. */
 const TABLE_BYTES_MAX = 256 * 1024 * 1024
 const TOPIC_ID_BYTES = 16
-/** Segment, position, length and checksum. */
+/** Size of an entry's segment base offset, position, length and checksum. */
 const LOCATION_BYTES = 8 + 4 + 4 + 4
 const ENTRY_BYTES = 2 + TOPIC_ID_BYTES + LOCATION_BYTES
 const KINDS = { data: 1, void: 2 } as const

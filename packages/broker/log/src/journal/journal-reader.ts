@@ -4,7 +4,7 @@ import { BLOCK_HEADER_BYTES, BLOCK_MAGIC, blockSizes, type ReadBlock, readBlock 
 /** Bytes read at a time, unless a block is larger. */
 const PIECE_BYTES = 4 * 1024 * 1024
 
-/** Reads the blocks of a journal file of any size with little memory. */
+/** Reads the blocks of a journal file, using little memory however large the file is. */
 export class JournalReader {
   readonly #file: FileHandle
   readonly #sizeBytes: number
@@ -26,7 +26,7 @@ export class JournalReader {
     return this.#read(position, ({ tableEnd }) => tableEnd)
   }
 
-  /** Whether a block with a valid table and at least this sequence starts anywhere after `from`. */
+  /** Whether a valid block table with a sequence of at least `sequence` exists anywhere after `from`. */
   async hasBlockAfter(from: number, sequence: number): Promise<boolean> {
     // A block may span two chunks of the file.
     const buffer = Buffer.allocUnsafeSlow(PIECE_BYTES + BLOCK_MAGIC.length - 1)

@@ -9,8 +9,9 @@ const BLOCK_BYTES_MAX = 32 * 1024 * 1024
 /** Number of logs that are synced concurrently to release a journal file. */
 const CHECKPOINT_CONCURRENCY = 2
 /**
- * A new file is preallocated with zeros in steps of this size, or of a fraction of the file size if that is smaller.
- * Syncing overwritten bytes costs less than half as much as a sync that must also persist a new file size.
+ * A new file is preallocated with zeros, in steps of this size or of a fraction of the maximum file size, whichever is
+ * smaller. A sync after overwriting bytes costs less than half as much as a sync that must also persist a new file
+ * size.
  */
 const GROWTH_BYTES_MAX = 1024 * 1024
 const GROWTHS_PER_FILE = 64
@@ -47,11 +48,11 @@ interface JournalFile {
 }
 
 /**
- * The write-ahead log of a log dir: one sequential file for the batches of all its logs, so that a single sync makes
- * them all durable. The batches are written to the logs' own files later, without a sync. When a journal file is full,
- * a new one is started. The full file is released once all its data is durable in the logs' own files, and is then
- * reused as the next file. Crash recovery replays the journal into the logs' files before it opens any log (see
- * replay.ts).
+ * The write-ahead log of a log dir. The batches of all logs in the dir go into one sequential file, so that a single
+ * sync makes them all durable. The batches are written to the logs' own files later, without a sync. When a journal
+ * file is full, a new one is started. The full file is released once all its data is durable in the logs' own files,
+ * and is then reused as the next file. Crash recovery replays the journal into the logs' files before opening any log
+ * (see replay.ts).
  *
  * Invariants: each block is durable before the next is written, so a crash can only tear the last block. An entry stays
  * valid until it is voided or the log rolls a new segment. The last block is followed by zeros, or by old blocks with
@@ -68,10 +69,12 @@ export class Journal {
   #sequence = 0
   /** True if a released file is available for reuse. */
   #hasSpare = false
-  /** Logs whose batches may still be in a journal file, even in voided entries or old blocks of a reused file. */
+  /**
+   * Logs whose batches may still be in a journal file. This includes voided entries and old blocks of a reused file.
+   */
   #written = new Set<string>()
   #isPurgeDue = false
-  /** True if the last write failed. The next block has the same sequence and must overwrite it. */
+  /** True if the last write failed. The next block reuses the sequence and must overwrite the failed block. */
   #hasFailedBlock = false
   #failure: Error | undefined
   #closed = false
@@ -125,8 +128,8 @@ export class Journal {
   }
 
   async #run(): Promise<void> {
-    // Logs whose flushes started together share a block. They all get here within one microtask, whereas waiting for
-    // another event-loop iteration would delay the write.
+    // Logs whose flushes started together share a block. They all get here within one microtask, so there is no need to
+    // delay the write until the next event-loop iteration.
     await Promise.resolve()
     while (this.#waiting.length > 0) {
       const group = takeBlock(this.#waiting)
@@ -220,7 +223,7 @@ export class Journal {
       if (!settled || this.#closed) return
       await repeat(() => fileSystem.rename(file.path, join(directory, JOURNAL_SPARE_FILE)))
       if (!keepsSpare) await fileSystem.remove(join(directory, JOURNAL_SPARE_FILE))
-      // Until the file is durably removed, entries of the logs in it must still be voided, so sync first.
+      // Sync before forgetting the file. Until its removal is durable, a truncation must still void the entries in it.
       await fileSystem.syncDirectory(directory)
       this.#hasSpare = keepsSpare
       this.#full = undefined

@@ -26,7 +26,7 @@ interface JournalSurvey {
   readonly files: readonly string[]
   /**
    * Sequence of the last block. Only this block may be torn, because each block was durable before the next was
-   * written, and a torn block was never acknowledged.
+   * written. A torn block was never acknowledged.
    */
   readonly tornSequence: number | undefined
   /** For each log name, the index of the last entry that voided earlier entries. */
@@ -35,7 +35,7 @@ interface JournalSurvey {
   readonly damagedAt: string | undefined
 }
 
-/** Maximum number of journal bytes in memory at a time, plus one block. */
+/** The journal is replayed in parts of this size, to bound memory. A part may exceed the size by one block. */
 const PART_BYTES = 64 * 1024 * 1024
 const CONCURRENT_LOGS = 4
 
@@ -132,7 +132,7 @@ async function readJournal<Value>(
   }
 }
 
-/** Reads the blocks of a file from the start, as long as their sequences increase from `first`. */
+/** Reads the blocks of a file in order, starting with sequence `first`. Stops at the first break in the sequence. */
 async function* blocksOf(
   read: (position: number) => Promise<ReadBlock | undefined>,
   first: number

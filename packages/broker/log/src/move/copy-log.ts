@@ -14,8 +14,8 @@ const EXCLUDED_SUFFIXES = [DELETED_SUFFIX, CLEANED_SUFFIX, '.tmp']
 
 /**
  * Copies the files of a log to a directory in another log dir while the log is in use. Closed segments are copied once.
- * Anything that is truncated, compacted or deleted in the meantime is copied again or dropped. `complete` copies the
- * last part with exclusive access to the files.
+ * If a segment is truncated, compacted or deleted in the meantime, its copy is redone or dropped. `complete` copies the
+ * remainder with exclusive access to the files.
  */
 export class LogCopy {
   readonly directory: string
@@ -59,7 +59,7 @@ export class LogCopy {
       try {
         const { copiedBytes } = segment
         await this.#copyBatches(segment, { isSame, throttler })
-        // Sync the copy of an open segment too, so that `complete` does not wait long for the disk.
+        // Also sync the copy of the active segment, so that `complete` does not have to wait long for the disk.
         if (segment.copiedBytes > copiedBytes) await this.#syncBatches(segment, segment.copiedBytes)
         const isOpen = segment === activeSegment(this.#state) || closing.some((other) => other.segment === segment)
         if (isOpen || !isSame() || segment.copiedBytes < segment.sizeBytes) continue
@@ -133,7 +133,7 @@ export class LogCopy {
     await this.#syncBatches(segment, Math.max(writtenBytes, durableBytes))
   }
 
-  /** Truncates anything that an earlier copy left after the batches, and syncs the file. */
+  /** Syncs the copy, after truncating any bytes that an earlier attempt left beyond the last batch. */
   async #syncBatches(segment: Segment, endBytes: number): Promise<void> {
     try {
       await this.#write(segment.path, async (file) => {

@@ -23,7 +23,7 @@ export interface LogMoverOptions {
   readonly logger: Logger
   /** Log directories in which operations fail instead of waiting for disk space. */
   readonly impatient: Set<string>
-  /** Called when a log dir that may have received the copy of a log has failed. */
+  /** Called when a log dir fails after it may already have received the copy of a log. */
   readonly onDoubt: (dir: LogDir) => Promise<void>
 }
 
@@ -80,8 +80,8 @@ export class LogMover {
   }
 
   /**
-   * Starts moving a log, and resolves once the move will survive a restart. `directory` is set if a previous run had
-   * already started copying there.
+   * Starts moving a log. Resolves once the move is recorded on disk and would resume after a restart. `directory` is
+   * set if a previous run had already started the copy.
    */
   async begin(log: FilePartitionLog, { from, to, directory }: MoveOrder): Promise<void> {
     const name = basename(log.directory)
@@ -102,7 +102,7 @@ export class LogMover {
     this.#start()
   }
 
-  /** Cancels a move. If the final switch has already started, it completes first. */
+  /** Cancels a move. If the final switch has already started, waits for the switch to complete. */
   async cancel(name: string): Promise<void> {
     const move = this.#moves.get(name)
     if (move === undefined) return
@@ -119,7 +119,7 @@ export class LogMover {
     for (const { throttler } of this.#moves.values()) throttler.stop()
   }
 
-  /** After `stop`, resolves when nothing is being copied from or to the log dir. */
+  /** Call this after `stop`. Resolves when nothing is being copied from or to the log dir. */
   async settled(dir: LogDir): Promise<void> {
     const moves = Array.from(this.#moves.values()).filter(({ from, to }) => from === dir || to === dir)
     await Promise.all(moves.map(({ working }) => working))
@@ -163,8 +163,8 @@ export class LogMover {
       const { cleanUp } = await switchDir(log, move)
       to.noteCleanable(log)
       this.#onMoved(name, move)
-      // Wait for the cleanup so that it cannot race with a move back. A log dir failure is logged when the dir goes
-      // offline.
+      // Wait for the cleanup so that it cannot race with a move back to the old dir. Errors are ignored here, because a
+      // failed log dir logs its own error.
       await cleanUp.catch(() => undefined)
       return true
     } catch (error) {

@@ -62,7 +62,7 @@ export class ReplicaMoves {
         if (!dirs.some((other) => other.has(name))) await this.#inTurn(name, () => this.#removeFutures(name))
   }
 
-  /** Cancels the move of a partition, and runs `work` on its log while no other move can start. */
+  /** Cancels the partition's move and runs `work` on its log. No other move can start until `work` has finished. */
   without<Value>(name: string, work: () => Promise<Value>): Promise<Value> {
     return this.#inTurn(name, async () => {
       await this.mover.cancel(name)
@@ -112,7 +112,7 @@ export class ReplicaMoves {
     if (to === undefined) return ErrorCode.KAFKA_STORAGE_ERROR
     if (this.mover.targetOf(name) === to) return ErrorCode.NONE
     if (to.logOf(name) === undefined && placement.isCordoned(path)) return ErrorCode.INVALID_REPLICA_ASSIGNMENT
-    // If the final switch has already started, it completes first.
+    // If the final switch has already started, this waits for the switch to complete.
     await this.mover.cancel(name)
     const from = dirs.find((dir) => dir.logOf(name) !== undefined)
     if (from === to) return ErrorCode.NONE

@@ -17,8 +17,9 @@ export interface DirSwitch {
  * afterwards.
  *
  * After a crash, the log is found in the old dir, the new dir or both. Each copy has all durable records, because
- * nothing is flushed until the old directory has been durably renamed. Resolves with a promise for the cleanup of the
- * old dir, which callers need not await.
+ * nothing is flushed until the old directory has been durably renamed.
+ *
+ * The result includes a promise for the cleanup of the old dir. Callers need not await the cleanup.
  */
 export function switchDir(
   log: FilePartitionLog,
@@ -66,8 +67,8 @@ async function switchOver(
     return { cleanUp }
   }
   const swapping = swap()
-  // File reads wait for the switch. So does DeleteRecords, whose start offset must be written to the checkpoints of the
-  // new dir.
+  // File reads wait for the switch. DeleteRecords waits too, because the new log start offset must go into the
+  // checkpoints of the new dir.
   state.swapping = swapping.then(
     () => undefined,
     () => undefined

@@ -8,8 +8,8 @@ import type { AbortedTransaction } from '../types.ts'
 import { rebuildTransactionIndex } from './load-producers.ts'
 
 /**
- * Returns the aborted transactions, including their end markers, that overlap the offsets from `from` to `to`. Returns
- * undefined if a required index is not in memory. `to` must not exceed the last stable offset.
+ * Returns the aborted transactions that overlap the range from `from` to `to`. A transaction's range includes its end
+ * marker. Returns undefined if a required index is not in memory. `to` must not exceed the last stable offset.
  */
 export function cachedAborted(state: LogState, from: Offset, to: Offset): AbortedTransaction[] | undefined {
   const found: AbortedTransaction[] = []
@@ -22,8 +22,8 @@ export function cachedAborted(state: LogState, from: Offset, to: Offset): Aborte
 }
 
 /**
- * Like `cachedAborted`, but loads missing indexes, which need not all fit into memory at once. The caller must retry if
- * the files changed during the call.
+ * Like `cachedAborted`, but loads missing indexes. They do not all have to fit into memory at once. The caller must
+ * retry if the files changed during the call.
  */
 export async function abortedBetween(
   state: LogState,
@@ -42,8 +42,8 @@ export async function abortedBetween(
 }
 
 /**
- * Like `abortedBetween`, but returns raw index entries, possibly including some outside the range. Creating thousands
- * of objects would take too long.
+ * Like `abortedBetween`, but returns raw index entries, because creating thousands of objects would take too long. Some
+ * entries may be outside the range.
  */
 export async function abortedEntries(
   state: LogState,

@@ -23,13 +23,13 @@ export interface PostponedBatch {
 }
 
 /**
- * Checks a client's batch against the producer state in the log. Returns the earlier batch if this one is a duplicate,
- * and otherwise undefined.
+ * Checks a client's batch against the producer state in the log. Returns the original batch if this one is a duplicate,
+ * and otherwise undefined. If the batch opens a transaction, `transactionVersion` is that transaction's version, if
+ * known.
  *
  * A producer with no batches in the log may start with any sequence number (KIP-360), because retention may have
- * removed its batches or the topic may have been recreated. The same applies if only an end marker of the producer
- * remains. Apache Kafka rejects the batch in that case, which is fatal for librdkafka. `transactionVersion` is the
- * version of the transaction that the batch opens, if known.
+ * removed its batches or the topic may have been recreated. The same applies if an end marker is all that remains of
+ * the producer. Apache Kafka rejects the batch in that case, and librdkafka treats the rejection as fatal.
  */
 export function checkBatch(
   entry: ProducerEntry | undefined,
@@ -63,8 +63,9 @@ export function checkEpoch(
 
 /**
  * Checks whether an end marker may be appended. Starting with transaction.version 2, a marker carries the transaction's
- * epoch plus one. A marker with the same epoch is late, and would end the next transaction. It is harmless if no
- * transaction is open: the coordinator has retried the marker, and writing it twice is allowed.
+ * epoch plus one. A marker that only has the producer's current epoch is late, and would end the next transaction. Such
+ * a marker is harmless if no transaction is open: it is a retry by the coordinator, and writing a marker twice is
+ * allowed.
  */
 export function checkMarker(
   entry: ProducerEntry,

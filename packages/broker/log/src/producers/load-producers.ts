@@ -29,9 +29,9 @@ export async function loadProducers(
 }
 
 /**
- * Like `loadProducers`, but for startup: it also completes the transaction indexes. These are durable up to each
- * snapshot, and the rest is rebuilt from the batches, which are read for the producer state anyway. If an entire index
- * is lost, reading starts before its segment.
+ * Like `loadProducers`, but for startup, where it also completes the transaction indexes. The indexes are durable up to
+ * each snapshot. Later entries are rebuilt from the batches, which are read for the producer state anyway. If an entire
+ * index is lost, reading starts from before that index's segment.
  */
 export async function loadProducersAndAborted(
   state: LogState,
@@ -52,8 +52,8 @@ export async function loadProducersAndAborted(
   }
   await scanProducers(state, services, { producers, from, to: state.logEndOffset, onAborted })
   for (const segment of changed) {
-    // The offset and time indexes were rebuilt without the transaction entries. Recovery trusts all three indexes or
-    // none.
+    // If the offset and time indexes were rebuilt but not written yet, write all three indexes. Recovery trusts either
+    // all three or none.
     const isUnwritten = [segment.offsetIndex, segment.timeIndex].every(
       ({ count, pendingCount }) => count === pendingCount
     )
@@ -62,7 +62,7 @@ export async function loadProducersAndAborted(
   return producers
 }
 
-/** Keeps only the in-memory index entries below `from`. Returns false if nothing was dropped. */
+/** Drops the in-memory index entries at or above `from`. Returns false if nothing was dropped. */
 async function dropAbortedFrom(services: LogServices, segment: Segment, from: Offset): Promise<boolean> {
   const { transactionIndex, baseOffset, transactionsLost } = segment
   if (transactionIndex.count === 0) return transactionsLost

@@ -5,8 +5,8 @@ import { REMEMBERED_BATCHES, type ProducerBatch, type ProducerEntry } from './pr
 /**
  * Kafka's producer snapshot, version 1: int16 version, uint32 CRC32C of the rest, int32 count, then fixed-size entries.
  * Kafka stores only the newest batch of each producer. Gregor appends the older batches after the entries, where
- * Kafka's readers ignore them. Without them, a producer that retries after a restart would get an out-of-order sequence
- * error even though its batch is in the log.
+ * Kafka's readers ignore them. Without the older batches, a producer that retries after a restart would get an
+ * out-of-order sequence error even though its batch is in the log.
  */
 const VERSION = 1
 const CRC_AT = 2

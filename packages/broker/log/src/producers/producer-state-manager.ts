@@ -16,7 +16,7 @@ const NO_OFFSET = Offset(-1)
 
 /** Maximum number of producers for which a rejected batch is tracked. */
 const POSTPONED_MAX = 1_000
-/** Minimum time to track a rejected batch: librdkafka's default `delivery.timeout.ms`, which exceeds Java's. */
+/** Minimum time to track a rejected batch. This is librdkafka's default `delivery.timeout.ms`; Java's is shorter. */
 const POSTPONED_MS = 300_000
 
 interface CompletedTransaction {
@@ -26,8 +26,8 @@ interface CompletedTransaction {
 
 /**
  * Tracks the producers of a partition: their epochs, their last batches, and the start offsets of open transactions
- * (KIP-98, KIP-360). Leaders validate batches and update the state. Followers and recovery only update it, with the
- * same result.
+ * (KIP-98, KIP-360). Leaders validate batches and update the state. Followers and recovery skip the validation, and
+ * arrive at the same state.
  */
 export class ProducerStateManager {
   readonly #entries = new SparseMap<ProducerId, ProducerEntry>()
@@ -40,8 +40,8 @@ export class ProducerStateManager {
   readonly #unknownGuard: Offset
 
   /**
-   * `reloads` is the number of times the state was loaded before. Guards from before a reload are invalid, because
-   * marker offsets are not persisted.
+   * `reloads` counts how often the state has been reloaded. A reload invalidates all earlier guards, because marker
+   * offsets are not persisted.
    */
   constructor(reloads = 0) {
     this.#unknownGuard = Offset(-1 - reloads)
@@ -62,8 +62,8 @@ export class ProducerStateManager {
   }
 
   /**
-   * Records that a client's batch was rejected and will be retried. Later batches may already be in flight. They must
-   * not be accepted as the producer's first batch, or the retried batch would be out of order forever.
+   * Records that a client's batch was rejected and will be retried. Later batches may already be in flight. If one of
+   * them were accepted as the producer's first batch, the retried batch would be out of order forever.
    */
   postpone({ producerId, producerEpoch, baseSequence }: ProducedBatch): void {
     if (producerId < 0 || (this.#entries.get(producerId)?.batches.length ?? 0) > 0) return
@@ -117,7 +117,9 @@ export class ProducerStateManager {
     }
   }
 
-  /** Ends the producer's open transaction, if any, with the marker at `offset`. Returns it if it was aborted. */
+  /**
+   * Ends the producer's open transaction, if any, with the marker at `offset`. Returns the transaction if it aborted.
+   */
   appendMarker(marker: EndMarker, offset: Offset): AbortedTransaction | undefined {
     const entry = this.#entryFor(marker.producerId)
     enterEpoch(entry, marker.producerEpoch)
@@ -149,7 +151,7 @@ export class ProducerStateManager {
   }
 
   /**
-   * Removes producers that have been idle for `expirationMs` and have no open transaction, and returns how many.
+   * Removes producers that have been idle for `expirationMs` and have no open transaction. Returns the number removed.
    * `nowMs` comes from the monotonic clock, so that neither a wall clock jump nor old client timestamps can make a
    * duplicate batch look new.
    */

@@ -1,10 +1,10 @@
 import type { TailCache } from './tail-cache.ts'
 
-/** The memory for recent batches, shared by all logs. Evicts from the least recently appended log first. */
+/** The memory for recent batches, shared by all logs. Eviction starts with the log that has been idle the longest. */
 export class CacheBudget {
   readonly #bytesMax: number
   readonly #bytesMaxPerLog: number
-  /** The last known size of each log's cache, least recently appended first. */
+  /** The last known size of each log's cache, ordered by last append, oldest first. */
   readonly #caches = new Map<TailCache, number>()
   #bytes = 0
 

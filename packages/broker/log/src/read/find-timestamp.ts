@@ -20,10 +20,13 @@ import type { Segment } from '../segment/segment.ts'
 import type { TimestampedOffset } from '../types.ts'
 import { positionOf } from './locate-batch.ts'
 
-/** To bound memory, a lookup returns the base offset of a batch that decompresses to more than this. */
+/** To bound memory, a larger batch is not decompressed. The lookup returns its base offset instead. */
 const UNPACKED_BYTES_MAX = 64 * 1024 * 1024
 
-/** Segments whose max timestamps are read concurrently. None are known at startup, and a log may have thousands. */
+/**
+ * Number of segments whose max timestamps are read concurrently. These timestamps are unknown at startup, and a log may
+ * have thousands of segments.
+ */
 const SEGMENT_CONCURRENCY = 16
 
 /** Finds the first record at or after the timestamp and below `upTo`. The log must be fully written to its files. */
@@ -88,7 +91,7 @@ async function fits(state: LogState, services: LogServices, segment: Segment, en
   return matches
 }
 
-/** Finds the first record with the largest timestamp of the log below `upTo` (KIP-734). */
+/** Finds the first record that has the largest timestamp among the records below `upTo` (KIP-734). */
 export async function findMaxTimestamp(
   state: LogState,
   services: LogServices,
@@ -178,7 +181,7 @@ export function firstRecord(
     }
     return undefined
   } catch {
-    // The consumer may be able to read records that cannot be decompressed here, so return the start of the batch.
+    // The records cannot be decompressed here, but the consumer may be able to read them. Return the batch's start.
     return lastOffsetOf(buffer, at) < header.baseOffset ? undefined : answer(header.baseOffset, header.maxTimestamp)
   }
 }

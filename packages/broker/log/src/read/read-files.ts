@@ -53,8 +53,8 @@ export async function readFiles(
 type ReadableFile = Parameters<typeof readExactly>[0]
 
 /**
- * Reads complete batches from `position` up to the limits, but at least one. Returns only the size of the first batch
- * if it exceeds `batchBytesMax`, and undefined if there is no batch.
+ * Reads complete batches from `position` up to the limits, but always at least one batch. If the first batch exceeds
+ * `batchBytesMax`, returns only its size. Returns undefined if there is no batch.
  */
 async function readComplete(
   file: ReadableFile,

@@ -3,7 +3,9 @@ import type { Segment } from '../segment/segment.ts'
 
 const FIRST_SLAB_BYTES = 4096
 const SLAB_BYTES_MAX = 256 * 1024
-/** A batch of at least this size that fills most of its buffer is kept without a copy, as a slab of its own. */
+/**
+ * A batch of at least this size becomes its own slab without being copied, provided that it fills most of its buffer.
+ */
 const ADOPT_BYTES_MIN = 64 * 1024
 /** Memory overhead per batch. */
 const BATCH_OVERHEAD_BYTES = 32
@@ -38,13 +40,14 @@ export interface TailRead {
 }
 
 /**
- * Caches the newest batches of a log. Batches stay at least until they are written to the file, and longer if memory
- * allows, so that followers and consumers at the tail are served without I/O.
+ * Caches the newest batches of a log, so that followers and consumers at the tail are served without I/O. Batches stay
+ * at least until they are written to the file, and longer if memory allows.
  *
- * Batches are copied into slabs. Keeping views of the network buffer would save the copy, but a request with batches
- * for many partitions would then stay in memory until its least active partition evicted it, and every multi-batch read
- * would need a copy. A slab serves adjacent batches to all readers as a single view. Only a large batch that fills its
- * buffer is kept without copying. Slabs start small and double in size, so a low-traffic log uses little memory.
+ * Batches are copied into slabs, so that all readers get adjacent batches as a single view. Keeping views of the
+ * network buffer would avoid that copy, but has two drawbacks. A request with batches for many partitions would stay in
+ * memory until the least active partition evicted its batch, and every multi-batch read would need a copy. Only a large
+ * batch that fills its buffer is kept without copying. Slabs start small and double in size, so a low-traffic log uses
+ * little memory.
  */
 export class TailCache {
   #slabs: Slab[] = []
@@ -196,7 +199,7 @@ function takeBatches(
   if (first >= ended) return undefined
   const start = slab.positions[first]!
   const fitting = countWhile(slab.positions, (position) => position <= start + wanted.maxBytes)
-  // The last of these batches starts within the limit. It also ends within the limit only if the rest of the slab does.
+  // The last of these batches starts within the limit, but only fits if the entire rest of the slab fits.
   const whole = slab.usedBytes <= start + wanted.maxBytes ? fitting : fitting - 1
   const end = Math.min(ended, wanted.must ? Math.max(whole, first + 1) : whole)
   if (end <= first) return undefined

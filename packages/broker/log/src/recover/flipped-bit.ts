@@ -15,8 +15,10 @@ const LENGTH_BITS = 31
 
 /**
  * Whether `bytes` starts with a complete record batch in which a single bit is flipped. Crashes almost never cause
- * that, because they lose entire sectors. The checksum does not cover the base offset, so it is compared with
- * `expectedOffset` if known, since old batches in a reused file are otherwise valid. More bytes may follow the batch.
+ * that, because they lose entire sectors. More bytes may follow the batch.
+ *
+ * The checksum does not cover the base offset, so the base offset is compared with `expectedOffset` if that is given.
+ * Old batches in a reused file differ from valid ones only in their offsets.
  */
 export function hasFlippedBit(bytes: Buffer, expectedOffset?: number): boolean {
   if (bytes.length < BATCH_HEADER_BYTES) return false
@@ -29,8 +31,8 @@ export function hasFlippedBit(bytes: Buffer, expectedOffset?: number): boolean {
 }
 
 /**
- * CRCs are linear: a flipped bit changes the checksum by a value that depends only on how many bits follow it. A single
- * pass over these values, from the last bit to the first, therefore tests every bit.
+ * CRCs are linear: a flipped bit changes the checksum by a value that depends only on the number of bits after it.
+ * Every bit can therefore be tested in a single pass from the last bit to the first.
  */
 function hasFlippedBitUnderCrc(bytes: Buffer): boolean {
   const change = (computeCrc(bytes) ^ crcOf(bytes)) | 0
@@ -46,7 +48,7 @@ function hasFlippedBitUnderCrc(bytes: Buffer): boolean {
 
 /** Whether the base offset, which the checksum does not cover, differs from `expectedOffset` in exactly one bit. */
 export function hasFlippedOffsetBit(bytes: Buffer, expectedOffset: number, at = 0): boolean {
-  // Use BigInt, because an offset with a flipped high bit would be rounded as a number.
+  // Use BigInt, because a number would lose precision if a high bit of the offset is flipped.
   const flipped = BigInt.asUintN(64, bytes.readBigInt64BE(at + BATCH.BASE_OFFSET) ^ BigInt(expectedOffset))
   return flipped !== 0n && (flipped & (flipped - 1n)) === 0n
 }

@@ -28,7 +28,7 @@ export interface LoadOptions {
   /** True if `partition.metadata` is already synced. */
   readonly identified: boolean
   readonly clean: boolean
-  /** Offsets from the checkpoints, or undefined if there is none. */
+  /** Offsets from the checkpoints. Each is undefined if its checkpoint has no entry for the log. */
   readonly recoveryPoint: Offset | undefined
   readonly logStartOffset: Offset | undefined
   readonly highWatermark: Offset | undefined
@@ -81,9 +81,9 @@ function noteDuration(
 }
 
 /**
- * Removes producer snapshots that are beyond the log end offset or belong to an earlier log, before the log grows past
- * them. The removal must be durable, because after the next clean shutdown the newest snapshot determines the log end
- * offset.
+ * Removes producer snapshots that are beyond the log end offset or belong to an earlier log. The removal must be
+ * durable before the log grows past them, because after the next clean shutdown the newest snapshot determines the log
+ * end offset.
  */
 async function dropInvalidSnapshots(
   state: LogState,
@@ -156,7 +156,7 @@ async function recover(
   })
 }
 
-/** Rebuilds the indexes of the first `count` segments where they are missing. */
+/** Rebuilds any missing indexes of the first `count` segments. */
 async function reindexWhereMissing(
   services: LogServices,
   segments: readonly Segment[],
@@ -171,8 +171,8 @@ async function reindexWhereMissing(
     services.logger.warn({ segment: segment.path }, 'an index is missing; rebuilding it')
     const rebuilt = await reindexSegment(services, segment, { indexIntervalBytes })
     indexMaxTimestamp(rebuilt)
-    // A crash must not leave the offset and time indexes without the transaction index, whose absence would go
-    // undetected.
+    // Never write the offset and time indexes without the transaction index. After a crash, the missing transaction
+    // index would go undetected.
     if (!rebuilt.transactionsLost) await replaceIndexes(rebuilt, services)
     rebuilt.nextOffset = segments[index + 1]?.baseOffset ?? rebuilt.nextOffset
     indexed[index] = rebuilt

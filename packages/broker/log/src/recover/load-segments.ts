@@ -68,8 +68,9 @@ export async function loadSegments(
 }
 
 /**
- * Finishes swaps of compacted segments that a crash interrupted. A `.swap` file is complete, and replaces the segment
- * with the same name and all segments that start within its offset range. Resolves with whether any swap was found.
+ * Finishes any swaps of compacted segments that were interrupted by a crash. A `.swap` file is always complete. It
+ * replaces the segment with the same name, and all segments that start within its offset range. Resolves with whether
+ * any swap was found.
  */
 async function finishSwaps(services: LogServices, directory: string, names: readonly string[]): Promise<boolean> {
   const { fileSystem } = services
@@ -94,7 +95,10 @@ async function finishSwaps(services: LogServices, directory: string, names: read
   return swaps.length > 0
 }
 
-/** Finds the offset after the last batch, but at least `base` + 1, so that the segment's indexes are removed too. */
+/**
+ * Finds the offset after the last batch. The result is at least `base` + 1, so that the old segment's indexes are
+ * removed too.
+ */
 async function endOf(services: LogServices, path: string, base: number): Promise<number> {
   let end = base + 1
   const file = await services.fileSystem.open(path, 'read')
@@ -130,7 +134,7 @@ async function statSegment(
   directory: string,
   { baseOffset, names }: { readonly baseOffset: Offset; readonly names: ReadonlySet<string> }
 ): Promise<Segment> {
-  // A stat of a missing file costs more than one of an existing file.
+  // Calling stat on a missing file costs more than calling it on an existing file.
   const stat = async (suffix: string): ReturnType<FileSystem['stat']> => {
     const name = offsetFileName(baseOffset, suffix)
     return names.has(name) ? services.fileSystem.stat(join(directory, name)) : undefined

@@ -22,7 +22,7 @@ export interface Recovery {
   readonly gaps: boolean
   /** All records below this offset were durable. */
   readonly recoveryPoint: Offset
-  /** End offsets of the producer snapshots. Those within the active segment are recovery marks. */
+  /** End offsets of the producer snapshots. Snapshots within the active segment serve as recovery marks. */
   readonly marks: readonly number[]
   /** No offset below this one is needed. */
   readonly logStartOffset: Offset
@@ -109,7 +109,7 @@ function checkAdjacent(previous: Segment, segment: Segment, recovery: Recovery):
   )
 }
 
-/** Truncates a tail torn by a crash. Anything else is damage, which must not be removed automatically. */
+/** Truncates a tail that was torn by a crash. Any other invalid data is damage, and is never removed automatically. */
 async function cut(
   services: LogServices,
   torn: {
@@ -149,9 +149,9 @@ function checkNothingDurableIsMissing(recovered: readonly Segment[], recovery: R
 }
 
 /**
- * Syncs recovered segments, since the previous process may have left them only in the page cache. This includes their
- * indexes, which the next startup may need. The indexes of the active segment stay in memory if their files are empty,
- * because a startup with thousands of logs would otherwise spend most of its time writing empty files. `isDurable`
+ * Syncs recovered segments, since the previous process may have left them only in the page cache. Their indexes are
+ * synced too, because the next startup may need them. If the active segment's index files are empty, its indexes stay
+ * in memory. Otherwise a startup with thousands of logs would spend most of its time writing empty files. `isDurable`
  * means that the log ends at its recovery point, so the batches and directory entries are already durable.
  */
 async function makeDurable(
@@ -163,7 +163,7 @@ async function makeDurable(
     const isLast = index === segments.length - 1
     if (!isDurable) await services.repeat(directory, () => syncFound(services, segment))
     if (!isLast) indexMaxTimestamp(segment)
-    // While the aborted transactions are unknown, the next startup must not find valid offset and time indexes.
+    // While the aborted transactions are unknown, leave the indexes unwritten so that the next startup rebuilds them.
     if (segment.transactionsLost || (isLast && (await areIndexesUnwritten(services, segment)))) continue
     await replaceIndexes(segment, services)
   }

@@ -34,10 +34,12 @@ export interface SegmentCheck {
  * batch.
  *
  * A crash loses unsynced data: either the end of the file or, since a disk may reorder writes, some sectors of the last
- * writes. Lost sectors read as zeros, because a segment only grows. So the bytes after the valid batches are a torn
- * tail if they contain no valid batch, or if they contain a lost sector. If a valid batch follows bytes that are
- * complete but invalid, those bytes were damaged later, and truncating there would lose records that may have been
- * acknowledged. The same applies to a complete batch with a single flipped bit, which a crash cannot cause.
+ * writes. Lost sectors read as zeros, because a segment only grows. The bytes after the valid batches are therefore a
+ * torn tail if they contain no valid batch, or if they contain a lost sector.
+ *
+ * If invalid bytes contain no lost sector and are followed by a valid batch, they were damaged after being written.
+ * Truncating them would lose records that may have been acknowledged. A complete batch with a single flipped bit also
+ * counts as damage, because a crash cannot flip one bit.
  */
 export async function checkSegment(
   file: FileHandle,
@@ -82,7 +84,7 @@ function isGood(buffer: Buffer, at: number, expected: Expected): boolean {
   return (
     hasExpectedOffsets(buffer, at, expected) &&
     hasValidCrc(buffer, at) &&
-    // In a log without gaps, a base offset that is too high by one flipped bit must be damage.
+    // In a log without gaps, a base offset that differs from the expected one by a single bit must be damage.
     (expected.gaps || !hasFlippedOffsetBit(buffer, expected.nextOffset, at))
   )
 }
@@ -104,9 +106,9 @@ interface Search {
 
 /**
  * Returns where to search for a valid batch after an invalid one. If the invalid batch has a plausible header, the
- * search starts after that batch, because records may contain bytes that look like batches, for example if a log file
- * is stored in a topic. The offsets in the header are not trusted, since a flipped bit in them would hide everything
- * that follows.
+ * search skips that batch, because its records may contain bytes that look like batches (for example, a log file stored
+ * in a topic). The offsets in the header are not trusted, since one flipped bit in an offset would hide all later
+ * batches.
  */
 async function searchFrom(file: FileHandle, position: number, rest: Omit<Search, 'from'>): Promise<Search> {
   const { to } = rest

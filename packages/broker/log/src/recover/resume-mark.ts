@@ -19,7 +19,7 @@ import { emptiedSegment } from '../segment/scan-segment.ts'
 import { indexesOf, type Segment } from '../segment/segment.ts'
 import type { AbortedTransaction } from '../types.ts'
 
-/** A segment restored up to an index entry below its recovery mark. The check continues from there. */
+/** A segment that was restored up to an index entry below its recovery mark. The check continues at that entry. */
 export interface ResumedSegment {
   readonly segment: Segment
   readonly position: number
@@ -111,7 +111,7 @@ function* eachOf(entries: IndexEntries | undefined): Generator<readonly [Buffer,
   }
 }
 
-/** Reads the headers of the first batch and of the last indexed batch, which must be complete. */
+/** Reads the headers of the first batch and of the last indexed batch. The indexed batch must be complete. */
 async function readHeads(
   file: FileHandle,
   segment: Segment,

@@ -78,7 +78,7 @@ export async function deleteOldSegments(
   await createFileOf(state.segments[count]!, services)
   await flushLog(state, services, { sync: false, onProgress: options.onProgress })
   if (count === 0) return 0
-  // The following steps cannot be retried as a whole, so each operation waits for disk space itself.
+  // The following steps cannot be retried as a whole, so let each operation wait for disk space.
   services.impatient.delete(state.directory)
   const removed = state.segments.splice(0, count)
   uncacheThrough(state, services, removed.at(-1)!)
@@ -94,8 +94,8 @@ export async function deleteOldSegments(
 }
 
 /**
- * Whether the active segment has a record older than max.compaction.lag.ms. Without further appends the segment would
- * never roll, so a value deleted by a tombstone would be retained forever.
+ * Whether the active segment has a record older than max.compaction.lag.ms. An idle segment would otherwise never roll,
+ * so a value deleted by a tombstone would be retained forever.
  */
 async function awaitsCompaction(state: LogState, services: LogServices, nowMs: TimestampMs): Promise<boolean> {
   const lagMs = state.config['max.compaction.lag.ms']
@@ -139,7 +139,7 @@ async function createFileOf(segment: Segment, services: LogServices): Promise<vo
 
 /**
  * Deletes up to `count` segments on a full disk, where the checkpoints cannot be saved first. Segments are deleted one
- * by one, oldest first, so that a crash leaves no gap. Their space is freed immediately.
+ * by one, oldest first, so that a crash leaves no gap. The disk space is freed immediately.
  */
 async function deleteImmediately(
   state: LogState,
@@ -188,7 +188,7 @@ function mayDelete(state: LogState): boolean {
   return config['retention.ms'] >= 0 || (retentionBytes >= 0 && logSizeBytes(state) > retentionBytes)
 }
 
-/** The timestamp of a segment's newest record, or the segment's creation time if its records have none. */
+/** The timestamp of a segment's newest record, or the segment's creation time if the records have no timestamps. */
 export async function ageTimestamp(services: LogServices, segment: Segment): Promise<TimestampMs> {
   const largest = await loadMaxTimestamp(services, segment)
   return largest >= 0 ? largest : segment.createdMs

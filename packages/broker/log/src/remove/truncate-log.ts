@@ -23,8 +23,8 @@ export interface CutOptions {
 
 /**
  * Removes everything at and above `offset`. The entire log must have been written to its files. The newest files are
- * removed first, so that a crash leaves a prefix of the log, which is then truncated again based on the leader's
- * epochs.
+ * removed first, so that a crash leaves a prefix of the log. After the restart, that prefix is truncated again based on
+ * the leader's epochs.
  */
 export async function truncateLog(
   state: LogState,
@@ -39,8 +39,8 @@ export async function truncateLog(
   }
   const { segment, ...cut } = await findCutAfterBatch(state, services, offset)
   if (cut.offset < localStartOf(state)) {
-    // The batch that contains the log start offset is removed too, so nothing remains. It is also unknown which tiered
-    // records are still valid.
+    // The batch that contains the log start offset is removed too, so no local records remain. The log is reset because
+    // it is unknown which tiered records are still valid.
     return resetLog(state, services, Offset(Math.min(offset, state.logStartOffset)), options)
   }
   const removed = cutMemory(state, services, segment, cut.offset)

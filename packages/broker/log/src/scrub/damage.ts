@@ -8,8 +8,8 @@ export const DAMAGE_ADVICE =
   'The log stays closed so that no acknowledged records are dropped silently. Once another broker leads the partition, the directory is set aside and the records are copied from the leader. If no other replica can become leader, restore the directory from a backup, or stop the broker and move the directory away to start with an empty log.'
 
 /**
- * Marks a log as damaged by writing a file to its directory, since startup may only check the tail of the log. Never
- * rejects: if the file cannot be written, a warning is logged.
+ * Marks a log as damaged by writing a file to its directory. Startup may check only the tail of the log, and would
+ * otherwise miss the damage. Never rejects: if the file cannot be written, a warning is logged.
  */
 export async function markDamaged(
   services: { readonly fileSystem: FileSystem; readonly logger: Logger },

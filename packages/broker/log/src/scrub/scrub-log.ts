@@ -24,7 +24,7 @@ const WRONG_CHECKSUM = 'a record batch with a wrong checksum'
 /** Bytes read at a time after an error. */
 const VERIFY_BYTES = 1024 * 1024
 
-/** A segment that is being checked, up to its size when the check began. */
+/** A segment that is being checked. Bytes appended after the check began are not included. */
 interface ScrubCursor {
   readonly segment: Segment
   readonly endBytes: number
@@ -45,8 +45,8 @@ interface PartialBatch {
 }
 
 /**
- * Checks the files of a log, batch by batch: each must be complete, in order, and match its checksum. The log stays in
- * use in the meantime. A segment that is truncated, removed or replaced during its check is skipped.
+ * Checks that every batch in a log's files is complete, is in order, and matches its checksum. The log stays in use in
+ * the meantime. A segment that is truncated, removed or replaced during its check is skipped.
  */
 export class LogScrub {
   readonly #state: LogState
@@ -55,7 +55,7 @@ export class LogScrub {
   #segments: number
   #cursor: ScrubCursor | undefined
 
-  /** Checks all segments, or only `segments` segments starting at offset `from`. */
+  /** Checks all segments by default. If `segments` is given, checks only that many, starting at offset `from`. */
   constructor(
     state: LogState,
     services: LogServices,
@@ -68,8 +68,8 @@ export class LogScrub {
   }
 
   /**
-   * Checks about `bytes` more bytes; a large batch is checked in parts. Resolves with the number of bytes read, or
-   * undefined when the check is complete. Rejects with a CorruptLogError that describes the first damaged batch.
+   * Checks roughly the next `bytes` bytes. A large batch is checked in parts. Resolves with the number of bytes read,
+   * or undefined when the check is complete. Rejects with a CorruptLogError that describes the first damaged batch.
    */
   async next(bytes: number): Promise<number | undefined> {
     for (;;) {
@@ -125,8 +125,9 @@ export class LogScrub {
 }
 
 /**
- * Checks `segments` segments, starting with the one that contains `from`, and resolves with any damage found. Called
- * after an unexpected file error, which could also be caused by an invalid index or a truncation.
+ * Checks up to `segments` segments, starting with the one that contains `from`, and resolves with any damage found.
+ * Called after an unexpected file error, since such an error may come from an invalid index or a truncation rather than
+ * from damage.
  */
 export async function findDamage(
   state: LogState,

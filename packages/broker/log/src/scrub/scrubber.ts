@@ -15,7 +15,7 @@ export interface ScrubberOptions {
   readonly logger: Logger
   /** `log.scrub.bytes.per.second` */
   readonly bytesPerSecond: number
-  /** Delay before the first round (repeated while no log is open), and pause between rounds. */
+  /** The delay comes before the first round, and is repeated while no log is open. The pause separates rounds. */
   readonly delayMs: number
   readonly pauseMs: number
   readonly scrubbedBytes: Counter
@@ -25,8 +25,8 @@ export interface ScrubberOptions {
 const PIECE_BYTES_MAX = 256 * 1024
 
 /**
- * Reads all logs of a log dir sequentially at a limited rate, to find damage while other replicas are still intact. It
- * uses a single timer and no other resources between rounds.
+ * Reads all logs of a log dir sequentially at a limited rate, to find damage while other replicas are still intact.
+ * Between rounds, the scrubber holds no resources except one timer.
  */
 export class Scrubber {
   readonly #options: ScrubberOptions

@@ -14,7 +14,7 @@ export interface ScanOptions {
   readonly chunkBytes?: number
 }
 
-/** Where a scan ended, and why: it reached `to`, `visit` returned false, or no complete batch starts there. */
+/** Where a scan ended and why. A scan ends at `to`, when `visit` returns false, or when no complete batch follows. */
 export interface ScanEnd {
   readonly position: number
   readonly reason: 'end' | 'stopped' | 'broken'
@@ -41,7 +41,7 @@ export async function scanBatches(file: FileHandle, options: ScanOptions): Promi
   return { position, reason: 'end' }
 }
 
-/** Returns the bytes to buffer next: a header, or the entire batch once its header is known. 0 if there is none. */
+/** Returns how many bytes to buffer next: first a header, then the entire batch. Returns 0 if no batch follows. */
 function bytesNeeded(buffer: Buffer, at: number, left: number): number {
   if (left < BATCH_HEADER_BYTES) return 0
   if (buffer.length - at < BATCH_HEADER_BYTES) return BATCH_HEADER_BYTES

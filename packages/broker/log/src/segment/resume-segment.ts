@@ -8,8 +8,8 @@ import { scanSegment } from './scan-segment.ts'
 import { NO_TIMESTAMP, type Segment } from './segment.ts'
 
 /**
- * Loads the state of the active segment that appends need, using its first batch header and its last index entries.
- * `end` is the offset after its last batch, if known.
+ * Loads the state that is needed to append to the active segment, from the first batch header and the last index
+ * entries. `end` is the offset after the segment's last batch, if known.
  */
 export async function resumeSegment(services: LogServices, segment: Segment, end: Offset | undefined): Promise<void> {
   if (segment.sizeBytes === 0) return
@@ -64,7 +64,7 @@ function isTrue(segment: Segment, before: TimeEntry | undefined, last: TimeEntry
   return ascends && last.timestampMs >= firstTimestampMs && last.offset >= baseOffset && last.offset < nextOffset
 }
 
-/** Finds the offset after the last batch. Scans from the last offset index entry, or from 0 if that is invalid. */
+/** Finds the offset after the last batch. Scans from the last offset index entry, or from 0 if the entry is invalid. */
 async function findEnd(services: LogServices, segment: Segment): Promise<Offset> {
   await segment.offsetIndex.load(services.files)
   const last = segment.offsetIndex.loaded?.at(-1)

@@ -27,7 +27,7 @@ export function indexBatch(segment: Segment, header: BatchHeader, indexIntervalB
   segment.durableBytes = segment.sizeBytes
 }
 
-/** Rebuilds a segment's indexes from its batch headers, which do not show which transactions were aborted. */
+/** Rebuilds a segment's indexes from its batch headers. The headers do not show which transactions were aborted. */
 export async function reindexSegment(
   services: LogServices,
   segment: Segment,

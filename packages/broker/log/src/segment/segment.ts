@@ -44,7 +44,8 @@ export interface SegmentFiles {
 /**
  * A segment of a log: a file of record batches and its indexes.
  *
- * Invariant: writtenBytes and durableBytes <= sizeBytes, and the bytes between writtenBytes and sizeBytes are in memory.
+ * Invariants: writtenBytes <= sizeBytes and durableBytes <= sizeBytes. The bytes between writtenBytes and sizeBytes are
+ * in memory.
  */
 export class Segment {
   readonly baseOffset: Offset
@@ -67,7 +68,7 @@ export class Segment {
   nextOffset: Offset
   /** Whether the file's directory entry is durable. */
   nameDurable: boolean
-  /** Max timestamp of the first batch, from which the segment's age is measured. -1 if unknown or empty. */
+  /** Max timestamp of the first batch, or -1 if it is unknown or the segment is empty. Determines the segment's age. */
   firstTimestampMs = NO_TIMESTAMP
   /** Wall clock time at which this broker created the segment. Used if the records have no timestamps. */
   readonly createdMs: TimestampMs
@@ -148,7 +149,7 @@ function segmentMsMax(config: LogConfig): number {
   return isCompacted(config) ? Math.min(segmentMs, config['max.compaction.lag.ms']) : segmentMs
 }
 
-/** Returns the age of the segment when a batch is appended, based on record timestamps if the records have them. */
+/** Returns the segment's age at the time of an append. Record timestamps are used if they are available. */
 function segmentAgeMs(segment: Segment, batch: PlacedBatch, wallMs: number): number {
   if (segment.firstTimestampMs >= 0) return batch.maxTimestampMs - segment.firstTimestampMs
   return wallMs - segment.createdMs

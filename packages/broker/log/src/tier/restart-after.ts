@@ -11,8 +11,9 @@ import { Segment } from '../segment/segment.ts'
 import type { LogPrefix } from './types.ts'
 
 /**
- * Empties a log and continues it after a prefix that is in tiered storage. A single rename is the commit point. Before
- * it, recovery finds an empty log and drops the epochs and the snapshot beyond its end.
+ * Empties a log and restarts it at the end of a prefix that is in tiered storage. A single rename is the commit point.
+ * After a crash before the rename, recovery finds an empty log and drops the epochs and the snapshot that lie beyond
+ * the log end.
  */
 export async function restartAfter(
   state: LogState,

@@ -9,13 +9,13 @@ export interface LocalSegment {
   readonly sizeBytes: number
   /** The largest record timestamp, or -1 if the records have no timestamps. */
   readonly maxTimestampMs: TimestampMs
-  /** When the segment was created, or its last modification time if it predates this process. */
+  /** When the segment was created. For a segment from an earlier process, this is the file's modification time. */
   readonly createdMs: TimestampMs
   /** True if the segment accepts no more records and its files are complete and durable. */
   readonly isClosed: boolean
 }
 
-/** The state that a log needs to continue from an offset without the records before it. */
+/** The state that a log needs in order to continue at an offset when it does not have the earlier records. */
 export interface LogPrefix {
   readonly endOffset: Offset
   /** The leader epochs that start below the offset. */
@@ -43,13 +43,13 @@ export interface TieredLog {
   contentOf(baseOffset: Offset): Promise<SegmentContent>
   /** Returns the aborted transactions that overlap a local offset range below the last stable offset. */
   abortedBetween(from: Offset, to: Offset): Promise<AbortedTransaction[]>
-  /** The offset at which a new replica starts if it skips the tiered records, or undefined for the log start offset. */
+  /** The offset at which a new replica starts if it skips the tiered records. Undefined means the log start offset. */
   readonly copyStartOffset: Offset | undefined
   /** `offset` must be the base offset of a segment. */
   prefixAt(offset: Offset): Promise<LogPrefix>
   /**
-   * Removes all local records and continues after a prefix that tiered storage holds from `logStartOffset` onward.
-   * Resolves when the change is durable.
+   * Removes all local records and restarts the log at the end of `prefix`. Tiered storage holds the earlier records,
+   * starting at `logStartOffset`. Resolves when the change is durable.
    */
   restartAfter(prefix: LogPrefix, logStartOffset: Offset): Promise<void>
 }

@@ -57,7 +57,7 @@ describe('the compaction plan', () => {
       { endOffset: at(0), isDue: false, waitMs: 120_000 }
     ],
     [
-      'is due for overdue records even if little is dirty',
+      'is due if records are overdue, even with a low dirty ratio',
       { cleanedOffset: at(30), maxLagMs: 59_999 },
       { endOffset: at(40), isDue: true }
     ],

@@ -33,7 +33,7 @@ describe('OffsetMap', () => {
     expect(offsets.size()).toBe(2500)
   })
 
-  test('accepts no new key once it is full, regardless of key length', () => {
+  test('accepts no new keys of any length once it is full', () => {
     const offsets = offsetsFor({ bytesMax: 16 * 1000, keysMax: 10_000_000 })
     let number = 0
     while (offsets.set(key(number, number % 500), number)) number++

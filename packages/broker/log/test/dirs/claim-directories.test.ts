@@ -41,7 +41,7 @@ test('a log dir with a failed disk reports the failure when it is opened', async
   await expect(claimed.locks.acquire('/b')).rejects.toThrow('EIO')
 })
 
-test('releases all locks if the dir of the metadata log fails', async () => {
+test('releases all locks if the metadata log dir fails', async () => {
   const { locks, taken } = locksWith({ trouble: { '/a': diskError('EROFS') } })
   await expect(claim(locks)).rejects.toThrow(/it contains the metadata log: repair the disk, or correct log.dirs/)
   expect([...taken]).toEqual([])
@@ -53,7 +53,7 @@ test('a full disk aborts startup', async () => {
   expect([...taken]).toEqual([])
 })
 
-test('detects an earlier version in another container by its lock on the metadata log', async () => {
+test('detects that an earlier version is running in another container, based on its metadata log lock', async () => {
   const { locks, taken } = locksWith({ held: ['/a/metadata/LOCK'] })
   const fileSystem = memoryFileSystem()
   await (await claim(locks, fileSystem)).release()

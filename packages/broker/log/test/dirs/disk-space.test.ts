@@ -30,7 +30,7 @@ const send = (log: PartitionLog, origin: 'client' | 'coordinator' = 'client'): n
 }
 
 describe('a log dir whose disk is nearly full', () => {
-  test('log.dir.reserved.bytes: rejects produced records with advice, while reads and restarts still work', async () => {
+  test('log.dir.reserved.bytes: rejects produced records with an actionable error, but still allows reads and restarts', async () => {
     const { disk, log, logs } = await onDisk(reservedBytes + 1000)
     append(log, ['kept'])
     await flushed(log)

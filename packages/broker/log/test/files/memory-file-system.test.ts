@@ -65,7 +65,7 @@ describe('a power cut', () => {
     expect(await contentOf(disk.crash())).toBe('abc')
   })
 
-  test('either applies or undoes a rename, never half of it', async () => {
+  test('either keeps or undoes a rename completely', async () => {
     const seen = new Set<string>()
     for (let seed = 0; seed < 50; seed++) {
       const { disk, file } = await diskWith('new')
@@ -108,7 +108,7 @@ describe('a power cut', () => {
     expect(holes).toBeGreaterThan(10)
   })
 
-  test('loses the page cache, which survives if only the process is killed', async () => {
+  test('loses the page cache, unlike a process kill', async () => {
     const { disk } = await diskWith('abc')
     expect(await contentOf(disk.kill())).toBe('abc')
   })

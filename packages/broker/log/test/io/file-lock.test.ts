@@ -17,7 +17,7 @@ afterEach(async () => {
 
 const compiled = new URL('../../dist/io/node-directory-locks.js', import.meta.url).href
 
-/** Locks the directory in another process, in which the named functions of `fs` fail as they do on Windows. */
+/** Locks the directory from another process. In that process, the named `fs` functions fail as they do on Windows. */
 async function lockWithout(...forbidden: readonly ('symlink' | 'link')[]) {
   const program = `
     for (const syscall of ${JSON.stringify(forbidden)}) {
@@ -38,7 +38,7 @@ async function lockWithout(...forbidden: readonly ('symlink' | 'link')[]) {
   return { result: String((await once(child.stdout, 'data'))[0]).trim(), kill }
 }
 
-/** A process in another container cannot see whether the process in this file is alive. */
+/** Simulates another container, from which the pid in this file cannot be checked. */
 const hidePid = (): Promise<void> => rm(join(directory, '.lock'))
 
 test('processes with and without symbolic links exclude each other, even without the pid file', async () => {
@@ -53,7 +53,7 @@ test('processes with and without symbolic links exclude each other, even without
   expect((await lockWithout('symlink')).result).toContain('is in use by process')
 })
 
-test('without link support, the lock reports its weakness and still excludes other processes by pid', async () => {
+test('without link support, the lock reports that it is weak but still excludes other processes by pid', async () => {
   expect((await lockWithout('symlink', 'link')).result).toBe('weak')
   expect((await lockWithout('symlink', 'link')).result).toContain('is in use by process')
 })

@@ -104,7 +104,7 @@ describe('the lock of a log dir', () => {
     expect(await nodeFileSystem.list(directory)).toEqual(['.lock.system'])
   })
 
-  test('reports which other process holds it, and what to do', async () => {
+  test('names the process that holds it, and says what to do', async () => {
     const other = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' })
     try {
       const stat = await readFile(`/proc/${other.pid}/stat`, 'utf8').catch(() => '')

@@ -58,8 +58,8 @@ async function recordMoves(options: Partial<LogManagerOptions>) {
 }
 
 /**
- * Starts from the disk contents and checks them. With `isWhole`, also checks that moves leave nothing behind, and
- * restarts.
+ * Starts from the given disk contents and checks the log. With `isWhole`, also checks that moves leave nothing behind,
+ * and then restarts.
  */
 async function check(
   content: DiskContent,

@@ -4,7 +4,7 @@ import { append, flushed, openLogs, orders, smallLog, valuesOf } from '../suppor
 import { EXTREMES } from '../support/power-cuts.ts'
 import { DiskModel, diskOf, recordingDisk } from '../support/recording-disk.ts'
 
-test('after a power cut a topic keeps its records, and a later topic with the same name gets none of them', async () => {
+test('a topic keeps its records after a power cut, and a later topic with the same name does not inherit them', async () => {
   const disk = recordingDisk()
   const logs = await openLogs(disk)
   const created = disk.operations.length

@@ -94,7 +94,7 @@ describe('a log with transactions', () => {
     expect(plain.aborted).toBeUndefined()
   })
 
-  test('has its last stable offset at the start of the oldest open transaction, and never above the high watermark', async () => {
+  test('keeps the last stable offset at the start of the oldest open transaction, and never above the high watermark', async () => {
     const log = await (await openLogs(memoryFileSystem())).open(orders, smallLog)
     append(log, ['a'])
     const first = write(log, 1)
@@ -222,7 +222,7 @@ describe('a log with transactions', () => {
     expect(await everyResponse(again)).toEqual(wanted)
   })
 
-  test('lists the same aborted transactions if rebuilding all indexes of a segment is interrupted', async () => {
+  test('lists the same aborted transactions after an interrupted rebuild of all indexes of a segment', async () => {
     const oneSegment = { ...smallLog, 'index.interval.bytes': 100 }
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
@@ -233,7 +233,7 @@ describe('a log with transactions', () => {
     }
     const wanted = await everyResponse(log)
     await logs.close()
-    // Kill the process with a snapshot that implies complete indexes, while one index is missing.
+    // Kill the process while one index is missing, although the snapshot implies that all indexes are complete.
     await (await openLogs(disk)).open(orders, oneSegment)
     const killed = disk.kill()
     await killed.remove(`${directory}/00000000000000000000.timeindex`)

@@ -41,7 +41,7 @@ describe('a producer', () => {
     expect(verdict(states, batch(0, { transactional: true }), 2)).toBe('append')
   })
 
-  test('cannot start with the batch that follows a rejected batch awaiting retry (seed 1002)', () => {
+  test('cannot start with a later batch while its rejected first batch awaits a retry (seed 1002)', () => {
     const states = new ProducerStateManager()
     states.postpone(batch(20, { count: 10 }))
     states.postpone(batch(10, { count: 10 }))
@@ -86,14 +86,14 @@ describe('a producer', () => {
       expect(verdict(states, batch(sequence))).toBe(`repeat of ${100 + sequence}`)
   })
 
-  test('is only deduplicated if both the first and the last sequence match', () => {
+  test('has a batch treated as a duplicate only if both the first and the last sequence match', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { count: 4 }), at(0))
     expect(verdict(states, batch(0, { count: 4 }))).toBe('repeat of 0')
     expect(verdict(states, batch(2, { count: 2 }))).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
   })
 
-  test('wraps to 0 after the maximum sequence number', () => {
+  test('continues with sequence 0 after the maximum sequence number', () => {
     const states = new ProducerStateManager()
     states.append(batch(SEQUENCE_MODULUS - 2, { count: 2 }), at(0))
     expect(verdict(states, batch(0))).toBe('append')
@@ -189,7 +189,7 @@ describe('a transaction', () => {
     expect(refusal(states, { producerEpoch: ProducerEpoch(4) })).toBeUndefined()
   })
 
-  test('is ended only by a marker with a later epoch, which may be repeated, in transaction version 2', () => {
+  test('is ended only by a marker with a later epoch in transaction version 2, and the marker may be repeated', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { epoch: 3, transactional: true }), at(0))
     expect(refusal(states, { producerEpoch: ProducerEpoch(3) }, 2)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH)
@@ -201,13 +201,13 @@ describe('a transaction', () => {
     expect(refusal(states, ending, 2)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH)
   })
 
-  test('is ended by a marker with the same epoch if that is the maximum epoch', () => {
+  test('with the maximum epoch is ended by a marker with that same epoch', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { epoch: 32_767, transactional: true }), at(0))
     expect(refusal(states, { producerEpoch: ProducerEpoch(32_767) }, 2)).toBeUndefined()
   })
 
-  test('lets the next transaction start at any sequence if it ended without writing to the partition', () => {
+  test('that wrote nothing to the partition lets the next transaction start at any sequence', () => {
     const states = new ProducerStateManager()
     states.appendMarker({ ...marker, producerEpoch: ProducerEpoch(3) }, at(0))
     expect(verdict(states, batch(17, { epoch: 3, transactional: true }))).toBe('append')
@@ -226,7 +226,7 @@ describe('a transaction', () => {
     expect(states.appendMarker({ ...marker, producerId: ProducerId(2) }, at(11))).toBeUndefined()
   })
 
-  test('appears in the active producers, with the coordinator epoch of the last marker', () => {
+  test('is listed with the active producers, along with the coordinator epoch of the last marker', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { transactional: true }), at(5))
     expect(states.active()).toMatchObject([{ coordinatorEpoch: -1, currentTransactionStartOffset: 5 }])
@@ -245,7 +245,7 @@ describe('a transaction', () => {
     expect(states.transactionOf({ producerId, producerEpoch })).toEqual({ open: false, guard: 1 })
   })
 
-  test('is ordered before later transactions after it is restored from a snapshot', () => {
+  test('that was restored from a snapshot is ordered before later transactions', () => {
     const states = new ProducerStateManager()
     for (const [id, offset] of [
       [5, 40],
@@ -274,7 +274,7 @@ describe('a producer snapshot', () => {
     expect(decodeProducerSnapshot(encodeProducerSnapshot(entries))).toEqual(entries)
   })
 
-  test("restores one batch per producer if it has Kafka's format, without the older batches", () => {
+  test("in Kafka's format, which omits the older batches, restores one batch per producer", () => {
     const entries = [...someStates().entries()].map((entry) => ({ ...entry, batches: entry.batches.slice(-1) }))
     const bytes = encodeProducerSnapshot(entries)
     expect(bytes.length).toBe(10 + 2 * 46)

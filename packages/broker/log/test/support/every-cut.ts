@@ -2,7 +2,9 @@ import { describe, expect, test } from '@jest/globals'
 import { tryPowerCuts } from './power-cuts.ts'
 import { runsOf, type Workloads } from './workloads.ts'
 
-/** Tests that nothing is lost by a power cut after any operation of each of the workloads, with and without the journal. */
+/**
+ * Cuts the power after every operation of each workload, with and without the journal, and checks that nothing is lost.
+ */
 export function testEveryCut(workloads: Workloads): void {
   describe('recovers from a power cut after any operation of', () => {
     test.each(runsOf(workloads))(

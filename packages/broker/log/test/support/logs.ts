@@ -39,7 +39,7 @@ export const smallLog: LogConfig = {
 export const epoch = (value: number): LeaderEpoch => value as LeaderEpoch
 export const at = (value: number): Offset => value as Offset
 
-/** Only the defaults that logs use, because some tests open thousands of managers and each one copies them. */
+/** Includes only the defaults that logs use, because some tests open thousands of managers and each gets a copy. */
 const defaults = Object.fromEntries(
   Object.entries(defaultBrokerConfig).filter(([name]) => /^(?:log|metrics|replica)\./.test(name))
 ) as typeof defaultBrokerConfig

@@ -51,7 +51,7 @@ export interface CutOptions {
 
 export interface CutReport {
   readonly cuts: number
-  /** Number of distinct cases, which differ in disk contents or in expected state. */
+  /** Number of distinct cases. Two cases are distinct if their disk contents or expected states differ. */
   readonly disks: number
 }
 
@@ -106,9 +106,7 @@ export function fingerprint(content: DiskContent): string {
   return hash.digest('base64')
 }
 
-/**
- * The records found by each restart after an interrupted recovery, so that identical disk states are checked only once.
- */
+/** Caches the records found after each interrupted recovery, so that identical disk states are checked only once. */
 type Checked = Map<string, Buffer>
 
 interface Again {
@@ -174,8 +172,8 @@ async function checkCutRecovery(
 }
 
 /**
- * Like `checkStart`, but cached. Depth and seed identify the cut, which determines the expected state except for what a
- * completed recovery adds.
+ * Like `checkStart`, but cached. Depth and seed identify the power cut. The cut determines the expected state, except
+ * that a completed recovery makes more records durable.
  */
 async function checkOnce(
   content: DiskContent,

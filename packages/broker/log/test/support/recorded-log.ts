@@ -35,7 +35,7 @@ export interface Recording {
   readonly options: Partial<LogManagerOptions>
 }
 
-/** A log on a recording disk that a test operates on. It tracks which data a crash may and may not lose. */
+/** A log on a recording disk, for use by tests. It tracks which data a crash is allowed to lose. */
 export class RecordedLog {
   readonly time = new ManualTime()
   readonly #disk: RecordingDisk

@@ -105,8 +105,8 @@ export interface RecordingDisk extends FileSystem {
 }
 
 /**
- * Creates an empty disk, or one that durably holds `content`, in which case the recording starts with the operations
- * that wrote it. With `random`, concurrent operations are reordered.
+ * Creates a disk that is empty or durably holds `content`. The recording starts with the operations that wrote
+ * `content`, if any. With `random`, concurrent operations are reordered.
  */
 export function recordingDisk(
   options: { readonly content?: DiskContent; readonly random?: Random } = {}

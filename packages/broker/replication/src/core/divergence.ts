@@ -21,8 +21,9 @@ export type FollowVerdict =
   | { readonly kind: 'reset'; readonly startOffset: Offset }
 
 /**
- * Compares a follower's log with the leader's by leader epochs. Two logs agree up to the earlier end of the largest
- * epoch that both contain (KIP-101, KIP-279). The high watermark is not used. (P11, B12-B16)
+ * Compares a follower's log with the leader's by leader epoch, without using the high watermark. Take the largest epoch
+ * that both logs contain: the logs agree up to the smaller of their two end offsets for that epoch (KIP-101, KIP-279).
+ * (P11, B12-B16)
  */
 export function compareLogs(leader: EpochHistory, follower: FollowerEnd): FollowVerdict {
   const { logStartOffset, logEndOffset } = leader
@@ -41,9 +42,9 @@ export function compareLogs(leader: EpochHistory, follower: FollowerEnd): Follow
 }
 
 /**
- * Handles a follower whose last epoch is older than all of the leader's epochs, so that the logs share nothing at or
- * above the leader's log start offset. If the leader has records, its log may start in the middle of a batch, which
- * only an empty log can accept.
+ * Handles a follower whose last epoch is older than all of the leader's epochs. The two logs then share nothing at or
+ * above the leader's log start offset. If the leader has records, its log may start in the middle of a batch, and only
+ * an empty follower can accept such a batch.
  */
 function beforeOurMemory({ logStartOffset, logEndOffset }: EpochHistory, follower: FollowerEnd): FollowVerdict {
   const isAtOurEnd = follower.logEndOffset === logStartOffset && logStartOffset === logEndOffset
@@ -57,8 +58,8 @@ export type Truncation =
   | { readonly kind: 'reset'; readonly offset: Offset }
 
 /**
- * Returns where a follower truncates its log: at the leader's end offset for the epoch, or at the follower's own end
- * offset for the largest epoch up to that one, whichever is smaller. (KIP-279, P11)
+ * Returns where a follower truncates its log. This is the smaller of two offsets: the leader's end offset for the
+ * epoch, and the follower's end offset for its own largest epoch that does not exceed that epoch. (KIP-279, P11)
  */
 export function truncationPoint(
   own: EpochHistory,
@@ -70,8 +71,8 @@ export function truncationPoint(
   const offset = Offset(Math.min(shared, own.logEndOffset))
   if (offset > own.logStartOffset && offset >= own.localStartOffset) return { kind: 'truncate', offset }
   // Nothing would remain of the follower's log, so it restarts at the leader's log start offset (B16). The exception is
-  // if the logs diverge exactly at the follower's own start offset: it then had all committed records and deleted them,
-  // and an earlier end offset would look like data loss if it became leader.
+  // when the logs diverge exactly at the follower's own start offset. In that case the follower had all committed
+  // records and deleted them. Lowering its end offset would look like data loss if the follower later became leader.
   const hadAll = known !== undefined && offset === own.logStartOffset && offset > leader.logStartOffset
   return { kind: 'reset', offset: hadAll ? offset : leader.logStartOffset }
 }

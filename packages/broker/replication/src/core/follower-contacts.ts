@@ -2,11 +2,13 @@ import type { BrokerId } from '@gregor/base'
 
 /** A follower is lost once its last confirmation is this old and `RECONNECT_MS` has also passed. */
 const LOST_MS = 2000
-/** Time that a follower gets to open a new stream, since the leader itself may have been paused until just now. */
+/** Time that a follower gets to open a new stream. The leader itself may only just have resumed from a pause. */
 const RECONNECT_MS = 500
 
 export interface ContactEnd {
-  /** When the follower last confirmed on this stream that it receives the leader's messages, if it ever did. */
+  /**
+   * When the follower last confirmed on this stream that it receives the leader's messages. Undefined if it never has.
+   */
   readonly confirmedMs: number | undefined
   /** 'reset': the connection broke, as when a process dies. 'silence': it timed out. 'closed': one side ended it. */
   readonly cause: 'reset' | 'silence' | 'closed'
@@ -19,14 +21,16 @@ interface Loss {
   readonly isCut: boolean
 }
 
-/** Scales the timeouts that start when a stream ends. They already allow for a peer twice as slow as usual. */
+/**
+ * Scales the timeouts that start when a stream ends. Unscaled, they already allow for a peer at half its usual speed.
+ */
 export function graceFactor(slowness: number): number {
   return Math.max(1, slowness / 2)
 }
 
 /**
- * Tracks which followers can exchange messages with this broker in both directions. An open stream does not prove that:
- * if only the leader's messages are lost, the follower keeps opening new streams.
+ * Tracks which followers can exchange messages with this broker in both directions. An open stream is no proof of
+ * contact: if only the leader's messages are lost, the follower keeps opening new streams.
  */
 export class FollowerContacts {
   readonly #connected = new Set<BrokerId>()
@@ -52,7 +56,7 @@ export class FollowerContacts {
     this.#losses.set(follower, { confirmedMs: earlierMs, endedMs, isCut: cause !== 'reset' })
   }
 
-  /** Whether a follower that should have been connected since `expectedMs` has been without contact for too long. */
+  /** Whether a follower has been out of contact for too long. It has been expected to connect since `expectedMs`. */
   isLost(
     follower: BrokerId,
     { expectedMs, nowMs, slowness }: { readonly expectedMs: number; readonly nowMs: number; readonly slowness: number }

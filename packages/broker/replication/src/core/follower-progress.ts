@@ -8,7 +8,7 @@ interface EndMark {
 
 /** The follower has not reported an offset in this leader epoch. */
 const UNKNOWN_OFFSET = Offset(-1)
-/** The follower runs a version that does not report its log start offset, so nothing waits for it. */
+/** The follower's version does not report its log start offset, so DeleteRecords does not wait for this follower. */
 const NEVER_REPORTED = Offset(Number.MAX_SAFE_INTEGER)
 
 /**
@@ -20,7 +20,7 @@ export class FollowerProgress {
   flushedOffset: Offset = UNKNOWN_OFFSET
   /** The follower's durable log start offset. */
   logStartOffset: Offset = UNKNOWN_OFFSET
-  /** The broker epoch with which the follower acknowledged, or -1 if it has not yet. */
+  /** The broker epoch in the follower's acknowledgements, or -1 if there have been none yet. */
   brokerEpoch: BrokerEpoch = BrokerEpoch(-1)
   /** True if the follower's disk is too full to accept records. */
   lacksRoom = false
@@ -32,11 +32,14 @@ export class FollowerProgress {
   detachedMs: number
   /** When the broker became a follower of this leader. */
   readonly expectedMs: number
-  /** Created when the follower first has to catch up, which most followers never do. */
+  /** Created lazily, because most followers never have to catch up. */
   #joinWait: JoinWait | undefined
   /** The last time that the follower was caught up to the leader's log end offset. */
   #caughtUpMs: number
-  /** Passing `endOffset` makes the follower caught up as of `atMs`. One mark detects this at most one round late. */
+  /**
+   * The leader's log end offset at time `atMs`. A follower that reaches this offset counts as caught up as of `atMs`.
+   * Keeping only one mark delays that detection by at most one round.
+   */
   #mark: EndMark
 
   constructor(start: { readonly caughtUpMs: number; readonly logEndOffset: Offset; readonly nowMs: number }) {
@@ -47,8 +50,8 @@ export class FollowerProgress {
   }
 
   /**
-   * Called when a session starts. The follower's log below `flushedOffset` is durable and matches the leader's, but may
-   * be shorter than before. `logStartOffset` is undefined if the follower does not report it.
+   * Called when a session starts. The follower's log is durable and matches the leader's below `flushedOffset`. That
+   * offset may be lower than in an earlier session. `logStartOffset` is undefined if the follower does not report it.
    */
   attach(state: {
     brokerEpoch: BrokerEpoch
@@ -90,7 +93,9 @@ export class FollowerProgress {
     return true
   }
 
-  /** Called before an append. A follower with all records is caught up as of now, however old its last report. */
+  /**
+   * Called before an append. A follower that has all records is caught up now, no matter how old its last report is.
+   */
   beforeAppend(logEndOffset: Offset, nowMs: number): void {
     if (this.flushedOffset >= logEndOffset) this.#caughtUpMs = nowMs
   }
@@ -109,7 +114,7 @@ export class FollowerProgress {
     return this.#joinWait?.isActive === true
   }
 
-  /** Whether the follower has all records, or was caught up within `lagTimeMaxMs` and may catch up again. */
+  /** Whether the follower has all records, or was caught up within the last `lagTimeMaxMs` and can catch up again. */
   isCaughtUp(logEndOffset: Offset, nowMs: number, lagTimeMaxMs: number): boolean {
     return this.flushedOffset >= logEndOffset || (!this.lacksRoom && nowMs - this.#caughtUpMs <= lagTimeMaxMs)
   }

@@ -12,7 +12,7 @@ export interface IsrProposal {
 
 /**
  * 'applied': the new ISR is in effect. 'refused': the old ISR stays. 'undecided': the metadata will show the result.
- * 'stale': the metadata has already shown it.
+ * 'stale': the metadata has already shown the result.
  */
 export type IsrResult = 'applied' | 'refused' | 'undecided' | 'stale'
 
@@ -23,10 +23,11 @@ interface IsrMetadata {
 }
 
 /**
- * The ISR of one partition: the one committed by the controller, and the one proposed by the leader. At most one
- * proposal is in flight. Invariant (P6): the controller's ISR is a subset of `maximal`. A proposal only ends with a
- * decision, which is either the controller's response or metadata with a newer partition epoch. An error with an
- * unknown outcome does not end it.
+ * The ISR of one partition, both as committed by the controller and as proposed by the leader. At most one proposal is
+ * in flight. A proposal stays pending until it is decided, either by the controller's response or by metadata with a
+ * newer partition epoch. An error with an unknown outcome leaves the proposal pending.
+ *
+ * Invariant (P6): the controller's ISR is a subset of `maximal`.
  */
 export class IsrState {
   #current: readonly BrokerId[]

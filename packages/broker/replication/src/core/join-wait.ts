@@ -1,10 +1,10 @@
 /** A follower is close if it lags by at most this long. */
 const CLOSE_MS = 1000
-/** How long a close follower that is still gaining gets to reach the high watermark before writes wait for it. */
+/** How long a close follower may keep catching up on its own before writes start waiting for it. */
 const UNAIDED_MS = 3000
 /** Allows for the time that records wait before they are pushed. */
 const SLACK_MS = 20
-/** Backoff after a wait during which the follower failed to catch up. */
+/** Backoff before writes wait again for a follower that failed to catch up during the last wait. */
 const RETRY_MS = 5000
 
 export interface FollowerLag {
@@ -17,8 +17,8 @@ export interface FollowerLag {
 }
 
 /**
- * Decides when the high watermark waits for a follower outside the ISR. Under steady load, a follower that is slower than the
- * in-sync replicas is always behind the high watermark, and could otherwise never join.
+ * Decides when the high watermark waits for a follower outside the ISR. Under steady load, a follower that is slower
+ * than the in-sync replicas is always behind the high watermark, so it could never join without this wait.
  */
 export class JoinWait {
   #closeSinceMs: number | undefined
@@ -33,7 +33,7 @@ export class JoinWait {
   begin({ lagMs, pushMs, waitMsMax, nowMs }: FollowerLag): boolean {
     if (this.isActive) return false
     this.#closeSinceMs = lagMs <= CLOSE_MS ? (this.#closeSinceMs ?? nowMs) : undefined
-    // Even without a backlog, records wait for the previous push and then for their own.
+    // Even without a backlog, a record takes two pushes to arrive: the one already in flight, and its own.
     const hasNoBacklog = lagMs <= 2 * pushMs + SLACK_MS
     const staysClose = nowMs - (this.#closeSinceMs ?? nowMs) >= UNAIDED_MS
     if (nowMs < this.#notBeforeMs || lagMs > waitMsMax || !(hasNoBacklog || staysClose)) return false

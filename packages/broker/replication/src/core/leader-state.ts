@@ -5,15 +5,15 @@ import { FollowerProgress } from './follower-progress.ts'
 import { IsrState, type IsrProposal } from './isr-state.ts'
 import type { FollowerLag } from './join-wait.ts'
 
-/** The controller's decision that makes, or keeps, this broker the leader. */
+/** The controller's decision that this broker becomes or remains the leader. */
 export interface Leadership {
   readonly leaderEpoch: LeaderEpoch
   readonly partitionEpoch: PartitionEpoch
   readonly replicas: readonly BrokerId[]
   readonly isr: readonly BrokerId[]
   /**
-   * The effective replication factor for `min.insync.replicas`, by default all replicas. A partition has more replicas
-   * than this during a reassignment.
+   * The effective replication factor for `min.insync.replicas`. Defaults to the number of replicas. During a
+   * reassignment, the partition has more replicas than this.
    */
   readonly requiredReplicas?: number
 }
@@ -25,7 +25,7 @@ export interface LogPosition {
 
 /** The offset range that a replica must have before it joins the ISR. */
 export interface CommittedRange {
-  /** The replica must have deleted everything below this offset, or the records would reappear if it led. */
+  /** The replica must have deleted everything below this offset, or the records would reappear if it became leader. */
   readonly logStartOffset: Offset
   readonly highWatermark: Offset
 }
@@ -49,9 +49,9 @@ export class LeaderState {
   readonly isr: IsrState
   readonly leaderEpoch: LeaderEpoch
   /**
-   * The log end offset when the leadership started. Every record that was ever acknowledged is below it. Until the high
-   * watermark reaches it, the leader does not know the full committed range, and a follower is only guaranteed to have
-   * all committed records once it reaches this offset. (P12, KIP-207)
+   * The log end offset when the leadership started. All records that earlier leaders acknowledged are below this
+   * offset. Until the high watermark gets there, the leader does not know the full committed range. Likewise, a
+   * follower is only guaranteed to have all committed records once it reaches this offset. (P12, KIP-207)
    */
   readonly epochStartOffset: Offset
 
@@ -104,9 +104,9 @@ export class LeaderState {
   }
 
   /**
-   * Returns the offset up to which every member of the maximal ISR, including this broker, has flushed. Returns
+   * Returns the offset up to which every member of the maximal ISR has flushed, including this broker. Returns
    * undefined if the high watermark must not advance, because a member has not reported yet or too few replicas are in
-   * sync (eligible leaders outside the ISR rely on this, KIP-966).
+   * sync. The second rule is what makes eligible leader replicas outside the ISR safe to elect (KIP-966).
    */
   committedEnd(ownFlushedOffset: Offset, minInsyncReplicas: number): Offset | undefined {
     if (this.isUnderMinIsr(minInsyncReplicas)) return undefined
@@ -115,7 +115,9 @@ export class LeaderState {
     return end < 0 ? undefined : end
   }
 
-  /** The lowest log start offset of any active replica. Inactive ones adopt it before they rejoin the ISR. */
+  /**
+   * The lowest log start offset of any active replica. Inactive replicas adopt this offset before rejoining the ISR.
+   */
   lowWatermark(ownStartOffset: Offset, brokers: BrokerDirectory): Offset {
     let low = ownStartOffset
     for (const [broker, { logStartOffset }] of this.#followers) {
@@ -124,15 +126,15 @@ export class LeaderState {
     return low
   }
 
-  /** Whether the ISR is smaller than min.insync.replicas, capped at the replication factor. */
+  /** Whether the ISR is smaller than min.insync.replicas. The setting is capped at the replication factor. */
   isUnderMinIsr(minInsyncReplicas: number): boolean {
     return this.isr.current.length < this.neededInSync(minInsyncReplicas)
   }
 
   /**
-   * Whether fewer than min.insync.replicas ISR members have been connected within the last `graceMs`. The controller
-   * may not have removed the disconnected members yet, or may be down itself, so a write with acks=all could only time
-   * out.
+   * Whether fewer than min.insync.replicas ISR members have been connected within the last `graceMs`. If so, a write
+   * with acks=all could only time out. The ISR may still list the disconnected members, because the controller has not
+   * removed them yet or is down itself.
    */
   isOutOfReach(minInsyncReplicas: number, nowMs: number, graceMs: number): boolean {
     let reached = 0
@@ -144,9 +146,9 @@ export class LeaderState {
   }
 
   /**
-   * Returns false if the controller may have fenced this leader and elected another replica, which may have records
-   * that this leader does not know. That replica could be a disconnected in-sync follower or, below
-   * min.insync.replicas, a former ISR member (KIP-966).
+   * Returns false if the controller may have fenced this leader and elected another replica. The new leader could then
+   * have records that this broker has not seen. It could be a disconnected in-sync follower, or a former ISR member if
+   * the ISR is below min.insync.replicas (KIP-966).
    */
   isInContact(minInsyncReplicas: number): boolean {
     if (this.isUnderMinIsr(minInsyncReplicas)) return false
@@ -161,7 +163,7 @@ export class LeaderState {
     return this.isr.current.length < this.#replicas.length
   }
 
-  /** Whether any ISR member is behind, and will be removed if it stays behind. */
+  /** Whether any ISR member is lagging and will be removed unless it catches up. */
   hasLaggingFollowers(logEndOffset: Offset): boolean {
     return this.#gating.some((follower) => follower.flushedOffset < logEndOffset)
   }
@@ -198,13 +200,15 @@ export class LeaderState {
     return this.#propose('shrink', staying, this.#membersOf(staying, brokers, self))
   }
 
-  /** Whether the leader has lost contact with all in-sync followers, and they could accept writes without it. */
+  /** Whether the leader has lost contact with all in-sync followers, and there are enough of them to accept writes. */
   isOutnumbered(lost: readonly BrokerId[], minInsyncReplicas: number): boolean {
     const needed = this.neededInSync(minInsyncReplicas)
     return needed > 1 && lost.length >= needed && lost.length === this.isr.current.length - 1
   }
 
-  /** Makes the high watermark wait for a follower outside the ISR that is close enough. Returns whether it does. */
+  /**
+   * Makes the high watermark wait for an out-of-sync follower if it is close enough. Returns true if the wait starts.
+   */
   awaitJoin(broker: BrokerId, lag: Omit<FollowerLag, 'lagMs'>, brokers: BrokerDirectory): boolean {
     const follower = this.#followers.get(broker)
     if (follower === undefined || this.isr.includes(broker) || !follower.attached || follower.lacksRoom) return false
@@ -231,8 +235,8 @@ export class LeaderState {
   }
 
   /**
-   * Proposes adding followers to the ISR that have every record that is or may be committed, and no deleted records.
-   * The broker epoch that they reported must match the metadata.
+   * Proposes adding followers to the ISR. A follower qualifies if it has every record that is or may be committed, and
+   * no deleted records. The broker epoch that it reported must also match the metadata.
    */
   proposeExpand(committed: CommittedRange, brokers: BrokerDirectory, self: IsrMember): IsrProposal | undefined {
     if (this.isr.proposal !== undefined || !this.isUnderReplicated()) return undefined
@@ -243,8 +247,8 @@ export class LeaderState {
   }
 
   /**
-   * Returns the ISR for a handover caused by a full disk on this broker. It is the entire ISR, or only the replicas
-   * with free space if this broker cannot even follow and enough other replicas are in sync.
+   * Returns the ISR to request when this broker hands over leadership because of low disk space. This is normally the
+   * current ISR. This broker is left out if its disk is too full even to follow and enough other replicas are in sync.
    */
   successors(
     room: DiskSpaceState,
@@ -280,7 +284,7 @@ export class LeaderState {
     )
   }
 
-  /** Uses the epoch that each broker reported to this leader, or else its epoch from the metadata. (KIP-903, B21) */
+  /** Uses the epoch that each broker reported to this leader, falling back to the metadata. (KIP-903, B21) */
   #membersOf(wanted: readonly BrokerId[], brokers: BrokerDirectory, self: IsrMember): readonly IsrMember[] {
     return wanted.map((brokerId) => {
       if (brokerId === this.#self) return self

@@ -15,10 +15,10 @@ interface Item {
   readonly wait: OffsetWait
 }
 
-/** Waits that ended early are purged once there are this many and they make up more than half of the queue. */
+/** Waits that ended early are purged once they reach this count and make up more than half of the queue. */
 const SWEEP_MIN = 64
 
-/** The waits of one partition, ordered by offset so that an advance touches only the waits that it completes. */
+/** The waits of one partition. They are ordered by offset, so that `advance` only touches the waits that complete. */
 export class OffsetWaits {
   #items: Item[] = []
   #head = 0
@@ -53,7 +53,7 @@ export class OffsetWaits {
     for (const { wait } of lost) if (!wait.over) wait.lost()
   }
 
-  /** Lets each wait end early, because the position will not advance for an unknown time. */
+  /** Gives each wait the chance to end early, because the position has stalled indefinitely. */
   stall(): void {
     for (const { wait } of this.#items.slice(this.#head)) if (!wait.over) wait.stalled?.()
   }

@@ -8,7 +8,7 @@ interface Sent {
   readonly atMs: number
 }
 
-/** Bytes in flight: the total, and the part for a follower that is catching up. */
+/** Bytes in flight: the total, and how many of them are catch-up traffic. */
 export interface WindowBytes {
   readonly total: number
   readonly catchUp: number

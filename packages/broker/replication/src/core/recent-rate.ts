@@ -1,7 +1,7 @@
 /** Roughly the length of Kafka's rate windows. */
 const MEAN_MS = 10_000
 
-/** A moving average of bytes per second that weights recent bytes most. */
+/** A moving average of bytes per second that gives more weight to recent bytes. */
 export class RecentRate {
   #bytesPerSecond = 0
   #atMs: number

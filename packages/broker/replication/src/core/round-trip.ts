@@ -1,4 +1,4 @@
-/** The shortest round trip is taken from the last one to two periods of this length. */
+/** The estimate is the shortest round trip seen in the current and the previous period of this length. */
 const PERIOD_MS = 1500
 /** Queueing under load can delay all messages in a period by this much. */
 const QUEUEING_MS = 20
@@ -20,7 +20,7 @@ export class RoundTrip {
     this.#shortestMs = Math.min(this.#shortestMs, this.#currentMs)
   }
 
-  /** The shortest sample seen, unless the route has since become clearly slower. 0 if unknown. */
+  /** The shortest sample seen, or 0 if unknown. The value only rises if the route has become clearly slower. */
   get ms(): number {
     if (this.#shortestMs === Infinity) return 0
     const recentMs = Math.min(this.#currentMs, this.#previousMs)

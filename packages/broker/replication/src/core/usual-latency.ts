@@ -10,8 +10,8 @@ const WEIGHT_MIN = 100
 /** The fraction of requests that may be slower than usual. */
 const SLOW_SHARE = 0.01
 /**
- * Unused allowance for slow requests carries over for up to this many consecutive checks, because machines have latency
- * spikes even without catch-up traffic.
+ * The unused allowance for slow requests accumulates over at most this many checks. This tolerates the latency spikes
+ * that machines have even without catch-up traffic.
  */
 const SPARE_VERDICTS = 10
 
@@ -31,8 +31,8 @@ export class UsualLatency {
 
   /**
    * Whether produce latency has been more than twice the baseline since the last call. A single slow request is
-   * ignored. With `learn`, these requests are added to the baseline, which also happens until the baseline has enough
-   * samples.
+   * ignored. The requests are added to the baseline if `learn` is set, or if the baseline does not have enough samples
+   * yet.
    */
   judge({ learn }: { readonly learn: boolean }): boolean {
     const isKnown = this.#weight >= WEIGHT_MIN

@@ -28,7 +28,7 @@ export interface FollowerStreamHost {
 /** Maximum number of follow requests per message. */
 const FOLLOWS_PER_MESSAGE_MAX = 1000
 
-/** One stream to a leader, shared by all partitions replicated from it. It is reopened while any remain. */
+/** One stream to a leader, shared by all partitions that it leads. It is reopened as long as any partition needs it. */
 export class FollowerStream {
   readonly leader: BrokerId
   readonly #host: FollowerStreamHost
@@ -202,7 +202,7 @@ export class FollowerStream {
     }
   }
 
-  /** Returns the timestamp of the leader's last message plus the time held here, or 0 if there is none to echo. */
+  /** Returns the timestamp of the leader's last message plus the time since it arrived, or 0 if no echo is due. */
   #takeEcho(): number {
     const offsetMs = this.#leaderClockOffsetMs
     if (offsetMs === undefined) return 0
@@ -237,7 +237,7 @@ export class FollowerStream {
     this.#flush.ask()
   }
 
-  /** A push concerns one partition, and its failure must not affect other partitions. (B17) */
+  /** A failed push must only affect its own partition. (B17) */
   #onPush(push: Push): void {
     const following = this.#followings.get(push.handle)
     if (following?.phase !== 'following' || push.session !== following.session) return
@@ -248,7 +248,7 @@ export class FollowerStream {
     const { partition } = following
     if (push.resetTo !== undefined) return this.#truncate(following, { kind: 'reset', offset: Offset(push.resetTo) })
     if (push.afterTier !== undefined) {
-      // Until this broker's metadata shows the topic as tiered, the log would treat the skipped records as deleted.
+      // Wait until the local metadata shows the topic as tiered, or the log would treat the skipped records as deleted.
       if (!isTiered(partition.settings))
         return this.#fail(following, 'tiered storage is not yet enabled for the topic on this broker')
       return this.#truncate(following, {

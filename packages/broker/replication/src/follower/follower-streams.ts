@@ -14,7 +14,7 @@ export class FollowerStreams implements ReplicaFetcher {
     this.#host = { ...host, intake: new Intake(host.context) }
   }
 
-  /** Starts following the leader and epoch in the partition's state. */
+  /** Starts following the partition's current leader in its current epoch. */
   follow(partition: Partition): void {
     this.unfollow(partition)
     const { leader, leaderEpoch } = partition.state

@@ -14,7 +14,7 @@ export class Following {
   readonly partition: Partition
   readonly leaderEpoch: LeaderEpoch
   phase: 'wanted' | 'following' | 'truncating' | 'failed' = 'wanted'
-  /** True if the leader has verified that the log matches its own since the last follow request. */
+  /** True if the leader has verified, since the last follow request, that this replica's log matches the leader's. */
   isEqual = false
   /** True if the log has rejected records because its disk is full. */
   refused = false
@@ -77,7 +77,7 @@ export class Following {
     }
   }
 
-  /** Followers may use part of the disk reserve, which producers may not. */
+  /** Unlike producers, followers may use part of the disk reserve. */
   get #isLowOnSpace(): boolean {
     const { room } = this.partition.openLog
     return room === 'full' || (this.refused && room === 'short')
@@ -85,8 +85,8 @@ export class Following {
 }
 
 /**
- * Returns the latest epoch in the log, even if this broker led that epoch and appended nothing. The leader then
- * responds with a truncation point, and the truncation removes that epoch. (B13, B14, KIP-279)
+ * Returns the latest epoch in the log, even if this broker led that epoch and appended nothing. For such an empty
+ * epoch, the leader responds with a truncation point, and the truncation removes the epoch. (B13, B14, KIP-279)
  */
 function latestEpoch(log: PartitionLog): LeaderEpoch {
   return log.endOffsetForEpoch(EVERY_EPOCH)?.epoch ?? NO_EPOCH

@@ -8,7 +8,7 @@ export interface GatheredParts {
   readonly whole: boolean
 }
 
-/** Appends a part to the earlier ones, or returns an error if it is not contiguous with them. */
+/** Appends a part to the earlier parts. Returns an error if the parts are not contiguous. */
 export function gather(
   before: GatheredParts | undefined,
   part: Buffer,

@@ -7,13 +7,13 @@ import { Timeouts } from '../scheduling/timeouts.ts'
 
 export interface AlterPartitionItem {
   /**
-   * Returns the change that is currently needed, or undefined if none is. The change includes the epochs that it
-   * applies to, so it is safe to send twice.
+   * Returns the change that is currently needed, if any. The change includes the epochs that it applies to, so it is
+   * safe to send twice.
    */
   change(): IsrChange | undefined
   /**
-   * Handles the controller's response. Returns the retry delay in milliseconds, or undefined for no retry. The item
-   * logs at the given level, because a large response is summarized in a single line.
+   * Handles the controller's response. Returns the retry delay in milliseconds, or undefined for no retry. The outcome
+   * must be logged at `level`, which is 'debug' if the response is so large that it is summarized in a single line.
    */
   answered(outcome: IsrChangeOutcome, level: 'debug' | 'info'): number | undefined
 }
@@ -33,7 +33,7 @@ export class AlterPartitionManager {
   readonly #queue = new Set<AlterPartitionItem>()
   /** Items that are waiting for a retry, each with a function that cancels the backoff. */
   readonly #paused = new Map<AlterPartitionItem, () => void>()
-  /** Items with an earlier attempt that got no response and may still reach the controller. */
+  /** Items that have an unanswered earlier attempt. That attempt may still reach the controller. */
   readonly #unanswered = new WeakSet<AlterPartitionItem>()
   readonly #backoffs: Timeouts
   readonly #send: DeferredTask

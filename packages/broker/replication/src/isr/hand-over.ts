@@ -20,7 +20,7 @@ const RETRY_MS_MAX = 10_000
 
 /**
  * Asks the controller to move leadership to another in-sync replica, because this broker's disk is too full to accept
- * produced records. It retries while that lasts, since another broker may free up space first.
+ * produced records. The request is retried while the disk stays full, since another broker may free up space first.
  */
 export class HandOver implements AlterPartitionItem {
   readonly #context: ReplicationContext

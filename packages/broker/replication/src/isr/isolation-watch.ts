@@ -5,7 +5,7 @@ import { hasLostController, isolationOf } from './lost-followers.ts'
 
 /** How long the result of scanning all partitions is cached. */
 const SEARCH_AGE_MS_MAX = 100
-/** A leader that is cut off reports this with every heartbeat. */
+/** How long a report that a leader is cut off stays valid. The leader repeats the report with every heartbeat. */
 const REPORT_AGE_MS_MAX = 1000
 
 /** Detects whether this broker is on the wrong side of a network partition. */
@@ -20,7 +20,10 @@ export class IsolationWatch {
     this.#partitions = partitions
   }
 
-  /** Whether this broker is isolated, as a leader or by losing both the controller and a leader that it follows. */
+  /**
+   * Whether this broker is isolated. That requires losing the controller, and also either being isolated as a leader or
+   * following a leader that is cut off.
+   */
   get current(): Isolation | undefined {
     if (!hasLostController(this.#context)) return undefined
     const isReported = this.#context.clock.monotonicMs() - this.#reportedMs <= REPORT_AGE_MS_MAX

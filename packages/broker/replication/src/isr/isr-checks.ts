@@ -9,8 +9,8 @@ export interface CheckedIsr {
 }
 
 /**
- * Runs the timed ISR checks for partitions that this broker leads: those with lagging followers, and those that need a
- * review soon. Each kind has a single timer for all its partitions.
+ * Runs the timed ISR checks for partitions that this broker leads. There are two kinds of check: one for partitions
+ * with lagging followers, and one for partitions that need a review soon. Each kind uses a single timer.
  */
 export class IsrChecks {
   readonly #context: ReplicationContext
@@ -32,8 +32,8 @@ export class IsrChecks {
   }
 
   /**
-   * Reviews the ISR after a short delay, because the controller rejected a change or writes are waiting for a follower
-   * that may not catch up.
+   * Reviews the ISR after a short delay. Used when the controller has rejected a change, or when writes are waiting for
+   * a follower that may not catch up.
    */
   checkSoon(partition: CheckedIsr): void {
     if (this.#closed) return

@@ -4,7 +4,7 @@ import { graceFactor } from '../core/follower-contacts.ts'
 import type { LeaderState } from '../core/leader-state.ts'
 import type { Isolation } from '../types.ts'
 
-/** The controller counts as lost if it has not responded for this long. An election takes less time. */
+/** The controller counts as lost if it has not responded for this long, which is longer than a controller election. */
 const CONTROLLER_LOST_MS = 1500
 
 interface MaybeLed {
@@ -25,8 +25,8 @@ export function lostAmong(context: ReplicationContext, leader: LeaderState, repl
 }
 
 /**
- * Returns how this leader is isolated, or undefined if it is not. A leader that has lost both the controller and an
- * electable replica may have been replaced without knowing.
+ * Returns how this leader is isolated, or undefined if it is not. A leader that has lost contact with both the
+ * controller and an electable replica may have been replaced without knowing it.
  */
 export function isolationOf(context: ReplicationContext, { topicId, index, leader }: MaybeLed): Isolation | undefined {
   const silenceMs = controllerSilenceMs(context)

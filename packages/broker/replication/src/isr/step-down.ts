@@ -5,7 +5,7 @@ import type { ReplicationContext } from '../context.ts'
 import type { LeaderState } from '../core/leader-state.ts'
 import type { AlterPartitionItem } from './alter-partition-manager.ts'
 
-/** Minimum interval between step-downs. If no replicas can reach each other, no other leader would do better. */
+/** Minimum interval between step-downs. If the replicas cannot reach each other at all, a new leader would not help. */
 const INTERVAL_MS = 30_000
 /** Backoff after the controller has rejected the request. */
 const RETRY_MS = 1000
@@ -18,8 +18,9 @@ interface SteppingPartition {
 }
 
 /**
- * Asks the controller to elect another in-sync replica, because this leader cannot reach any of them. The ISR is
- * unchanged, so a delayed request cannot shrink it. The next leader removes this replica if it cannot reach it either.
+ * Asks the controller to elect another in-sync replica, because this leader cannot reach any of its in-sync followers.
+ * The request leaves the ISR unchanged, so it is harmless if it arrives late. If the next leader cannot reach this
+ * broker either, that leader shrinks the ISR.
  */
 export class StepDown implements AlterPartitionItem {
   readonly #context: ReplicationContext

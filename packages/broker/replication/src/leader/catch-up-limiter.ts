@@ -4,7 +4,7 @@ import { isThrottled } from '../throttle/replication-throttles.ts'
 import type { Throttle } from '../throttle/throttle.ts'
 import type { PushSession } from './push-session.ts'
 
-/** Each chunk takes this long to send at the current rate, so that other partitions can be interleaved. */
+/** Chunks are sized to take this long at the current rate, so that other partitions can be sent in between. */
 const PIECE_MS = 10
 const PIECE_BYTES_MIN = 65_536
 
@@ -44,7 +44,7 @@ export class CatchUpLimiter {
       this.#hold(throttle, session)
       return 0
     }
-    // Small chunks alone would carry less per round trip than producers write.
+    // Add the newly produced bytes. Small chunks alone would deliver less per round trip than producers write.
     const freshBytes = throttles.includes(this.#context.throttles.leader) ? 0 : session.freshBytes
     return Math.min(most, freshBytes + Math.max(PIECE_BYTES_MIN, Math.ceil((rate * PIECE_MS) / 1000)))
   }

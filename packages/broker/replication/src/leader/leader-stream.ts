@@ -19,25 +19,25 @@ export interface LeaderStreamHost {
   readonly isolation: IsolationWatch
   /** Returns the maximum unacknowledged bytes per follower. */
   readonly windowBytes: () => number
-  /** Called with the follower's first message. Returns false if the follower has since registered again. */
+  /** Called with the follower's first message. Returns false if that follower has since re-registered. */
   readonly introduce: (stream: LeaderStream) => boolean
   readonly onEnd: (stream: LeaderStream, end: StreamEnd) => void
 }
 
-/** The leader's end of a follower's stream. Admits partitions and handles acks, while its `Pusher` sends records. */
+/** The leader's end of a follower's stream. It admits partitions and handles acks, while a `Pusher` sends records. */
 export class LeaderStream {
   readonly follower: BrokerId
   readonly #host: LeaderStreamHost
   readonly #stream: LeadStream
   readonly #sessions = new Map<number, PushSession>()
-  /** Requests that are ahead of this broker's metadata, by partition. `#parkedAt` maps each handle to its partition. */
+  /** Requests whose metadata is newer than this broker's, by partition. `#parkedAt` maps handles to partitions. */
   readonly #parked = new Map<string, FollowPartition>()
   readonly #parkedAt = new Map<number, string>()
   readonly #pusher: Pusher
   readonly #liveness: Liveness
   readonly #roundTrip = new RoundTrip()
   #brokerEpoch = BrokerEpoch(-1)
-  /** Whether the follower supports records in parts. Earlier versions do not. */
+  /** Whether the follower can receive a push in several parts. Earlier versions cannot. */
   #takesParts = false
   #servesConsumers = false
   /** Whether the follower echoes the timestamps of this broker's messages. Earlier versions do not. */
@@ -101,7 +101,7 @@ export class LeaderStream {
     return this.#pusher.load
   }
 
-  /** Responds to a follow request that was waiting for this broker's role in the partition to change. */
+  /** Responds to a follow request that was waiting for this broker to take its new role in the partition. */
   roleChanged(partition: Partition): void {
     const parked = this.#parked.get(keyOf(partition.topicId, partition.index))
     if (parked !== undefined) this.#follow(parked)

@@ -61,14 +61,14 @@ export class LeaderStreams {
     for (const stream of this.#streams) stream.close()
   }
 
-  /** Windows shrink as followers are added, which bounds the memory held for followers that stop reading. */
+  /** Each window shrinks as followers are added. This bounds the memory held for followers that stop reading. */
   #windowBytes(): number {
     const { config, limits } = this.#ports.context
     const shareBytes = limits.streamsWindowBytes / Math.max(1, this.#streams.size)
     return Math.floor(Math.min(config['replica.fetch.response.max.bytes'], shareBytes))
   }
 
-  /** Keeps only the newest stream of the latest incarnation, so that acks from an earlier one do not count. (B21) */
+  /** Keeps only the newest stream of the latest incarnation, so that acks on older streams are ignored. (B21) */
   #introduce(newcomer: LeaderStream): boolean {
     const { follower, brokerEpoch } = newcomer
     const registered = this.#ports.context.brokers.epochOf(follower)

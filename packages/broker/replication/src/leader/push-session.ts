@@ -20,7 +20,7 @@ export class PushSession implements FollowerSession {
   readonly leaderEpoch: LeaderEpoch
   readonly window = new PushWindow()
   readonly #owner: SessionOwner
-  /** The partition's `appendedBytes` up to this value were sent, or belong to the follower's initial backlog. */
+  /** The value of the partition's `appendedBytes` up to which bytes were either sent or part of the initial backlog. */
   #countedBytes: number
   /** The next offset to send. The follower cannot acknowledge more than that. */
   nextOffset: Offset
@@ -35,7 +35,7 @@ export class PushSession implements FollowerSession {
   reading = false
   /** True if consumers on the follower are waiting for the high watermark to advance. */
   isAwaited = false
-  /** True if the next records are held until earlier ones are acknowledged. */
+  /** True if further records are held back until earlier ones are acknowledged. */
   held = false
   /** True if the follower cannot receive the next batch. */
   stuck = false
@@ -94,7 +94,10 @@ export class PushSession implements FollowerSession {
     this.#lastPushMs = pushMs
   }
 
-  /** Bytes produced in the meantime. They are exempt from the throttle, or the follower would never catch up. */
+  /**
+   * Bytes produced since the follower was last in sync that have not been accounted for yet. They are exempt from the
+   * throttle, or the follower would never catch up.
+   */
   get freshBytes(): number {
     return this.partition.appendedBytes - this.#countedBytes
   }
@@ -103,7 +106,7 @@ export class PushSession implements FollowerSession {
     this.#countedBytes = this.partition.appendedBytes
   }
 
-  /** Returns the part of the sent bytes that reduces the follower's backlog. */
+  /** Returns how many of the sent bytes reduce the follower's backlog. */
   countCatchUp(sentBytes: number): number {
     const fresh = Math.min(sentBytes, this.freshBytes)
     this.#countedBytes += fresh

@@ -14,20 +14,21 @@ import { type HeldRead, readBehind } from './read-behind.ts'
 import { restartFollower } from './restart-follower.ts'
 
 /**
- * A push that has been unacknowledged for this long no longer counts against the window. One of the follower's log dirs
- * may be hanging, or it may be throttling some partitions, and that must not block other partitions.
+ * A push that has been unacknowledged for this long no longer counts against the window. The follower may have a
+ * hanging log dir or may be throttling some partitions, and neither must block its other partitions.
  */
 const OVERDUE_MS = 1000
 
 /**
- * A file read stops at the end of its segment. Until this many bytes are in flight, further reads do not wait for an
- * acknowledgement. Otherwise a follower might never catch up on a log with one small segment per flush.
+ * A file read stops at the end of its segment. Further reads start without waiting for an acknowledgement until this
+ * many bytes are in flight. Otherwise a follower might never catch up on a log that rolls a small segment with every
+ * flush.
  */
 const CATCH_UP_BYTES_MIN = 65_536
 
 const PUSH_OVERHEAD_BYTES = 48
 
-/** The sessions that need a file read from one log dir, and the number of reads in progress. */
+/** The catch-up state of one log dir: the sessions that need a file read, and the number of reads in progress. */
 interface CatchUp {
   readonly sessions: Set<PushSession>
   reads: number
@@ -49,14 +50,14 @@ export interface PusherStream {
 }
 
 /**
- * Decides what to send next to one follower, across all partitions that it replicates from this broker. New records are
- * sent first, directly from the buffers in which they were appended. Partitions that catch up from files may use half
- * of the window and are throttled, so that they never delay in-sync partitions.
+ * Decides what to send next to one follower, across all partitions that the follower replicates from this broker. New
+ * records are sent first, directly from the buffers in which they were appended. Partitions that catch up from files
+ * are throttled and limited to half of the window, so that they never delay in-sync partitions.
  *
  * A push that is larger than a message is sent in parts, one per event-loop iteration, interleaved with pushes of other
- * partitions. It counts as sent from its first part, but occupies at most half of the window. The other half stays free
- * for other partitions, which would otherwise wait until the follower had flushed all of it. Invariant: the window fits
- * one large push plus small ones, and two large pushes fill it.
+ * partitions. Such a push counts against the window from its first part on, but occupies at most half of the window.
+ * The other half stays free for other partitions, which would otherwise wait until the follower had flushed the entire
+ * large push. Invariant: the window fits one large push plus small ones, and two large pushes fill it.
  */
 export class Pusher implements SessionOwner {
   readonly #context: ReplicationContext
@@ -69,7 +70,7 @@ export class Pusher implements SessionOwner {
   readonly #inFlight = new Set<PushSession>()
   /** Sessions that are sending a push in parts. They bypass the window, since only a complete push is acknowledged. */
   readonly #inParts = new Set<PushSession>()
-  /** Sessions that only have a new high watermark to send, which waits to be piggybacked on records. */
+  /** Sessions that have nothing to send but a new high watermark. The update waits to be piggybacked on records. */
   readonly #lingering = new Set<PushSession>()
   /** Sessions whose next push would follow the last one too closely. */
   readonly #spaced = new Set<PushSession>()
@@ -95,7 +96,7 @@ export class Pusher implements SessionOwner {
     })
   }
 
-  /** Batches records while the follower is busy with earlier ones, since they would wait for its next flush anyway. */
+  /** Batches new records while the follower is busy with earlier ones. They would wait for its next flush anyway. */
   wake(session: PushSession): void {
     this.#dirty.add(session)
     if (this.#inFlight.size === 0) this.#pump.scheduleNow()
@@ -176,7 +177,7 @@ export class Pusher implements SessionOwner {
     if (this.#inParts.size > 0 && this.#stream.writable) this.#pump.ask()
   }
 
-  /** Schedules a check for overdue pushes, because the window or its catch-up half is full. */
+  /** Schedules a check for overdue pushes. Called when the window, or the half available for catch-up, is full. */
   #awaitOverdue(): void {
     if (this.#awaitsOverdue) return
     this.#awaitsOverdue = true
@@ -303,7 +304,7 @@ export class Pusher implements SessionOwner {
     )
   }
 
-  /** Makes the follower restart its log, because retention has deleted the records that it needs next. */
+  /** Makes the follower restart its log, because retention has deleted the next records that the follower needs. */
   #reset(session: PushSession): void {
     const push = session.push({})
     restartFollower(session.partition.openLog, (restart) => this.say({ ...push, ...restart }))

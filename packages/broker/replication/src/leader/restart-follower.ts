@@ -5,15 +5,16 @@ import type { PushInput } from '@gregor/rpc'
 type Restart = Pick<PushInput, 'resetTo' | 'afterTier' | 'errorCode'>
 
 /**
- * Tells a follower where to restart its log: at the log start offset, or after the tiered records (KIP-1023). The
- * leader has the epochs and producer state for that offset locally, so this works while tiered storage is unavailable.
+ * Tells a follower where to restart its log: at the log start offset, or after the tiered records (KIP-1023). This
+ * works even while tiered storage is unavailable, because the leader has the epochs and producer state for that offset
+ * locally.
  */
 export function restartFollower(log: PartitionLog, say: (restart: Restart) => void): void {
   const offset = log.tier.copyStartOffset
   if (offset === undefined) return say({ resetTo: log.logStartOffset })
   log.tier.prefixAt(offset).then(
     (prefix) => say({ afterTier: prefix }),
-    // Retention has removed the segment, or the disk failed, which the log reports itself. The follower will retry.
+    // Retention has removed the segment, or the disk has failed (the log reports that). The follower will retry.
     () => say({ errorCode: ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE })
   )
 }

@@ -65,7 +65,10 @@ export class DamagedReplicas {
     return leader !== NO_BROKER && leader !== this.#ports.context.self.brokerId && this.#ports.logs.usable
   }
 
-  /** Called on a metadata change for a replica that cannot restart yet. An unclean election may have made it leader. */
+  /**
+   * Called when the metadata changes for a replica that cannot restart yet, since an unclean election may have made
+   * that replica the leader.
+   */
   recheck(partition: Partition): void {
     const damaged = this.#damaged.get(partition)
     const leads = partition.metadata.leader === this.#ports.context.self.brokerId
@@ -74,7 +77,7 @@ export class DamagedReplicas {
     this.#ports.alterPartition.submit(damaged.withdrawal)
   }
 
-  /** Sets the log aside, leaving the replica without a log. If that fails, the replica stays marked as damaged. */
+  /** Sets the replica's log aside without creating a new one. If that fails, the replica stays marked as damaged. */
   async setAside(partition: Partition): Promise<void> {
     const { context, logs } = this.#ports
     const { leader, leaderEpoch } = partition.metadata

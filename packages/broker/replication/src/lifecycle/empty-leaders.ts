@@ -19,15 +19,16 @@ interface Lookup {
 }
 
 /**
- * An empty replica of a tiered partition may be elected after all other replicas were lost. Before it leads, it looks up what the
- * bucket has and continues after that. Otherwise it would hide those records and reuse their offsets.
+ * An empty replica of a tiered partition may be elected after all other replicas were lost. Before leading, the replica
+ * looks up the records in the bucket and continues its log after them. Otherwise it would hide those records and reuse
+ * their offsets.
  */
 export class EmptyLeaders {
   readonly #ports: EmptyLeadersPorts
-  /** Replicas that are known to be complete because they have stayed in the ISR. Their failover needs no lookup. */
+  /** Replicas that are known to be complete because they have stayed in the ISR. They can lead without a lookup. */
   readonly #complete = new WeakSet<Partition>()
   readonly #lookups = new Map<Partition, Lookup>()
-  /** The directories found at startup. A tiered log always has files in its directory once it has been the leader. */
+  /** The directories found at startup. A tiered replica that has ever been the leader has files in its directory. */
   #directories: { readonly written: ReadonlySet<string>; readonly unwritten: ReadonlySet<string> } | undefined
 
   constructor(ports: EmptyLeadersPorts) {
@@ -92,7 +93,9 @@ export class EmptyLeaders {
     })
   }
 
-  /** Whether the partition is probably just empty, in which case an unreachable bucket should not block producers. */
+  /**
+   * Whether the partition is probably empty rather than lost. If so, an unreachable bucket should not block producers.
+   */
   #looksIntact({ name, topicId, index, metadata }: Partition, { lastEpoch, logEndOffset }: PartitionLog): boolean {
     const { context, logs } = this.#ports
     if (lastEpoch >= 0 && lastEpoch >= metadata.leaderEpoch - 2) return true

@@ -25,7 +25,7 @@ export interface MetadataApplierPorts {
 export class MetadataApplier {
   readonly #ports: MetadataApplierPorts
   #phase: 'new' | 'waiting' | 'running' | 'stopped' = 'new'
-  /** Logs of partitions that have moved to other brokers, but have no leader there yet. */
+  /** Logs of partitions that have moved to other brokers but currently have no leader. */
   readonly #leftBehind = new Set<LogIdentity>()
 
   constructor(ports: MetadataApplierPorts) {
@@ -63,9 +63,9 @@ export class MetadataApplier {
   }
 
   /**
-   * Starts once the metadata contains the registration of this process. Earlier metadata is outdated: acting on it
-   * could delete a replica that has left this broker and since come back, or resume a leadership of an earlier process.
-   * (B1, B8)
+   * Starts once the metadata contains the registration of this process. Earlier metadata is outdated. Acting on it
+   * could delete a replica that was moved away and has since been moved back, or resume the leadership of an earlier
+   * process. (B1, B8)
    */
   #maybeBegin(): void {
     const { context, lifecycle } = this.#ports
@@ -73,14 +73,14 @@ export class MetadataApplier {
     this.#phase = 'running'
     const { image, self } = context
     const hosted = [...image.partitionsOf(self.brokerId)]
-    // Leaders first, since clients wait for them.
+    // Start with the partitions that this broker leads, since clients are waiting for them.
     for (const each of hosted) if (each.leader === self.brokerId) lifecycle.host(each, { isNew: false })
     for (const each of hosted) if (each.leader !== self.brokerId) lifecycle.host(each, { isNew: false })
     this.#removeUnwritten()
     this.#handleStrays()
   }
 
-  /** After a quorum recovery, a topic may have fewer partitions than before, which a delta cannot express. */
+  /** After a quorum recovery, a topic may have fewer partitions than before. A metadata delta cannot express that. */
   #removeForgotten(): void {
     const { context, partitions, lifecycle } = this.#ports
     const forgotten = [...partitions.all()].filter(({ topicId, index }) => !context.image.partition(topicId, index))
@@ -134,7 +134,7 @@ export class MetadataApplier {
     }
   }
 
-  /** Removes the empty directories left by a topic without records that was deleted while this broker was down. */
+  /** Removes the empty directories of topics that had no records and were deleted while this broker was down. */
   #removeUnwritten(): void {
     const { partitions, logs, lifecycle } = this.#ports
     const hosted = new Set(Array.from(partitions.all(), ({ name }) => name))
@@ -142,8 +142,8 @@ export class MetadataApplier {
   }
 
   /**
-   * Removes the logs of partitions that moved to other brokers while this one was down. Logs that belong to no
-   * partition at all only cause a warning, and are kept so that an operator can decide. (B8, B9)
+   * Removes the logs of partitions that moved to other brokers while this broker was down. A log that belongs to no
+   * known partition is kept with a warning, so that an operator can decide what to do. (B8, B9)
    */
   #handleStrays(): void {
     const { context, partitions, logs, lifecycle } = this.#ports

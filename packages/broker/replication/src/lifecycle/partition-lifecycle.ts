@@ -64,7 +64,7 @@ export class PartitionLifecycle implements PartitionHost {
     return this.#openings.size === 0 && this.#next.idle
   }
 
-  /** Applies the metadata of a partition with a replica here. `isNew` applies if a new `Partition` is created. */
+  /** Applies the metadata of a partition that has a replica here. `isNew` is only used if a `Partition` is created. */
   host(metadata: PartitionImage, options: { readonly isNew: boolean }): void {
     const present = this.#ports.partitions.get(metadata.topicId, metadata.partition)
     if (present !== undefined) present.metadata = metadata
@@ -78,7 +78,7 @@ export class PartitionLifecycle implements PartitionHost {
     const { partitions } = this.#ports
     const { logger, meters } = this.#context
     const { name, topicId, index, identity } = partition
-    // The active controller logs deleted topics for operators.
+    // Debug level is enough, because the active controller logs topic deletions for operators.
     logger.debug({ partition: name, topicId }, 'Removing a replica')
     partition.removed = true
     partitions.remove(partition)
@@ -97,7 +97,7 @@ export class PartitionLifecycle implements PartitionHost {
     this.#noteDeletion(name, this.#deleteLog({ name, topicId, partition }))
   }
 
-  /** Renames and keeps a log that is no longer assigned to this broker after a quorum recovery. */
+  /** Sets aside a log that is no longer assigned to this broker after a quorum recovery. */
   setAsideForgotten({ topic, partition, topicId }: LogIdentity): void {
     const name = `${topic}-${partition}`
     this.#noteDeletion(name, this.#setAsideForgotten({ name, topicId, partition }))
@@ -134,7 +134,7 @@ export class PartitionLifecycle implements PartitionHost {
     return leader?.leaderEpoch === metadata.leaderEpoch - 1 && busy === undefined && log?.failure === undefined
   }
 
-  /** Handles an unusable replica by requesting another leader and removal from the ISR. */
+  /** Handles an unusable replica by asking the controller to remove it from the ISR and to elect another leader. */
   logFailed(partition: Partition, failure: Error): void {
     if (partition.removed || this.#closed) return
     const { state, metadata, leader } = partition
@@ -216,7 +216,7 @@ export class PartitionLifecycle implements PartitionHost {
     this.#ports.leaderStreams.roleChanged(partition)
   }
 
-  /** A damaged or lost replica takes a role, with an empty log, only after its old log is set aside or abandoned. */
+  /** A damaged or lost replica restarts with an empty log, but only after its old log is set aside or abandoned. */
   #settleDamaged(partition: Partition, damage: Error): void {
     if (!this.#damaged.mayStartEmpty(partition)) {
       this.#takeOffline(partition, damage.message, levelOf(damage))
@@ -305,7 +305,7 @@ interface DeletedLog extends Pick<LogIdentity, 'topicId' | 'partition'> {
   readonly name: string
 }
 
-/** A log dir logs its own failure as an error, once. */
+/** A failed log dir logs one error itself, so its partitions only log warnings. */
 function levelOf(failure: Error): 'warn' | 'error' {
   return failure instanceof LogDirOfflineError ? 'warn' : 'error'
 }

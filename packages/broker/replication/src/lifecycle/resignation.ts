@@ -7,8 +7,9 @@ import type { AlterPartitionItem } from '../isr/alter-partition-manager.ts'
 import type { Partition } from '../partition.ts'
 
 /**
- * Removes this broker from the ISR of a partition that it leads but whose replica is unusable, so that another broker
- * becomes leader. If no other replica is in sync, no request is sent and the partition waits for the disk.
+ * Asks the controller to remove this broker from the ISR when it leads a partition and its replica is unusable. Another
+ * broker then becomes leader. If no other replica is in sync, no request is sent and the partition stays offline until
+ * the disk is back.
  */
 export class Resignation implements AlterPartitionItem {
   readonly #context: ReplicationContext
@@ -16,7 +17,7 @@ export class Resignation implements AlterPartitionItem {
   readonly #leaderEpoch: LeaderEpoch
   readonly #isr: IsrState | undefined
 
-  /** `isr` is what this broker knew as leader. It may be newer than the metadata. */
+  /** `isr` is the last ISR that this broker knew as leader. It may be newer than the metadata. */
   constructor(context: ReplicationContext, partition: Partition, isr: IsrState | undefined) {
     this.#context = context
     this.#partition = partition

@@ -3,9 +3,9 @@ import { encodeProducerSnapshot, isTiered, type PartitionLog } from '@gregor/log
 import { type MetadataImage, originOf, type PartitionOrigin } from '@gregor/metadata'
 
 /**
- * Returns the work needed on the log of a restored or undeleted topic before it takes a role, or undefined if there is
- * none. The log may be new. It may also predate the deletion and contain records that were never uploaded, whose
- * offsets are now being reused.
+ * Returns the work that the log of a restored or undeleted topic needs before the replica takes a role, or undefined if
+ * there is none. The log may be new. It may also predate the deletion and contain records that were never uploaded. The
+ * offsets of those records are now being reused.
  */
 export function restartOf(image: MetadataImage, log: PartitionLog): (() => Promise<void>) | undefined {
   const origin = originOf(image, log.identity.topicId)
@@ -17,13 +17,13 @@ export function restartOf(image: MetadataImage, log: PartitionLog): (() => Promi
   return restartAt(log, start)
 }
 
-/** Empties a log, and continues it after the records that exist only in the bucket. */
+/** Empties a log, and restarts it at the end of the records that exist only in the bucket. */
 export function restartAt(log: PartitionLog, { startOffset, endOffset, epochs }: PartitionOrigin): () => Promise<void> {
   const prefix = {
     endOffset: Offset(endOffset),
     epochs: epochs.map(([epoch, offset]) => ({ epoch: LeaderEpoch(epoch), startOffset: Offset(offset) })),
-    // Drop all producer state. The lost tail may have advanced sequences and ended transactions, and another cluster
-    // would reassign the producer ids.
+    // Drop all producer state. The lost tail of the log may have advanced sequences and ended transactions. Also, a
+    // different cluster would assign the same producer ids to other producers.
     producerSnapshot: encodeProducerSnapshot([])
   }
   return () => log.tier.restartAfter(prefix, Offset(isTiered(log.config) ? startOffset : endOffset))

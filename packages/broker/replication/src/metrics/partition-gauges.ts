@@ -13,8 +13,8 @@ export interface PartitionGaugeSources {
 }
 
 /**
- * Maintains per-replica series for the first `seriesMax` replicas of this broker. Series for thousands of partitions
- * would make scrapes slow for the broker and expensive for the monitoring system.
+ * Maintains per-replica series for the first `seriesMax` replicas of this broker. With series for thousands of
+ * partitions, scrapes would be slow for the broker and expensive for the monitoring system.
  */
 export function keepPartitionGauges(
   metrics: Metrics,

@@ -241,7 +241,7 @@ export const replicationMetrics = defineMetrics({
   }
 })
 
-/** The counters of one topic, resolved once. Each also increments the total for all topics. */
+/** The counters of one topic, looked up once. Each counter also increments the total for all topics. */
 export interface TopicMeters {
   readonly bytesIn: Counter
   readonly messagesIn: Counter

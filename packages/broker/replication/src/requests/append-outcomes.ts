@@ -36,13 +36,13 @@ export function refusedAppend(
   }
 }
 
-/** For a leader that has probably been replaced. Anything that it accepted would be lost, even with acks=1. */
+/** The outcome if this leader has probably been replaced. Any record it accepted would be lost, even with acks=1. */
 export function cutOffOutcome({ name }: Partition): AppendOutcome {
   const message = `This broker is cut off from the controller and from replicas of ${name}: refresh metadata from another broker`
   return refusedAppend(ErrorCode.NOT_LEADER_OR_FOLLOWER, message)
 }
 
-/** For records that were appended but not confirmed in time by the brokers or disks that `acks` requires. */
+/** The outcome if the records were appended, but the brokers or disks that `acks` requires did not confirm in time. */
 export function unconfirmedOutcome(acks: AppendRequest['acks'], partition: Partition, end: Offset): AppendOutcome {
   if (acks === -1 && partition.isolation === 'cut-off') return cutOffOutcome(partition)
   const lacking = acks === -1 ? partition.explainMinIsr() : undefined

@@ -9,7 +9,7 @@ export class AppendQueue<Append> {
     this.#append = append
   }
 
-  /** Whether nothing is being prepared, so that `waits` need not be called. */
+  /** Whether no batch is being prepared. If so, there is no need to call `waits`. */
   get idle(): boolean {
     return this.#waiting.size === 0
   }

@@ -32,7 +32,7 @@ interface Preparation {
   readonly config: LogConfig
 }
 
-/** Appends the batches of produce requests, and completes each request once it is as durable as `acks` requires. */
+/** Appends the batches of produce requests. Completes a request once its records are as durable as `acks` requires. */
 export class Appender {
   readonly #context: ReplicationContext
   readonly #partitions: HostedPartitions
@@ -62,7 +62,7 @@ export class Appender {
     if (produce.waiting) produce.cancelTimeout = this.#timeouts.add(produce, Math.max(0, request.timeoutMs))
   }
 
-  /** Measures how long producers wait for replication, which determines the catch-up rate. */
+  /** Measures how long producers wait for replication. The catch-up rate is based on this latency. */
   #timed<Outcomes>(done: (outcomes: Outcomes) => void): (outcomes: Outcomes) => void {
     const { clock, throttles } = this.#context
     const startMs = clock.monotonicMs()
@@ -235,7 +235,7 @@ export class DelayedProduce implements Expiring {
     if (!this.#sealed || this.#unanswered > 0) return
     this.cancelTimeout?.()
     const done = this.#done
-    // Queues hold on to finished waits for a while, and these must not keep the request's records in memory.
+    // Drop the callback. Queues retain finished waits for a while, and would otherwise keep the records in memory.
     this.#done = forgotten
     done(this.#outcomes as AppendOutcome[])
   }
@@ -283,7 +283,7 @@ export class AppendWait implements OffsetWait {
     this.#queue.noteOver()
   }
 
-  /** While its requests are pending, a producer sends nothing more and does not look for another leader. */
+  /** End the wait, because a producer with pending requests sends nothing more and does not look for another leader. */
   stalled(): void {
     if (this.#isFromClient) this.expire()
   }

@@ -2,14 +2,14 @@ import type { Offset, TimestampMs } from '@gregor/base'
 import type { LogRead, PartitionLog, TimestampedOffset } from '@gregor/log'
 import type { PartitionOrigin } from '@gregor/metadata'
 
-/** The records between a partition's log start offset and local start offset, which are only tiered (KIP-405). */
+/** The records that exist only in tiered storage: from the log start offset up to the local start offset (KIP-405). */
 export interface ColdRecords {
   /** `remote.fetch.max.wait.ms`: how long an empty fetch waits for these records, even beyond its max wait. */
   readonly waitMs: number
   /**
    * Returns undefined if `read` would not have to wait for tiered storage. Otherwise starts fetching the missing data,
-   * and returns a shared promise that resolves when the data is available. While tiered storage is failing or a limit
-   * is reached, the promise resolves late or never. It never rejects.
+   * and returns a shared promise that resolves when the data is available. If tiered storage is failing or a limit has
+   * been reached, the promise may resolve late or not at all. It never rejects.
    */
   prepare(from: Offset): Promise<void> | undefined
   /** Like `PartitionLog.read`, but reads from a single object. Rejects if the records are missing or damaged. */
@@ -24,9 +24,9 @@ export interface ColdRecords {
 export type ColdRecordsOf = (log: PartitionLog) => ColdRecords | undefined
 
 /**
- * Looks up what tiered storage holds of a partition from before a leader epoch, and returns undefined if it holds
- * nothing. A required lookup is retried until it succeeds or is aborted. An optional lookup returns undefined if tiered
- * storage fails or is slow. Never rejects.
+ * Looks up the records that tiered storage holds for a partition from before a leader epoch. Returns undefined if there
+ * are none. A required lookup is retried until it succeeds or is aborted. An optional lookup returns undefined if
+ * tiered storage fails or is slow. Never rejects.
  */
 export type TierRemainsOf = (
   log: PartitionLog,

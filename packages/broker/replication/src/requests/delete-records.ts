@@ -83,8 +83,8 @@ export class RecordDeleter {
 }
 
 /**
- * A leader cannot tell that an offset is too high if it does not know yet what is committed (P12), or if it may have been replaced
- * without knowing.
+ * A leader cannot be sure that an offset is too high in two cases: it does not know yet what is committed (P12), or it
+ * may have been replaced without knowing it.
  */
 function outOfRangeCode({ leader, log, partition }: Led): number {
   const isInContact = leader.isInContact(partition.settings['min.insync.replicas'])

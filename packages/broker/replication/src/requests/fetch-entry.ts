@@ -21,7 +21,7 @@ export function readableEnd(log: PartitionLog, readCommitted: boolean): Offset {
   return readCommitted ? log.lastStableOffset : log.highWatermark
 }
 
-/** Checks one entry of a fetch and finds out how much there is to read, without reading. */
+/** Validates one entry of a fetch and determines how much data is available. Nothing is read yet. */
 export function planFetch(
   partitions: HostedPartitions,
   entry: FetchEntry,
@@ -36,7 +36,7 @@ export function planFetch(
     if (divergingEpoch !== undefined) return answer(fetched(log, noRecords, divergingEpoch))
     if (!isInRange) return answer(outOfRange(partitions, found, entry.fetchOffset))
     if (entry.fetchOffset < log.localStartOffset) return { kind: 'cold', found, limit: readableEnd(log, readCommitted) }
-    // A follower may already have deleted records that are in tiered storage.
+    // Do not redirect for tiered offsets, because a follower may already have deleted its local copy.
     const mayRedirect = entry.fetchOffset >= log.tierEndOffset
     const nearest =
       followerReads && mayRedirect ? nearestFollower(role, entry.fetchOffset, followerReads.isNear) : undefined
@@ -56,9 +56,9 @@ const answer = (outcome: FetchOutcome): FetchPlan => ({ kind: 'answer', outcome 
 
 /**
  * A follower's response when only the leader knows whether there is more data. Kafka returns OFFSET_OUT_OF_RANGE for an
- * offset that the follower does not have. On that error kafkajs resets to the earliest or latest offset, librdkafka
- * does the same below the log start offset, and sarama stops the consumer. With the error code used here they all go
- * back to the leader, as the Java consumer does.
+ * offset that the follower does not have, but clients handle that error badly. kafkajs resets to the earliest or latest
+ * offset, librdkafka does the same below the log start offset, and sarama stops the consumer. The error code used here
+ * sends all of them back to the leader, like the Java consumer.
  */
 function askLeader(partitions: HostedPartitions, { partition }: Readable): FetchOutcome {
   return refusedFetch(partitions.refuse(partition, ErrorCode.NOT_LEADER_OR_FOLLOWER))
@@ -75,8 +75,8 @@ export function readableBytes(
 }
 
 /**
- * Returns where the client's log diverges, if it has records from an epoch that ended earlier on this leader. (KIP-320,
- * KIP-595)
+ * Returns where the client's log diverges. That happens if the client has read beyond the point where its epoch ends on
+ * this leader. (KIP-320, KIP-595)
  */
 function divergence(
   log: PartitionLog,
@@ -90,9 +90,9 @@ function divergence(
 }
 
 /**
- * Handles an offset that is not in the log. A consumer that gets OFFSET_OUT_OF_RANGE resets to the earliest or latest
- * offset. A leader that may have been replaced without knowing therefore avoids that error for offsets beyond its end,
- * since the new leader may have them.
+ * Handles an offset that is not in the log. OFFSET_OUT_OF_RANGE makes a consumer reset to the earliest or latest
+ * offset. If this leader may have been replaced, it avoids that error for offsets beyond its log end, since the new
+ * leader may have those offsets.
  */
 export function outOfRange(partitions: HostedPartitions, found: Readable, offset: Offset): FetchOutcome {
   const { role, log, partition } = found

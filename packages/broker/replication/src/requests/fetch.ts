@@ -42,8 +42,8 @@ export class Fetcher {
   }
 
   /**
-   * Returns the set of fetches to complete when these records arrive. Chaining on the promise would keep each fetch and
-   * its response in memory until then.
+   * Returns the set of fetches to complete when these records arrive. If each fetch chained on the promise instead, the
+   * fetch and its response would stay in memory until the records arrived.
    */
   waitingFor(coming: Promise<void>): Set<DelayedFetch> {
     const known = this.#waitingForTier.get(coming)
@@ -69,7 +69,7 @@ interface WatchedPartition {
 /**
  * Waits for fetch.min.bytes, and then reads the partitions in order up to the byte limit. The first batch of the
  * response may exceed the limit, so that a consumer can get past a batch of any size (KIP-74). Cached records are read
- * synchronously. The fetch only waits further for file reads, or when memory is low.
+ * synchronously, so any further delay comes from file reads or low memory.
  */
 class DelayedFetch implements FetchWatcher, Expiring {
   readonly #fetcher: Fetcher

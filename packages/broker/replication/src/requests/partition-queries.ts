@@ -16,7 +16,7 @@ import { ledLogOf } from './led-log.ts'
 
 const NO_OFFSET = Offset(-1)
 const NO_TIMESTAMP = TimestampMs(-1)
-/** How long and how often ListOffsets polls for a new leader that is looking up its end offset in the bucket. */
+/** How long and how often ListOffsets polls while a new leader is looking up its end offset in the bucket. */
 const ROLE_WAIT = { maxMs: 3000, stepMs: 20 }
 
 /** Serves queries about offsets, epochs and producers. Most require this broker to be the partition leader. */
@@ -32,7 +32,7 @@ export class PartitionQueries {
   readonly listOffset: Replicas['listOffset'] = async (entry, { readCommitted }) => {
     const find = () => this.#partitions.findLed(entry.topicId, entry.partition, entry.currentLeaderEpoch)
     let led = find()
-    // librdkafka does not retry a watermark query after an error.
+    // Wait instead of failing, because librdkafka does not retry a watermark query after an error.
     for (
       let waitedMs = 0;
       !led.ok && waitedMs < ROLE_WAIT.maxMs && this.#isAboutToLead(entry);
@@ -105,9 +105,9 @@ export class PartitionQueries {
 }
 
 /**
- * Returns the end offset of an epoch, or of the largest known epoch below it. As in Kafka, an epoch that is older than
- * all known epochs ends where the first known epoch starts: it had no records or retention deleted them, and a consumer
- * that has not read beyond that offset has lost nothing.
+ * Returns the end offset of the largest known epoch that does not exceed `asked`. As in Kafka, an epoch that is older
+ * than all known epochs ends where the first known epoch starts. Such an epoch either had no records or lost them to
+ * retention, so a consumer that has not read beyond that offset has lost nothing.
  */
 function epochEnd({ leader, log }: Led, asked: LeaderEpoch): Pick<EpochEndOutcome, 'leaderEpoch' | 'endOffset'> {
   const unknown = { leaderEpoch: NO_EPOCH, endOffset: NO_OFFSET }

@@ -15,7 +15,7 @@ export class NotLeaderError extends Error {
   override readonly name = 'NotLeaderError'
 }
 
-/** A few thousand records, which a coordinator loads in a few milliseconds. */
+/** Roughly a few thousand records, which a coordinator can load in a few milliseconds. */
 const CHUNK_BYTES = 131_072
 
 /** Limits loading to one chunk per event-loop iteration, however many partitions are being read concurrently. */
@@ -25,8 +25,8 @@ export interface ScanScheduler {
 }
 
 /**
- * Reads a partition that this broker leads from its start to its high watermark. It first waits until the leader knows
- * the full committed range, because a coordinator that loaded less could lose acknowledged state. (B20)
+ * Reads a partition that this broker leads, from the log start offset to the high watermark. The scan first waits until
+ * the leader knows the full committed range. Otherwise a coordinator could miss acknowledged state. (B20)
  */
 export async function scan(
   partitions: HostedPartitions,

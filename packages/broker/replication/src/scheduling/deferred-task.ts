@@ -3,7 +3,7 @@ import type { Scheduler } from '@gregor/base'
 // Captured up front, so that fake timers installed later by a test cannot stall in-process brokers.
 const { queueMicrotask } = globalThis
 
-/** Runs a task once, however many times it was scheduled in the meantime. */
+/** Runs a task once, no matter how many times it was scheduled since its last run. */
 export class DeferredTask {
   readonly #scheduler: Scheduler
   readonly #task: () => void
@@ -16,7 +16,7 @@ export class DeferredTask {
     this.#task = task
   }
 
-  /** Schedules the task for the end of the event-loop iteration, which batches the most work. */
+  /** Schedules the task for the end of the event-loop iteration, to batch as much work as possible. */
   ask(): void {
     this.#asked = true
     if (this.#endsTurn) return
@@ -28,8 +28,8 @@ export class DeferredTask {
   }
 
   /**
-   * Schedules the task to run right after the current callback. Data that it writes to a connection is then sent in
-   * this event-loop iteration, whereas with `ask` it is sent in the next one.
+   * Schedules the task to run right after the current callback. Data that the task writes to a connection is then sent
+   * in this event-loop iteration. With `ask`, the data would be sent in the next iteration.
    */
   scheduleNow(): void {
     this.#asked = true

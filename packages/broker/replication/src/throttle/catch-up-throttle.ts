@@ -4,11 +4,11 @@ import { UsualLatency } from '../core/usual-latency.ts'
 import { Throttle } from './throttle.ts'
 
 const INTERVAL_MS = 1000
-/** After this many intervals without traffic, no follower is considered to be catching up. */
+/** Catch-up is considered finished after this many intervals without traffic. */
 const IDLE_INTERVALS = 10
 /**
- * The latency baseline covers the last one to two periods of this length. Otherwise slow requests from an earlier peak
- * would mask the impact of catch-up.
+ * The latency baseline is renewed at this interval, so it covers between one and two intervals. Otherwise slow requests
+ * from an earlier peak would mask the impact of catch-up.
  */
 const USUAL_MS = 15_000
 

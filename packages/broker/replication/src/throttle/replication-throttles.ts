@@ -11,7 +11,7 @@ export type ReplicationRates = Pick<
 export class ReplicationThrottles {
   /** Limits the total sent to all out-of-sync replicas. */
   readonly catchUp: CatchUpThrottle
-  /** Limit the bytes sent and received for partitions that an operator has throttled (KIP-73). */
+  /** These throttles limit the bytes sent and received for partitions that an operator has throttled (KIP-73). */
   readonly leader: Throttle
   readonly follower: Throttle
 

@@ -6,9 +6,9 @@ import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 const MB = 1_000_000
 
 /**
- * Simulates producers and catch-up sharing a disk with `capacity` bytes per second, as a single-server queue in which
- * latency grows with utilization. Returns the 99th percentile during catch-up as a multiple of its baseline, and the
- * mean catch-up rate.
+ * Simulates producers and catch-up traffic that share a disk with `capacity` bytes per second. The disk is a
+ * single-server queue, so latency grows with utilization. Returns the mean catch-up rate, and the 99th percentile of
+ * latency during catch-up as a multiple of the baseline.
  */
 function copyBeside(options: { capacity: number; requestsPerSecond: number; seconds: number; seed: number }): {
   slower: number
@@ -46,7 +46,7 @@ test.each([
   ['a slow disk', 60 * MB, 1000],
   ['few producers', 200 * MB, 50]
 ])(
-  'with %s, catch-up makes progress while produce latency at most roughly doubles',
+  'with %s, catch-up makes progress and raises produce latency by no more than about a factor of two',
   (_, capacity, requestsPerSecond) => {
     for (let seed = 1; seed <= 2; seed++) {
       const { slower, bytesPerSecond } = copyBeside({ capacity, requestsPerSecond, seconds: 120, seed })

@@ -23,7 +23,7 @@ describe('the latency baseline', () => {
 
   test.each([
     ['tolerates one request in a hundred at over twice the baseline', 1, 25, false],
-    ['is exceeded by two such requests in a hundred', 2, 25, true],
+    ['is exceeded if two requests in a hundred take over twice as long', 2, 25, true],
     ['tolerates many requests at almost twice the baseline', 30, 18, false]
   ])('%s', (_, count, ms, isSlow) => {
     const latency = quiet()
@@ -41,7 +41,7 @@ describe('the latency baseline', () => {
     expect(latency.usualMs).toBeGreaterThanOrEqual(50)
   })
 
-  test('forgets an earlier peak, once enough requests have come after it', () => {
+  test('forgets an earlier peak after enough newer requests', () => {
     const latency = quiet()
     observe(latency, 99, 2)
     expect(latency.renew()).toBe(false)
@@ -73,7 +73,7 @@ describe('the latency baseline', () => {
 })
 
 describe('the catch-up rate', () => {
-  test('halves while producers are slow, and grows by 10 percent while it is fully used', () => {
+  test('halves while produce latency is high, and grows by 10 percent while catch-up uses the full rate', () => {
     const pace = new CatchUpPace(2 ** 63)
     const first = pace.bytesPerSecond
     pace.adjust(true, first)

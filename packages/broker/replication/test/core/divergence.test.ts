@@ -89,7 +89,7 @@ describe('compareLogs handles', () => {
       { kind: 'reset', startOffset: 50 }
     ],
     [
-      'a follower with older epochs that ends at the log start, which may be inside a batch',
+      "a follower with older epochs whose log ends at the leader's log start, possibly inside a batch",
       log([[4, 50]], 90, 50),
       follower(1, 50),
       { kind: 'reset', startOffset: 50 }

@@ -55,7 +55,7 @@ const position = (end: number, nowMs = 0): { logEndOffset: Offset; nowMs: number
 describe('a follower that is about to join', () => {
   const lag = (nowMs: number, pushMs: number) => ({ nowMs, pushMs, waitMsMax: 7_500 })
 
-  /** Broker 3 is outside the ISR, and at 10,100 ms has everything that the leader had at 10,000 ms. */
+  /** Broker 3 is outside the ISR. At 10,100 ms it has everything that the leader had at 10,000 ms. */
   function leaderWithLaggard(): LeaderState {
     const leader = leaderOf([one, two])
     attach(leader, two, 20)
@@ -86,7 +86,7 @@ describe('a follower that is about to join', () => {
     expect(leader.awaitJoin(three, lag(16_100, 100), allActive)).toBe(true)
   })
 
-  test('holds back the high watermark despite a backlog only once its lag has stayed below 1 s for 3 s', () => {
+  test('with a backlog holds back the high watermark only after its lag has stayed below 1 s for 3 s', () => {
     const leader = leaderWithLaggard()
     const begun = [1, 2, 3, 4, 5, 6, 7].map((step) => {
       const nowMs = 10_100 + 500 * step
@@ -96,7 +96,7 @@ describe('a follower that is about to join', () => {
     expect(begun).toEqual([false, false, false, false, false, false, true])
   })
 
-  test('does not hold back the high watermark if the controller would reject it', () => {
+  test('does not hold back the high watermark if the controller would not admit it to the ISR', () => {
     const leader = leaderWithLaggard()
     expect(leader.awaitJoin(three, lag(10_100, 100), { ...allActive, isActive: () => false })).toBe(false)
     expect(leader.awaitJoin(three, lag(10_100, 100), { ...allActive, epochOf: () => BrokerEpoch(99) })).toBe(false)
@@ -113,7 +113,7 @@ describe('the high watermark', () => {
     expect(leader.committedEnd(Offset(8), 1)).toBe(8)
   })
 
-  test('P5: waits for every member of the ISR to report in this leadership', () => {
+  test('P5: waits until every ISR member has reported to the current leader', () => {
     const leader = leaderOf([one, two])
     expect(leader.committedEnd(Offset(8), 1)).toBeUndefined()
     attach(leader, two, 0)
@@ -132,7 +132,7 @@ describe('the high watermark', () => {
     expect(leader.committedEnd(Offset(4), 9)).toBe(4)
   })
 
-  test('P5, P6: waits for a proposed replica before the controller has responded', () => {
+  test('P5, P6: waits for a replica proposed for the ISR even before the controller has responded', () => {
     const leader = leaderOf([one, two])
     attach(leader, two, 9)
     attach(leader, three, 5)
@@ -149,7 +149,7 @@ describe('the high watermark', () => {
     expect(leader.committedEnd(Offset(9), 1)).toBe(9)
   })
 
-  test('uses the lower progress of a follower that restarted with fewer records', () => {
+  test('uses the lower offset of a follower that restarted with fewer records', () => {
     const leader = leaderOf([one, two])
     attach(leader, two, 9)
     attach(leader, two, 4)
@@ -229,7 +229,7 @@ describe('joining the ISR', () => {
     expect(leader.proposeExpand(below(0), brokers, self)).toBeUndefined()
   })
 
-  test('B21: an incarnation that is not the one in the metadata does not join', () => {
+  test('B21: a broker does not join if its incarnation differs from the one in the metadata', () => {
     const leader = leaderOf([one, two])
     attach(leader, three, 0, { epoch: 12 })
     expect(leader.proposeExpand(below(0), allActive, self)).toBeUndefined()
@@ -237,7 +237,7 @@ describe('joining the ISR', () => {
     expect(leader.proposeExpand(below(0), allActive, self)).toBeDefined()
   })
 
-  test('B21: members are listed with the epochs of the incarnations that reported', () => {
+  test('B21: each member is listed with the broker epoch that it reported', () => {
     const leader = leaderOf([one, two])
     attach(leader, two, 0, { epoch: 7 })
     attach(leader, three, 0)
@@ -337,7 +337,7 @@ describe('an ISR proposal', () => {
   })
 })
 
-test('the min ISR error lists which replicas are out of sync, for how long, and whether they are catching up', () => {
+test('the min ISR error lists each out-of-sync replica, how long it has been out of sync, and whether it is catching up', () => {
   const leader = leaderOf([one], { nowMs: 1000 })
   attach(leader, three, 0)
   expect(explainMinIsr(leader, { where: 'orders-0', minInsyncReplicas: 2, nowMs: 13_400 })).toBe(

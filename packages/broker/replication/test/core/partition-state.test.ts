@@ -30,7 +30,7 @@ describe('the role of a replica', () => {
     expect(leading(5).classify(metadata(two, 4, 9))).toBe('unchanged')
   })
 
-  test('only updates the ISR of a leader within the same epoch', () => {
+  test('stays the same on a leader if only the ISR changes within an epoch', () => {
     expect(leading(5).classify(metadata(one, 5, 6))).toBe('isr')
     expect(leading(5).classify(metadata(one, 5, 5))).toBe('unchanged')
   })

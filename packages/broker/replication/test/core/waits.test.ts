@@ -60,7 +60,7 @@ describe('offset waits', () => {
     expect(waits.size).toBe(0)
   })
 
-  test('can add another wait on completion without corrupting the queue', () => {
+  test('can add another wait from their completion callback without corrupting the queue', () => {
     const story: string[] = []
     const waits = new OffsetWaits()
     const first: OffsetWait = { over: false, lost: () => {}, reached: () => waits.add(Offset(2), new Wait('2', story)) }
@@ -104,7 +104,7 @@ describe('bytes in flight to a follower', () => {
     expect(window.bytes).toEqual({ total: 0, catchUp: 0 })
   })
 
-  test('do not count when they are overdue, and are freed only once', () => {
+  test('stop counting against the window when they are overdue, and are freed only once', () => {
     const window = new PushWindow()
     window.sent(Offset(10), 100, false, 1)
     window.sent(Offset(20), 200, true, 2)

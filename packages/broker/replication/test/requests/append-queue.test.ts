@@ -108,7 +108,7 @@ describe('while a batch is being recompressed', () => {
     expect(compressionOf(readBatchHeader(records).attributes)).toBe(CompressionCodec.SNAPPY)
   })
 
-  test('the append fails like any late batch if the leadership ends', async () => {
+  test('the append fails if the leadership ends, just as it would for any other late batch', async () => {
     const { cluster, tasks } = await start()
     await setLogConfig(cluster, { 'compression.type': 'gzip' })
     const appends = [cluster.append(1, ['a']), cluster.append(1, ['b'])]

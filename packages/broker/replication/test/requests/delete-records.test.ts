@@ -49,7 +49,7 @@ describe('DeleteRecords', () => {
     expect(earliest).toMatchObject({ errorCode: ErrorCode.NONE, offset: 5 })
   })
 
-  test('reports the deletion if a reassignment ends in the meantime and the leader stays the same', async () => {
+  test('succeeds if a reassignment ends in the meantime and the leader stays the same', async () => {
     const cluster = await withTen()
     cluster.cut.add('2>1')
     cluster.link(2, 1).end('broken')

@@ -28,7 +28,7 @@ describe('a deferred task', () => {
     expect(runs).toEqual(['run'])
   })
 
-  test('runs once in a microtask after the current callback', async () => {
+  test('runs once in a microtask after the current callback if it is scheduled with scheduleNow', async () => {
     task.scheduleNow()
     task.scheduleNow()
     expect(runs).toEqual([])
@@ -38,7 +38,7 @@ describe('a deferred task', () => {
     expect(runs).toEqual(['run'])
   })
 
-  test('does not run again for callers that scheduled it for later', async () => {
+  test('runs only once if it is scheduled with both ask and scheduleNow', async () => {
     task.ask()
     task.scheduleNow()
     await Promise.resolve()

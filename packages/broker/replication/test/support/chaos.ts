@@ -72,7 +72,7 @@ export class Chaos {
     ]
   }
 
-  /** Each seed gets its own mix. Most faults are rare or absent, so that the remaining faults hit a working cluster. */
+  /** Each seed gets its own mix of faults. Most faults are rare or absent, so that the others hit a working cluster. */
   #someFaults(): Happening[] {
     const faults: Happening[] = [
       { weight: 5, name: 'crash', run: () => this.#crash() },
@@ -174,7 +174,7 @@ export class Chaos {
     })()
   }
 
-  /** P13: what was served once never changes. */
+  /** P13: a record never changes once it has been served. */
   #checkServed(offset: number, value: string): void {
     const before = this.#served.get(offset)
     if (before !== undefined && before !== value)
@@ -182,7 +182,7 @@ export class Chaos {
     this.#served.set(offset, value)
   }
 
-  /** P12: a leader never reports a latest offset below an acknowledged one. */
+  /** P12: a leader never reports a latest offset that is below an acknowledged offset. */
   #listLatest(): void {
     const node = this.#anyOf(this.#alive())
     if (node === undefined) return

@@ -46,7 +46,7 @@ export interface SimClusterOptions {
   readonly prepareBatch?: PrepareBatch
   /** `log.dirs` of all brokers. The default is a single dir. */
   readonly logDirs?: readonly string[]
-  /** Brokers that run a version without support for records in parts. */
+  /** Brokers that run a version that cannot receive a push in several parts. */
   readonly earlierVersions?: readonly number[]
 }
 

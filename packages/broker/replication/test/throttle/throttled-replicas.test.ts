@@ -46,7 +46,7 @@ test('follower.replication.throttled.rate, follower.replication.throttled.replic
   await expectThrottled(cluster)
 })
 
-test('replica.catchup.max.bytes.per.second: limits what a leader sends in addition to newly produced records', async () => {
+test('replica.catchup.max.bytes.per.second: limits catch-up traffic, not counting newly produced records', async () => {
   const cluster = await behind({ 'replica.catchup.max.bytes.per.second': 200_000 })
   await cluster.bootFenced(3)
   await cluster.settle()
