@@ -41,6 +41,6 @@ test('the topic page shows the pending uploads and their cause, and the overview
   await sees(page, 'Uploads and retention stand still in 1 tiered partition')
   await checkPage(page, 'overview-bucket-fails')
   await follow(page, 'Why')
-  await sees(page, /2 closed segments .* wait for an upload/)
+  await sees(page, /2 closed segments .* are waiting for upload/)
   await checkPage(page, 'why-tiered')
 }, 120_000)
