@@ -26,7 +26,7 @@ export class KubernetesNode {
 
   static async start(): Promise<KubernetesNode> {
     const directory = await mkdtemp(join(tmpdir(), 'gregor-k8s-'))
-    // The node has no registry, so build the pause image, which keeps a pod's namespaces open, locally.
+    // The node has no registry, so the pause image is built here. It keeps a pod's namespaces open.
     const input = 'FROM gregor:local\nENTRYPOINT ["sleep", "infinity"]\n'
     await runOk('docker', ['build', '--tag', 'gregor:pause', '-'], { input, timeoutMs: TIMEOUT_MS })
     await runOk('docker', ['save', '--output', join(directory, 'images.tar'), 'gregor:local', 'gregor:pause'], {

@@ -11,8 +11,8 @@ export interface PendingRead {
 }
 
 /**
- * A leader's pending reads, in arrival order. Heartbeat rounds confirm them. All reads that arrive between two rounds
- * share the second round, so that many reads cost a single exchange.
+ * A leader's pending reads, in arrival order. The next heartbeat round confirms all reads that have arrived since the
+ * previous round, so a single exchange serves many reads.
  */
 export class PendingReads {
   /** The last round that was sent. */

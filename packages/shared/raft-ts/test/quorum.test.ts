@@ -9,7 +9,7 @@ const conf = fc
   .map((halves) => ({ ...votersOnly([]), ...halves }))
 
 describe('a quorum', () => {
-  test('reaches the largest value that a majority of each half has reached', () => {
+  test('commits the highest value that has a majority in both voter sets', () => {
     fc.assert(
       fc.property(conf, fc.array(fc.nat(6), { minLength: 9, maxLength: 9 }), (members, values) => {
         const valueOf = (id: number): number => values[id] ?? 0

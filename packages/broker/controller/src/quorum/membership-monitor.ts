@@ -37,7 +37,10 @@ export class MembershipMonitor {
   #leaderless = 0
   #leaderlessRounds = 0
   #whyLost: string | undefined
-  /** According to another node, this directory was replaced or the quorum was recovered at or before this index. */
+  /**
+   * An index reported by another node. By that index, this directory had been replaced or the quorum had been
+   * recovered.
+   */
   #replacedAt = 0
   #stopped = false
   #timer: Timer | undefined

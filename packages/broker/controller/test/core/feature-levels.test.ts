@@ -77,7 +77,7 @@ describe('a broker that registers', () => {
     expect(controller.image.brokers.has(BrokerId(2))).toBe(false)
   })
 
-  test('has its features recorded by the new controller if the previous controller did not record them', () => {
+  test('gets its features recorded by a new controller if the old one missed them', () => {
     const controller = new CoreHarness()
     controller.register(1, { incarnationId: 'same', ...firstRelease })
     controller.beat(1)

@@ -160,7 +160,7 @@ describe('CreateTopics', () => {
     expect(controller.image.topicByName('constructor')?.name).toBe('constructor')
   })
 
-  test('recognizes the topics of a retried request by the request id, and no other topics', () => {
+  test('uses the request id to recognize exactly the topics that a retried request created', () => {
     const controller = cluster()
     const request = { topics: [plain], timeoutMs: 1000, validateOnly: false }
     const first = 'AAAAAAAAQACAAAAAAAAAAQ'

@@ -23,9 +23,9 @@ interface Sample {
 }
 
 /**
- * Recent quota usage, measured like Kafka's rates. A new sample starts when the previous one is one window old. A
- * sample is dropped once it has been idle for the length of all windows combined. The rate is averaged over at least
- * `quota.window.num` - 1 windows, so a previously idle client can burst ten seconds' worth.
+ * Recent quota usage, measured like Kafka's rates. Each sample covers one window, and is dropped once it has been idle
+ * for the length of all windows combined. The rate is averaged over at least (`quota.window.num` - 1) windows, so a
+ * previously idle client can use ten seconds of quota in one burst.
  */
 export class RecentUse {
   readonly #windows: QuotaWindows

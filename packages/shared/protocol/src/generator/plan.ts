@@ -126,8 +126,8 @@ function planField(field: Field, path: string, presence: VersionRange, reach: Ve
 }
 
 /**
- * Encoder input may omit a field that is tagged, has its own default or is the throttle time. It may also omit a field
- * that is missing from some versions, unless the field is ignorable and exists in the newest version.
+ * A field is optional in encoder input if it is tagged, has its own default, is the throttle time, or exists only in
+ * some versions. The last rule does not apply to an ignorable field that exists in the newest version.
  */
 function isOptional(field: Field, presence: VersionRange, reach: VersionRange): boolean {
   const { tag, default: fallback, ignorable } = field.options

@@ -83,7 +83,7 @@ describe('a joining node', () => {
     expect(world.voters).toEqual([1, 2, 3])
   })
 
-  test('becomes a learner without a vote if it is new', () => {
+  test('becomes a non-voting learner if it is new', () => {
     const world = three()
     expect(steps(world, (now) => nextJoinStep(now, joiner(4, 'd')))).toEqual(['addLearner 4', 'record 4 d'])
     expect(steps(world, (now) => nextJoinStep(now, joiner(4, 'd', true)))).toEqual([])
