@@ -64,7 +64,7 @@ inNetworks.each([
       return result.code === 0 ? result : undefined
     }
     const { stdout } = await until('the doctor finds nothing', healthy, 60_000)
-    expect(stdout).toContain('3 brokers reachable at the advertised address')
+    expect(stdout).toContain('3 brokers reachable')
     expect(stdout).toContain('3 clocks')
   }, 90_000)
 

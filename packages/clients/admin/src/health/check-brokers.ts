@@ -42,7 +42,7 @@ export function checkReach(facts: Facts): CheckResult {
     return ids.length > 1 && { condition: 'shared-address', ...about(ids[0]!), title, todo }
   })
   return {
-    summary: `${count(brokers.length, 'broker')} reachable at the advertised address`,
+    summary: `${count(brokers.length, 'broker')} reachable`,
     observations: [...brokers.map((broker) => absenceOf(broker, isLeaderless(facts))), ...shared],
     unknown: brokers.find(({ probe }) => probe.isUnknown)?.probe.failure
   }
