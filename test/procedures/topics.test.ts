@@ -244,7 +244,7 @@ describe('queues and the bucket', () => {
     await site.stop(1)
     await site.start(1)
     await site.untilLeads(1, ['missing'])
-    await site.untilReported('why missing-0', /lacks|missing from/)
+    await site.untilReported('why missing-0', /the bucket is missing offsets 0 to 99/)
     await site.gregor(`topics trim missing --before ${ledger.entries.length}`)
     ledger.entries = []
     await ledger.write(messages('later', 100))
