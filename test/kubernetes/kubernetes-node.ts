@@ -44,12 +44,9 @@ export class KubernetesNode {
     return node
   }
 
-  /** Runs kubectl with the space-separated words of `line` and then `args`. Returns its output, or rejects if it fails. */
-  async kubectl(
-    line: string,
-    { args = [], input = '' }: { args?: readonly string[]; input?: string } = {}
-  ): Promise<string> {
-    return (await runOk('nsenter', [...this.#arguments(line), ...args], { input, timeoutMs: TIMEOUT_MS })).stdout
+  /** Runs kubectl with the space-separated words of `line`. Returns its output, or rejects if it fails. */
+  async kubectl(line: string, { input = '' }: { input?: string } = {}): Promise<string> {
+    return (await runOk('nsenter', this.#arguments(line), { input, timeoutMs: TIMEOUT_MS })).stdout
   }
 
   tryKubectl(line: string, input = ''): Promise<RunResult> {
