@@ -16,7 +16,7 @@ const phrases: readonly (readonly [avoid: RegExp, use: string])[] = [
   [/\bin the clear\b/i, 'in plaintext'],
   [/\bin peace\b/i, 'cleanly'],
   [/\bwhoever\b/i, 'the caller, the client or the user'],
-  [/\b(?:is|are|was|were) told\b(?! to\b)/i, 'is notified, or is reported'],
+  [/\b(?:is|are|was|were) told\b/i, 'is notified, or is reported'],
   [/\b(?:the|an|its|no|each|every) answers?\b(?! is \$)/i, 'response'],
   // Two statuses in the released JSON output of `gregor why` say "try".
   [/\b(?:a|each|another|next|first|last) try\b(?<!status: '.*)/i, 'attempt'],

@@ -369,7 +369,7 @@ function loopbackWarning(options: {
   if (advertised.length === 0 || others.length === 0 || !advertised.every(({ host }) => isLoopback(host)))
     return undefined
   return (
-    `clients on other hosts are told to connect to ${advertised[0]!.host}, which resolves to their own host: ` +
+    `clients on other hosts are directed to connect to ${advertised[0]!.host}, which resolves to their own host: ` +
     'set advertised.listeners to an address at which they can reach this broker'
   )
 }

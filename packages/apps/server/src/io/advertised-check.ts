@@ -18,7 +18,7 @@ export async function warnOfUnreachable(endpoints: readonly Endpoint[], logger: 
       if (why === undefined) return
       logger.warn(
         { listener: endpoint.name, host: endpoint.host, port: endpoint.port },
-        `clients are told to connect to ${endpointText(endpoint)}, but this broker cannot reach that address itself (${why}). Correct advertised.listeners, unless the address works only from other hosts`
+        `clients are directed to connect to ${endpointText(endpoint)}, but this broker cannot reach that address itself (${why}). Correct advertised.listeners, unless the address works only from other hosts`
       )
     })
   )

@@ -35,7 +35,7 @@ function decideWithoutBump(transaction: TransactionMetadata, input: EndInput): E
  * with the current epoch is new. An abort without a transaction succeeds, because the producer may not know whether a
  * partition was added.
  *
- * While markers are being written, every request is told to retry, regardless of its epoch. The producer already has
+ * While markers are being written, every request gets a retriable error, regardless of its epoch. The producer already has
  * its next epoch, and may end its next transaction before the current one is complete. Fencing the producer would lose
  * that next transaction.
  */

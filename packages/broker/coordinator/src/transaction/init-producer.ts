@@ -9,7 +9,7 @@ import { isPrepared, TransactionState } from './states.ts'
 
 /**
  * InitProducerId (key 22) with a transactional id: fences the previous producer with that id. An ongoing transaction is
- * aborted first. Until that is complete, the producer is told to retry (CONCURRENT_TRANSACTIONS).
+ * aborted first. Until that is complete, the producer gets a retriable error (CONCURRENT_TRANSACTIONS).
  */
 export function initProducer(context: TransactionContext, input: InitInput): void {
   const { transactionalId, timeoutMs, requestId, freshProducerId } = input

@@ -116,7 +116,7 @@ describe('when a consumer protocol member joins a classic group', () => {
     expect(one.commitError(story, 6)).toBe(ErrorCode.ILLEGAL_GENERATION)
   })
 
-  test('members waiting for a rebalance are told to rejoin', () => {
+  test('members waiting for a rebalance are asked to rejoin', () => {
     const { story, members } = classicGroup()
     const third = new StoryClassic('three')
     third.step(story)

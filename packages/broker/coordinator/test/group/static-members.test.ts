@@ -54,7 +54,7 @@ describe('a static member', () => {
     expect(story.heartbeat(follower.memberId, 2, 'i2')).toBe(ErrorCode.FENCED_INSTANCE_ID)
   })
 
-  test('is told to skip the assignment if it was the leader (before v9, the response names its old id as the leader)', () => {
+  test('is instructed to skip the assignment if it was the leader (before v9, the response names its old id as the leader)', () => {
     const story = new GroupStory()
     const { leader } = stableStaticPair(story)
     const skips = story.join(leaderInstance).response!

@@ -10,7 +10,7 @@ import { maybeCompleteJoin, prepareRebalance } from './rebalance.ts'
 import { joinedMembers, joinFailure, joinSuccess, syncFailure } from './responses.ts'
 import { cancelSession, extendSession } from './session.ts'
 
-/** From this version on, a leader can be told to skip the assignment (KIP-814). */
+/** From this version on, the response can instruct a leader to skip the assignment (KIP-814). */
 const SKIP_ASSIGNMENT_VERSION = 9
 
 /** Describes a static member that has rejoined under a new member id, while that id is not committed yet. */
@@ -110,7 +110,7 @@ function onReplacementStored(context: GroupContext, replacement: Replacement, er
 }
 
 /**
- * A leader is told to skip the assignment. If its request version does not support that, the response names the old
+ * A leader is instructed to skip the assignment. If its request version does not support that, the response names the old
  * member id as the leader. The member then acts as a follower and fetches its previous assignment.
  */
 function respondToRejoined(
