@@ -11,10 +11,7 @@ export class Mutex {
   }
 }
 
-/**
- * Lets many callers share one run of a task. Each caller waits for a run that starts after its call, so calls that
- * arrive during a run share the next run.
- */
+/** Lets many callers share one run of a task. Each caller waits for a run that starts after its call. */
 export class Coalesced {
   readonly #work: () => Promise<void>
   #running: Promise<void> | undefined

@@ -19,10 +19,7 @@ export class OffsetOutOfRangeError extends Error {
   }
 }
 
-/**
- * The files of a log are damaged in a way that a crash cannot explain. The log is not served until it is copied from
- * another replica or an operator intervenes.
- */
+/** A log has damage that a crash cannot explain. It is not served until it is re-replicated or repaired manually. */
 export class CorruptLogError extends Error {
   override readonly name = 'CorruptLogError'
 }

@@ -49,10 +49,7 @@ export class LogFiles {
     })
   }
 
-  /**
-   * Runs `work` with exclusive access to the files, and retries it during a resource shortage. Other tasks may use the
-   * files between attempts, since retention or deleting the log may free the space that is needed.
-   */
+  /** Like `exclusively`, but retries during a shortage. Between attempts, retention or a deletion may free space. */
   async repeatedly(work: () => Promise<void>): Promise<void> {
     try {
       await this.#services.repeat(this.#state.directory, () => this.exclusively(work, { repeatable: true }))

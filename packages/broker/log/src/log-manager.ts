@@ -240,10 +240,7 @@ class FileLogManager implements LogManager {
     return log
   }
 
-  /**
-   * An operator discards a log by removing its directory, so a log without a directory starts empty. An error is logged
-   * because the removal may have been a mistake.
-   */
+  /** Starts a log empty if an operator has removed its directory. Logs an error, in case that was a mistake. */
   async #forgetMissing(name: string, isNew: boolean): Promise<void> {
     for (const dir of this.#dirs.slice()) {
       const endOffset = await dir.forgetMissing(name)

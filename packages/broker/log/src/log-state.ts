@@ -55,10 +55,7 @@ export interface LogState {
   readonly identity: LogIdentity
   /** Changes when the log has moved to another log dir. */
   directory: string
-  /**
-   * True once `partition.metadata`, which holds the topic id, is synced. That file is written before any other, so that
-   * a later topic with the same name cannot inherit the records.
-   */
+  /** True once `partition.metadata` is synced. It is written first, so a recreated topic cannot inherit the records. */
   identified: boolean
   diskSpace: DiskSpace
   config: LogConfig
@@ -167,10 +164,7 @@ export function logSizeBytes(state: LogState): number {
   return state.segments.reduce((bytes, segment) => bytes + segment.sizeBytes, 0)
 }
 
-/**
- * Runs a read that may overlap with changes to the files. If a truncation or swap happened in the meantime, the read's
- * result or error may be meaningless, so the read is retried.
- */
+/** Runs a read of the log's files, and retries it if a truncation or swap happened in the meantime. */
 export async function withStableFiles<Value>(state: LogState, look: () => Promise<Value>): Promise<Value> {
   for (;;) {
     await state.swapping

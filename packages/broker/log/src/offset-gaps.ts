@@ -1,10 +1,7 @@
 import type { Offset } from '@gregor/base'
 import { baseOffsetOf, batchBytesOf, hasWholeBatch, lastOffsetOf } from '@gregor/protocol'
 
-/**
- * Returns the first range of offsets that would be missing if `records` were appended at `from`. Batches that end
- * before `from` are ignored.
- */
+/** Returns the first offset gap that appending `records` at `from` would leave. Earlier batches are ignored. */
 export function firstGap(records: Buffer, from: Offset): { readonly from: number; readonly to: number } | undefined {
   let next: number = from
   for (let at = 0; hasWholeBatch(records, at); at += batchBytesOf(records, at)) {

@@ -319,10 +319,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     this.#host.noteEpochs(this)
   }
 
-  /**
-   * Writes the epoch cache if it has changed. This only matters for epochs without records, because crash recovery
-   * reads the other epochs from the batches.
-   */
+  /** Writes the epoch cache if it has changed. Recovery only needs the file for epochs that have no records. */
   async saveEpochs(): Promise<void> {
     await this.#files.repeatedly(() => saveEpochs(this.#state, this.#services))
   }
@@ -519,10 +516,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     return isJournalable(this.#state, this.#services)
   }
 
-  /**
-   * Flushes everything that was appended before the call, through the journal if possible. Waits while the disk is
-   * full. After a disk failure, the log fails permanently.
-   */
+  /** Flushes all earlier appends, through the journal if possible. Waits on a full disk. A disk error fails the log. */
   async flush(journal?: Journal): Promise<void> {
     await this.#files.repeatedly(async () => {
       const start = this.#services.clock.monotonicMs()

@@ -20,10 +20,7 @@ export type { AbortedTransaction }
 /** 'flushed': flushedOffset has moved, or the log has failed. 'start': savedStartOffset or tierEndOffset has moved. 'room': `room` has changed. */
 export type LogProgress = 'flushed' | 'start' | 'room'
 
-/**
- * Whether a disk accepts records. With 'short', produce requests are rejected so that other work still has space. With
- * 'full', writes are waiting for space.
- */
+/** With 'short', produce requests are rejected to leave space for other work. With 'full', writes wait for space. */
 export type DiskSpaceState = 'enough' | 'short' | 'full'
 
 export interface LogIdentity {
@@ -56,7 +53,7 @@ export interface AppendedBatch {
   readonly duplicate: boolean
 }
 
-/** Complete record batches. The first one holds the requested offset. */
+/** Complete record batches. The first batch contains the requested offset. */
 export interface LogRead {
   readonly records: Buffer
   /** Offset after the last batch in `records`, or the requested offset if there are no batches. */
@@ -73,10 +70,7 @@ export interface LeaderAppendOptions {
   readonly origin: 'client' | 'coordinator'
   /** The config of the log for which the batch was prepared. */
   readonly preparedFor?: LogConfig | undefined
-  /**
-   * For a batch that may open a transaction, the `guard` that was read before verification. Undefined if the batch
-   * needs no verification.
-   */
+  /** The `guard` that was read before the transaction was verified. Undefined if the batch needs no verification. */
   readonly transactionGuard?: Offset | undefined
   /** The transaction.version of the end markers, or of the client's transaction (KIP-890). Defaults to 0. */
   readonly transactionVersion?: number | undefined
@@ -147,7 +141,7 @@ export interface PartitionLog {
    * decreases when the high watermark does, and is never below the log start offset.
    */
   readonly lastStableOffset: Offset
-  /** Leader epoch of the last batch, or -1 if the log is empty and its epoch cache is too. */
+  /** Leader epoch of the last batch. For an empty log, the latest known epoch, or -1 if there is none. */
   readonly lastEpoch: LeaderEpoch
   readonly sizeBytes: number
   /** Whether the log's disk has space for more records. */
@@ -253,10 +247,7 @@ export interface PartitionLog {
   applyRetention(): Promise<number>
 }
 
-/**
- * The dynamic compaction settings. `log.cleaner.dedupe.buffer.size` limits the memory for the keys of one pass. If the
- * keys do not fit, the pass ends early and the next pass continues where it stopped.
- */
+/** The compaction settings that can change at runtime. */
 export type CleanerSettings = Pick<
   BrokerConfigValues,
   'log.cleaner.backoff.ms' | 'log.cleaner.io.max.bytes.per.second' | 'log.cleaner.dedupe.buffer.size'

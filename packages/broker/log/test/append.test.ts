@@ -213,7 +213,7 @@ describe('a follower', () => {
     }
   })
 
-  test("accepts the entire first batch if the leader's log starts in the middle of it", async () => {
+  test("accepts the entire first batch if the leader's log starts in the middle of that batch", async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     const log = await logs.open(orders, smallLog)

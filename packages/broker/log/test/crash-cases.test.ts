@@ -205,7 +205,7 @@ describe('segments', () => {
     await expect(reopen(disk)).rejects.toThrow(CorruptLogError)
   })
 
-  test('receive the next append if they are empty and last in the log', async () => {
+  test('are appended to if they are empty and at the end of the log', async () => {
     const { disk, content } = await stoppedLog('killed')
     await disk.replaceFile(`${directory}/${String(79).padStart(20, '0')}.log`, '')
     const log = await reopen(disk)
@@ -234,7 +234,7 @@ describe('the clean-shutdown marker', () => {
     expect((await openLogs(disk.crash())).cleanShutdown).toBe(false)
   })
 
-  test('triggers a check from the recovery point if it is missing', async () => {
+  test('is required to skip the check from the recovery point', async () => {
     const { disk, content } = await stoppedLog('clean')
     await disk.remove(marker)
     await change(disk, (await filesOf(disk, '.log')).at(-1)!, (whole) => Buffer.concat([whole, Buffer.alloc(100)]))

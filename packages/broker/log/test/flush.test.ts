@@ -79,7 +79,7 @@ describe('group commit', () => {
     expect(done).toEqual(['write'])
   })
 
-  test('waits for the sync if the topic config says so, and catches up when that config changes', async () => {
+  test('waits for the sync if the topic config requires it, and syncs earlier records when that config is enabled', async () => {
     const { disk, done } = gatedDisk()
     const logs = await openLogs(disk)
     const log = await logs.open(orders, { ...smallLog, 'flush.before.ack': false })

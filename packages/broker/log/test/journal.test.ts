@@ -82,7 +82,7 @@ describe('many logs flushed together', () => {
     expect((await survivor.list('/data')).filter(isJournal)).toEqual([])
   })
 
-  test('log.journal.partitions.min: bypass the journal if fewer logs than the minimum are flushing', async () => {
+  test('log.journal.partitions.min: the journal is bypassed if fewer logs than the minimum are flushing', async () => {
     const syncs: string[] = []
     const disk = memoryFileSystem({ before: ({ kind, path }) => void (kind === 'sync' && syncs.push(path)) })
     const { crowd } = await openCrowd(disk)
@@ -133,7 +133,7 @@ describe('many logs flushed together', () => {
 })
 
 describe('journal files', () => {
-  test('log.journal.file.bytes: are released when full, once their data is durable in the logs', async () => {
+  test('log.journal.file.bytes: a full file is released once its data is durable in the logs', async () => {
     const disk = memoryFileSystem()
     const { crowd } = await openCrowd(disk, { 'log.journal.file.bytes': 2000 })
     const sizes: number[] = []
@@ -172,7 +172,7 @@ describe('journal files', () => {
     return others.some((sequence) => sequence < first)
   }
 
-  test('are kept while one log cannot be synced, which makes the other logs use their own files', async () => {
+  test('are kept while one log cannot be synced, and the other logs then flush to their own files', async () => {
     let broken = false
     const disk = memoryFileSystem({
       before: ({ kind, path }) => {

@@ -153,7 +153,7 @@ describe('a log dir that fails', () => {
     ])
   })
 
-  test('is treated differently from a full dir, where logs wait for space', async () => {
+  test('is not confused with a full dir, whose logs just wait for space', async () => {
     const { disk, fail, repair } = mounts()
     const time = new ManualTime()
     const logs = await threeLogs(disk, { time })
@@ -385,7 +385,7 @@ describe('a log dir that comes back', () => {
     ['an empty disk', []],
     // Another broker on this host started first.
     ['a disk that only another broker uses', ['/b/brokers/2']]
-  ])('as %s does not get new logs in place of logs that the cluster still relies on', async (_, found) => {
+  ])('as %s does not get empty replacements for logs that the cluster still relies on', async (_, found) => {
     const disk = memoryFileSystem()
     await (await threeLogs(disk)).close()
     await disk.removeDirectory('/b')

@@ -337,7 +337,7 @@ describe('a disk involved in a move', () => {
     }
   }
 
-  test('does not affect the original log by failing while it receives the copy', async () => {
+  test('can fail while receiving the copy without affecting the original log', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 50)
     failing(dirs.disk)('EIO', ({ kind, path }) => kind === 'sync' && path.startsWith('/b/orders'))
@@ -353,7 +353,7 @@ describe('a disk involved in a move', () => {
     await dirs.logs.close()
   })
 
-  test('does not destroy the copy by failing while it releases the log', async () => {
+  test('can fail while releasing the original log without destroying the copy', async () => {
     const dirs = await Dirs.open(undefined, { metadataDirectory: '/c' })
     const log = await dirs.log(0, 50)
     failing(dirs.disk)('EIO', ({ kind, path }) => kind === 'rename' && path.startsWith('/a/orders'))
@@ -366,7 +366,7 @@ describe('a disk involved in a move', () => {
     await dirs.logs.close()
   })
 
-  test('that has no space for the copy blocks neither its own logs nor other moves', async () => {
+  test('does not block its own logs or other moves if it has no space for the copy', async () => {
     const dirs = await Dirs.open()
     const logs = [await dirs.log(0, 50), await dirs.log(1, 50), await dirs.log(2, 50)]
     const fail = failing(dirs.disk)

@@ -64,7 +64,7 @@ describe.each([
     expect(nothing).toEqual({ records: Buffer.alloc(0), nextOffset: 3 })
   })
 
-  test('outside the log is rejected with an error that states the valid range', async () => {
+  test('is rejected with the valid offset range if it is outside the log', async () => {
     const log = await filledLog(options)
     log.setHighWatermark(at(10))
     await log.setLogStartOffset(at(5))

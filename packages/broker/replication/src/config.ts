@@ -27,10 +27,7 @@ export interface ReplicationLimits {
    * distant follower gets a higher limit; see `pushSpacingMs`.
    */
   readonly pushesAheadMax: number
-  /**
-   * A distant follower gets one extra in-flight push for each multiple of this interval in its round-trip time. The
-   * extra pushes are sent this far apart.
-   */
+  /** A distant follower gets one extra in-flight push per this much round-trip time. Pushes are sent this far apart. */
   readonly pushSpacingMs: number
   /**
    * Pushes from one event-loop iteration are combined into messages of at most this size. Larger pushes are sent in

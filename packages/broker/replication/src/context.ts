@@ -27,10 +27,7 @@ export interface ReplicationContext {
   readonly detector: FailureDetector
   readonly image: MetadataImage
   readonly brokers: BrokerDirectory
-  /**
-   * Like `brokers`, but a follower counts as active only if it is in `contacts`. A follower that is out of contact
-   * could not keep up in an ISR.
-   */
+  /** Like `brokers`, but only followers in `contacts` are active, since no others could keep up in an ISR. */
   readonly connectedBrokers: BrokerDirectory
   readonly contacts: FollowerContacts
   readonly controller: ControllerContact

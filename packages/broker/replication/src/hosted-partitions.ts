@@ -114,9 +114,7 @@ export class HostedPartitions {
     return { ok: true, log: partition.log }
   }
 
-  /**
-   * Reserves the sequence of a rejected batch that the client will retry. The reservation is lost on a leader change.
-   */
+  /** Reserves the sequence of a rejected batch that the client will retry. A leader change loses the reservation. */
   postpone({ topicId, partition, records }: AppendEntry): void {
     this.get(topicId, partition)?.log?.postpone(records)
   }
@@ -133,10 +131,7 @@ export class HostedPartitions {
     return { leaderId: known.leader, leaderEpoch: known.leaderEpoch }
   }
 
-  /**
-   * Returns this broker's role, or an error code. A client with an older leader epoch is fenced, and a client with a
-   * newer one must wait for this broker to catch up. (KIP-320)
-   */
+  /** Returns this broker's role, or an error code if the client's leader epoch is older or newer (KIP-320). */
   #roleIn(partition: Partition, currentLeaderEpoch: LeaderEpoch): Exclude<PartitionRole, { kind: 'offline' }> | number {
     // Take the role immediately, because clients back off for a long time after an error from the expected leader.
     partition.takeRoleNow()

@@ -15,10 +15,7 @@ export interface LivenessOptions {
   readonly onSilence: (silentMs: number) => void
 }
 
-/**
- * Monitors one stream. Sends a heartbeat if nothing else was sent recently, and reports a peer that has been silent for
- * too long. The checks of all streams run at the same time.
- */
+/** Sends heartbeats on an idle stream, and reports a silent peer. The checks of all streams run at the same time. */
 export class Liveness {
   readonly #options: LivenessOptions
   #heardMs: number

@@ -82,10 +82,7 @@ export interface LeaderAppend {
   readonly preparedFor: LogConfig | undefined
 }
 
-/**
- * A partition with a replica on this broker, as leader or follower. It manages the role, appends and the ISR, and is
- * the only code that moves the high watermark.
- */
+/** A replica on this broker. It manages its role, appends and the ISR, and no other code moves the high watermark. */
 export class Partition {
   readonly #ports: PartitionPorts
   readonly identity: LogIdentity
@@ -155,7 +152,7 @@ export class Partition {
     return `${this.identity.topic}-${this.identity.partition}`
   }
 
-  /** The state of the leadership, while this broker leads. */
+  /** The leader state, or undefined if this broker is not the leader. */
   get leader(): LeaderState | undefined {
     const { role } = this.state
     return role.kind === 'leader' ? role : undefined
@@ -275,10 +272,7 @@ export class Partition {
     return appended
   }
 
-  /**
-   * Appends the records that the leader pushed, and adopts the leader's high watermark. Only called after the log has
-   * been verified to match the leader's. (B12, P11)
-   */
+  /** Appends pushed records and adopts the leader's high watermark. The logs must be known to match. (B12, P11) */
   appendAsFollower(
     records: Buffer | undefined,
     leaderHighWatermark: number,
@@ -367,10 +361,7 @@ export class Partition {
     this.completeDeletions()
   }
 
-  /**
-   * If records are stuck on a full disk, hands over leadership. Other replicas have stored those records durably, so
-   * either this leader or the next one can acknowledge them.
-   */
+  /** Hands over leadership if records are stuck on a full disk. Other replicas have them, so they can still commit. */
   #diskSpaceChanged(log: PartitionLog): void {
     if (this.state.role.kind === 'follower') this.#ports.fetcher.acknowledge(this)
     if (log.room === 'full' && this.committed.size + this.flushed.size > 0) this.#handOver()
@@ -464,9 +455,7 @@ export class Partition {
     return isolationOf(this.#ports.context, this)
   }
 
-  /**
-   * Keeps reviewing the ISR while records wait for a disconnected follower. The ISR of an idle partition is left alone.
-   */
+  /** Keeps reviewing the ISR while records wait for a disconnected follower. Idle partitions are left alone. */
   watchAbsentFollowers(): void {
     const { leader, log } = this
     if (leader === undefined || log === undefined || log.highWatermark === log.logEndOffset) return

@@ -12,10 +12,7 @@ import type {
 
 /** Decides ISR changes. In a broker, this is the controller client. */
 export interface IsrAuthority {
-  /**
-   * Resolves with the outcomes, in the order of the changes. Rejects if there was no response, in which case the
-   * changes may still have been applied.
-   */
+  /** Resolves with one outcome per change. Rejects if there is no response, although the changes may have applied. */
   alterPartition(changes: readonly IsrChange[]): Promise<readonly IsrChangeOutcome[]>
 }
 
@@ -27,10 +24,7 @@ export interface ControllerContact {
   probe(): void
 }
 
-/**
- * Validates and recompresses a client's batch (`prepareBatch` in the protocol package) without blocking the event loop.
- * Rejects only for failures that are not caused by the batch. The client can then retry.
- */
+/** Runs `prepareBatch` of the protocol package off the event loop. Rejections are never the batch's fault. */
 export type PrepareBatch = (batch: Buffer, rules: BatchRules) => Promise<Result<Buffer, RecordsFault>>
 
 /** The follower's end of a Follow stream. */

@@ -162,17 +162,12 @@ export class ReplicaManager implements Replicas {
     keepGauges(options.metrics, { partitions, image, leaderStreams, throttles, timeouts, partitionSeriesMax })
   }
 
-  /**
-   * Applies the entire metadata image as soon as it contains this process's broker epoch. After that, `apply` handles
-   * changes. Call this only once.
-   */
+  /** Applies the entire metadata image once it contains this process's broker epoch. Call this only once. */
   start(): void {
     this.#metadata.start()
   }
 
-  /**
-   * Whether this broker is serving all partitions that the metadata says it leads, and no log is still being opened.
-   */
+  /** Whether this broker serves all partitions that it was assigned to lead, and no log is still being opened. */
   get settled(): boolean {
     return this.#lifecycle.settled
   }
@@ -222,10 +217,7 @@ export class ReplicaManager implements Replicas {
     this.#listeners.push(listener)
   }
 
-  /**
-   * Stops leading and following. Pending requests fail with NOT_LEADER_OR_FOLLOWER, and streams are closed. Resolves
-   * when the logs may be closed.
-   */
+  /** Fails pending requests with NOT_LEADER_OR_FOLLOWER and closes all streams. Resolves when logs may be closed. */
   async shutdown(): Promise<void> {
     this.#metadata.stop()
     this.#partitions.close()

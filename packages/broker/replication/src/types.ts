@@ -63,10 +63,7 @@ export interface FetchEntry {
 
 /** Memory for the records of one fetch. It is requested once, before the first read. */
 export interface FetchMemory {
-  /**
-   * Returns how many bytes may be read now, up to `wantedBytes`, or 0 if no memory is free. `atLeastBytes` is the
-   * number of bytes known to be readable.
-   */
+  /** Returns how many bytes may be read now, from 0 to `wantedBytes`. `atLeastBytes` are known to be readable. */
   tryTake(atLeastBytes: number, wantedBytes: number): number
   /**
    * Use this after `tryTake` has returned 0. Calls `granted` once memory is available, or with 0 on timeout. The
@@ -176,10 +173,7 @@ export type Isolation = 'cut-off' | 'alone'
 export interface Replicas {
   /** Appends as leader. With acks=-1, `done` is called once the records are committed, or on timeout. */
   append(request: AppendRequest, done: (outcomes: readonly AppendOutcome[]) => void): void
-  /**
-   * Reads as leader, or also as follower if `followerReads` is set. Waits up to maxWaitMs for minBytes. Returns a
-   * function that cancels the wait.
-   */
+  /** Reads records, waiting up to `maxWaitMs` for `minBytes`. Returns a function that cancels the wait. */
   fetch(request: FetchRequest, done: (outcomes: readonly FetchOutcome[]) => void): () => void
   /** Reads local replicas, as leader or follower, without waiting. Used by tools that compare replicas. */
   readCopies(entries: readonly FetchEntry[], maxBytes: number): Promise<readonly FetchOutcome[]>
@@ -195,7 +189,7 @@ export interface Replicas {
    * replicas will delete them eventually.
    */
   deleteRecords(entry: DeleteRecordsEntry, options: { readonly timeoutMs: number }): Promise<DeleteRecordsOutcome>
-  /** The log of a partition that this broker leads, or an error code. */
+  /** Returns the log of a partition that this broker leads, or an error code. */
   ledLog(topicId: TopicId, partition: PartitionIndex): Result<LedLog, number>
   /** Returns the producers in this broker's log, whether it is the leader or a follower. */
   activeProducers(
@@ -215,23 +209,15 @@ export interface Replicas {
    * state. `onRecords` receives complete batches in order. Rejects if the leadership is lost.
    */
   scan(topicId: TopicId, partition: PartitionIndex, onRecords: (records: Buffer) => void): Promise<void>
-  /**
-   * Whether this broker, or a leader that it follows, may unknowingly have been replaced as leader. Cheap enough to
-   * call on every request.
-   */
+  /** Whether this broker, or a leader that it follows, may have been replaced without knowing. The call is cheap. */
   isolation(): Isolation | undefined
   onLeadership(listener: (event: LeadershipEvent) => void): void
 }
 
-/**
- * The log of a partition that this broker leads, for a long-lived reader such as a share group. The log is valid until
- * its watchers are notified that the leadership was lost.
- */
+/** A leader's log, for a long-lived reader such as a share group. It is valid until its watchers get `lost`. */
 export interface LedLog {
   readonly topic: string
-  /**
-   * The epoch in which the log was obtained. The log stays valid in later epochs as long as this broker keeps leading.
-   */
+  /** The epoch in which the log was obtained. The log stays valid in later epochs while this broker keeps leading. */
   readonly leaderEpoch: LeaderEpoch
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset

@@ -81,7 +81,7 @@ describe('a damaged replica', () => {
     expect(next.outcome).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 5 })
   })
 
-  test('that is a follower leaves the ISR in a new leader epoch, so that it cannot rejoin based on its old progress', async () => {
+  test('leaves the ISR in a new leader epoch if it is a follower, so that it cannot rejoin based on its old progress', async () => {
     const cluster = await filled()
     const { leaderEpoch } = cluster.image
     await flip(cluster.node(2).disk)

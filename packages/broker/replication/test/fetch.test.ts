@@ -72,7 +72,7 @@ describe('fetch memory', () => {
     expect(room.read).toEqual([fetched.outcome!.records.length])
   })
 
-  test('that is not granted in time leads to a response without records', async () => {
+  test('is given up after a timeout, and the response then has no records', async () => {
     const cluster = await withRecords(values)
     const room = new TestRoom(0)
     const fetched = cluster.fetch(1, 8, { room })
@@ -217,7 +217,7 @@ describe('a fetch', () => {
     expect(cluster.fetch(1, 1).outcome).toMatchObject({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset: 2 })
   })
 
-  test('beyond the log end is not out of range while a former ISR member may have become leader', async () => {
+  test('does not get OFFSET_OUT_OF_RANGE beyond the log end while a former ISR member may have become leader', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     await cluster.kill(2)
     await cluster.kill(3)
@@ -225,7 +225,7 @@ describe('a fetch', () => {
     expect(cluster.fetch(1, 1).outcome?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
   })
 
-  test('beyond the log end is out of range only if the leader is sure that it has not been replaced', async () => {
+  test('gets OFFSET_OUT_OF_RANGE beyond the log end only if the leader is sure that it has not been replaced', async () => {
     const cluster = await withRecords(['a'])
     expect(cluster.fetch(1, 2).outcome?.errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)
     cluster.link(3, 1).end('broken')

@@ -79,7 +79,7 @@ describe("a leader's preferred read replica", () => {
     await cluster.settle()
   })
 
-  test('is never a follower that would send the consumer back because of an earlier version or different settings', async () => {
+  test('is never a follower that would redirect the consumer because it has an earlier version or different settings', async () => {
     const cluster = await withRecords(['a'], { earlierVersions: [3] })
     expect(cluster.fetch(1, 0, near(3)).outcome?.preferredReplica).toBeUndefined()
     const plain = await withRecords(['a'], { config: { 'replica.selector.class': undefined } })

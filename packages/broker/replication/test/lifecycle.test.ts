@@ -99,7 +99,7 @@ describe('topics', () => {
     expect(await cluster.node(3).disk.list('/data')).toContain('orders-0')
   })
 
-  test('that had no records and were deleted while the broker was down leave no directory behind', async () => {
+  test('leave no directory behind if they had no records and were deleted while the broker was down', async () => {
     const cluster = await SimCluster.start()
     const directories = async () =>
       (await cluster.node(3).disk.list('/data')).filter((name) => name.startsWith('orders'))

@@ -84,7 +84,7 @@ describe('a broker with one failed log dir', () => {
 })
 
 describe('a broker that starts without one of its log dirs', () => {
-  test('is withdrawn from the affected partitions before it recreates them, and keeps its other logs', async () => {
+  test('is withdrawn from the affected partitions before it recreates their logs, and keeps its other logs', async () => {
     const cluster = await filled()
     const [inA, inB] = [await partitionsIn(cluster, 3, '/a'), await partitionsIn(cluster, 3, '/b')]
     await cluster.kill(3)

@@ -50,7 +50,7 @@ describe('acks=all', () => {
     await cluster.settle()
   })
 
-  test('min.insync.replicas: is rejected before anything is appended if too few replicas are in sync (P4)', async () => {
+  test('min.insync.replicas: a write is rejected before it is appended if too few replicas are in sync (P4)', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     await cluster.kill(2)
     await cluster.kill(3)

@@ -35,7 +35,7 @@ describe('pushes', () => {
     expect(cluster.log(2).flushedOffset).toBe(5)
   })
 
-  test('replica.fetch.response.max.bytes: stop when the window is full, and resume as the follower acknowledges', async () => {
+  test('replica.fetch.response.max.bytes: pushes stop when the window is full, and resume as the follower acknowledges', async () => {
     const config = { 'replica.fetch.response.max.bytes': 10_000, 'replica.fetch.max.bytes': 2000, pushesAheadMax: 100 }
     const cluster = await SimCluster.start({ replicas: [1, 2], config })
     cluster.stickDisk(2)
@@ -49,7 +49,7 @@ describe('pushes', () => {
     expect(cluster.log(2).flushedOffset).toBe(100)
   })
 
-  test('replica.fetch.max.bytes: carry about that many bytes of a partition at a time', async () => {
+  test('replica.fetch.max.bytes: each push carries about that many bytes of a partition', async () => {
     const config = { 'replica.fetch.response.max.bytes': 1_000_000, 'replica.fetch.max.bytes': 3000, pushesAheadMax: 2 }
     const cluster = await SimCluster.start({ replicas: [1, 2], config })
     cluster.stickDisk(2)
@@ -197,7 +197,7 @@ describe('a stream', () => {
     expect(cluster.delivered - before).toBeGreaterThanOrEqual(4 * 0.9 * beats)
   })
 
-  test('that breaks is reported by both sides and reopened immediately', async () => {
+  test('is reported by both sides and reopened immediately if it breaks', async () => {
     const cluster = await SimCluster.start()
     cluster.link(2, 1).end('broken')
     expect(cluster.peersDown).toEqual(['2>1', '1>2'])

@@ -10,9 +10,9 @@ const DELAYS_AVERAGED = 20
 const SLOWNESS_MAX = 10
 /** The longest gap is remembered for at least this long, and at most twice as long. */
 const MEMORY_MS = 30_000
-/** A longer silence means that the process was stopped, and says nothing about how slow the peer is. */
+/** A longer silence means that the peer's process was stopped, so it is not a measure of the peer's speed. */
 const GAP_MS_MAX = 10_000
-/** A gap of this length is treated as an outage, unless less than this time has passed since the previous gap. */
+/** A gap at least this long is treated as an outage, unless the previous gap ended less than this long ago. */
 const OUTAGE_MS = 3_000
 
 /**

@@ -5,7 +5,7 @@ export const rpcMetrics = defineMetrics({
   sentBytes: {
     name: 'gregor_rpc_sent_bytes_total',
     type: 'counter',
-    help: 'Bytes of messages sent to peers, before framing.',
+    help: 'Bytes of messages sent to peers, excluding framing.',
     labels: ['method']
   },
   receivedBytes: {

@@ -5,10 +5,7 @@ import { type Certificates, isForHost, type ListenerTls, printable } from '@greg
 export interface PeerSecurity {
   /** The certificates of the inter-node listener. */
   readonly tls: ListenerTls
-  /**
-   * The principals accepted as nodes, in addition to this node's own. If undefined, any trusted certificate is
-   * accepted.
-   */
+  /** The principals accepted as nodes, besides this node's own. If undefined, any trusted certificate is accepted. */
   readonly nodes: ReadonlySet<string> | undefined
   /** Whether a node's certificate must match the host name that was used to reach the node. */
   readonly checksHost: boolean

@@ -68,10 +68,7 @@ export interface PeerConnection {
   relay(): PeerStream<RelayRequestInput, RelayResponse>
   /** Rejects with a PeerError. After 'deadline' and 'broken', the request may still have taken effect. */
   call(request: CallRequestInput, options: { readonly deadlineMs: number }): Promise<CallResponse>
-  /**
-   * Checks that the process is alive and returns its incarnation id. Uses a new connection, in case the existing ones
-   * are broken.
-   */
+  /** Checks that the peer is alive and returns its incarnation id. Uses a new connection, in case others are broken. */
   ping(options: { readonly deadlineMs: number }): Promise<PingResponse>
   /** Ends the connection's streams gracefully and rejects its pending calls. */
   close(): void

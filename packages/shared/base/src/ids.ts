@@ -19,7 +19,7 @@ export type BrokerId = Branded<number, 'BrokerId'>
 export type PartitionIndex = Branded<number, 'PartitionIndex'>
 /** The id of an idempotent or transactional producer. -1 means none. */
 export type ProducerId = Branded<number, 'ProducerId'>
-/** -1 means none. */
+/** The epoch of a producer id. -1 means none. */
 export type ProducerEpoch = Branded<number, 'ProducerEpoch'>
 /** A 16-byte uuid as 22 characters of URL-safe base64, the way Kafka prints it. */
 export type TopicId = Branded<string, 'TopicId'>

@@ -3,10 +3,7 @@ export class InvariantError extends Error {
   override readonly name = 'InvariantError'
 }
 
-/**
- * Terminates the process with an uncaught InvariantError unless `condition` is true. `what` describes the invariant,
- * and `values` are appended to the message.
- */
+/** Throws an InvariantError, which terminates the process, unless `condition` is true. `what` states the invariant. */
 export function invariant(
   condition: unknown,
   what: string,

@@ -25,10 +25,7 @@ export interface Summary {
   observe(value: number): void
 }
 
-/**
- * The interface through which drivers record metrics. Get an instrument once per label set and keep it, because lookups
- * are too slow for hot paths.
- */
+/** Records metrics. Get an instrument once per label set and keep it, because lookups are too slow for hot paths. */
 export interface Metrics {
   counter(definition: MetricDefinition, labels?: Readonly<Record<string, string>>): Counter
   gauge(definition: MetricDefinition, labels?: Readonly<Record<string, string>>): Gauge

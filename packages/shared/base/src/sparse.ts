@@ -1,7 +1,4 @@
-/**
- * A map that allocates memory only when its first entry is added. An empty `Map` takes 230 bytes, and a broker has tens
- * of thousands of maps that stay empty.
- */
+/** A map that allocates on first use. An empty `Map` takes 230 bytes, and a broker has tens of thousands of them. */
 export class SparseMap<Key, Value> {
   #entries: Map<Key, Value> | undefined
 
@@ -26,12 +23,10 @@ export class SparseMap<Key, Value> {
     this.#entries = undefined
   }
 
-  /** In insertion order, like a `Map`. */
   keys(): MapIterator<Key> {
     return (this.#entries ?? nothing).keys()
   }
 
-  /** In insertion order, like a `Map`. */
   values(): MapIterator<Value> {
     return (this.#entries ?? nothing).values()
   }

@@ -1,7 +1,4 @@
-/**
- * Returns an uninitialized buffer of `bytes` bytes, or undefined if there is not enough memory. The operating system
- * commits memory on first write, so an untouched large buffer uses only address space.
- */
+/** Returns an uninitialized buffer, or undefined if memory is exhausted. Untouched pages use only address space. */
 export function tryAllocate(bytes: number): Buffer | undefined {
   try {
     return Buffer.allocUnsafeSlow(bytes)

@@ -10,7 +10,7 @@ describe('the next tick', () => {
     ])
   })
 
-  test('is one period further on if the timer fired early, so that no tick runs twice', () => {
+  test('is one period later if the timer fired early, so that no tick runs twice', () => {
     expect(untilNextTick(at(1_000_199), 200)).toBe(201)
   })
 

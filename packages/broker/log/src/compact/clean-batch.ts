@@ -31,10 +31,7 @@ export interface CleaningRules {
   readonly newest: NewestOffsets
   readonly transactions: TransactionsInPass
   readonly nowMs: number
-  /**
-   * `delete.retention.ms`: how long a tombstone or end marker is retained. The period starts with the first pass that
-   * finds no other records of the same key or transaction.
-   */
+  /** `delete.retention.ms`: how long a tombstone or end marker is kept after the records it applies to are gone. */
   readonly deleteRetentionMs: number
   /** The end offset of the pass. To preserve this offset, the header of the last batch below it is always kept. */
   readonly endOffset: Offset
@@ -54,10 +51,7 @@ export function compactableRecords(batch: Buffer, header: BatchHeader): SkimmedR
   }
 }
 
-/**
- * Cleans a batch. Returns the same bytes, a smaller batch that spans the same offsets, or undefined to drop it. Must be
- * called for every batch of the log, in order.
- */
+/** Returns the same bytes, a smaller batch with the same offsets, or undefined. Call it for every batch, in order. */
 export function cleanBatch(batch: Buffer, header: BatchHeader, rules: CleaningRules): Buffer | undefined {
   const { newest, transactions } = rules
   if (isControl(header.attributes)) return cleanMarker(batch, header, rules)
@@ -104,10 +98,7 @@ function isKept(bytes: Buffer, record: SkimmedRecord, header: BatchHeader, rules
   return record.valueBytes >= 0 || leftAlone || nowMs < (horizonIn(header) ?? Infinity)
 }
 
-/**
- * Returns the delete horizon: the time at which the tombstones in a batch may be deleted. The first pass that finds no
- * older records with the same keys writes the horizon into the batch (KIP-534).
- */
+/** Returns when the batch's tombstones may be deleted. It is set by the pass that removes older values (KIP-534). */
 function horizonOf(kept: readonly SkimmedRecord[], header: BatchHeader, rules: CleaningRules): number | undefined {
   const known = horizonIn(header)
   if (known !== undefined || rules.leftAlone || header.lastOffset >= rules.newest.upTo) return known
@@ -124,7 +115,7 @@ const newHorizon = ({ nowMs, deleteRetentionMs }: CleaningRules): number =>
 const mustStay = (header: BatchHeader, rules: CleaningRules): boolean =>
   rules.isProducersNewest(header) || header.lastOffset + 1 === rules.endOffset
 
-/** Drops the batch. Its header is kept if it holds the producer's last sequence number. */
+/** Drops the batch. Its header is kept if it holds the producer's last sequence or the end offset of the pass. */
 function withoutRecords(batch: Buffer, header: BatchHeader, rules: CleaningRules): Buffer | undefined {
   if (!mustStay(header, rules)) return undefined
   if (header.count === 0) return batch

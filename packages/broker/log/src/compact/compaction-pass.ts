@@ -128,10 +128,7 @@ function newestOf(producers: Float64Array): CleaningRules['isProducersNewest'] {
   }
 }
 
-/**
- * A pass that may run in another thread. Calls must not overlap. It takes ownership of the buffers that it is given,
- * because copying large batches would take too long.
- */
+/** A pass that may run in another thread. Calls must not overlap. Buffers are transferred to avoid slow copies. */
 export interface RunningPass {
   noteKeys(batches: Buffer): Promise<Result<Offset | undefined, DamagedAt>>
   clean(batches: Buffer): Promise<Result<CleanedBatches, DamagedAt>>

@@ -35,9 +35,7 @@ export interface CompactionPlan {
   /** Ratio of cleanable dirty bytes to all bytes below `endOffset`. */
   readonly dirtyRatio: number
   readonly isDue: boolean
-  /**
-   * Time until the plan may change even if nothing is appended, or Infinity. Closing a segment also changes the plan.
-   */
+  /** Time until the plan may change without an append or a segment roll. May be Infinity. */
   readonly waitMs: number
 }
 

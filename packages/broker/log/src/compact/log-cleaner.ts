@@ -28,10 +28,7 @@ const BACKOFF_MS_MIN = 100
 /** Backoff after a failed compaction of a log. */
 const FAILURE_BACKOFF_MS = 300_000
 
-/**
- * Compacts the logs of one log dir, one at a time and dirtiest first. A log is only checked when it reports a change or
- * when its plan becomes due, so idle logs cost nothing.
- */
+/** Compacts a log dir's logs one at a time, dirtiest first. Logs are only checked after a change or when due. */
 export class LogCleaner {
   readonly #options: LogCleanerOptions
   readonly #throttler: Throttler

@@ -41,7 +41,6 @@ export class LogCompaction implements CleanableLog {
     return this.#dirtyRatio
   }
 
-  /** Whether the last compaction failed. */
   get failed(): boolean {
     return this.#failed
   }

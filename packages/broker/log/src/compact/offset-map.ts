@@ -18,10 +18,7 @@ export class OffsetMap {
   readonly #from: Offset
   readonly #hash: KeyHash
 
-  /**
-   * `from` is the lowest possible offset. The map is sized for at most `keysMax` keys. `secret` is four 32-bit numbers
-   * that prevent clients from constructing hash collisions.
-   */
+  /** `from` is the lowest possible offset. `secret` (four 32-bit numbers) keeps clients from forging collisions. */
   constructor(options: {
     readonly from: Offset
     readonly keysMax: number

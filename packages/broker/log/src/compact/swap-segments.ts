@@ -21,10 +21,7 @@ export async function swapGroup(
   state.swapping = undefined
 }
 
-/**
- * The rename to `.swap` is the commit point. After a crash, recovery completes the swap if the rename happened, and
- * otherwise removes the cleaned file.
- */
+/** The rename to `.swap` is the commit point. Crash recovery completes the swap only if that rename happened. */
 async function swapFiles(services: LogServices, group: readonly Segment[], cleaned: Segment): Promise<void> {
   const { fileSystem, files } = services
   const [first, ...others] = group

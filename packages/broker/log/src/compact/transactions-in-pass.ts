@@ -1,10 +1,7 @@
 import type { BatchHeader } from '@gregor/protocol'
 import type { AbortedTransaction } from '../types.ts'
 
-/**
- * Tracks the transactions in a compaction pass, all of which are already decided. It knows which batches were aborted,
- * and which end markers belong to transactions that still have records.
- */
+/** Tracks which batches of a compaction pass were aborted, and which transactions still have records. */
 export class TransactionsInPass {
   /** Aborted transactions by producer id, in ascending order. */
   readonly #abortedOf = new Map<number, AbortedTransaction[]>()

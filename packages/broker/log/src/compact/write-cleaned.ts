@@ -19,10 +19,7 @@ interface CleaningOptions {
   readonly throttler: Throttler
 }
 
-/**
- * Cleans a group of segments into one new, synced file next to the first segment. Writes nothing and returns undefined
- * if there are no records to remove and the group is not worth merging.
- */
+/** Cleans a group of segments into one synced file. Returns undefined if there is nothing to remove or merge. */
 export async function cleanGroup(
   services: LogServices,
   group: readonly Segment[],

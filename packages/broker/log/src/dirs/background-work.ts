@@ -52,7 +52,7 @@ export class BackgroundWork {
     await Promise.all(this.#running)
   }
 
-  /** The failure of a log dir is logged once, when it goes offline. */
+  /** An offline log dir is not logged here, because its failure was already logged when it went offline. */
   #logFailure(error: unknown): void {
     if (error instanceof LogDirOfflineError) return
     this.#logger.error({ error: asError(error) }, 'log dir maintenance failed and will be retried later')

@@ -72,7 +72,7 @@ async function claim(
   return lock
 }
 
-/** Earlier versions take only a pid lock, which other containers cannot see. Their LevelDB lock reveals them. */
+/** Earlier versions take only a pid lock, which other containers cannot see, so check their LevelDB lock instead. */
 async function rejectEarlierVersion({ metadataDirectory, locks, fileSystem }: ClaimDirectoriesOptions): Promise<void> {
   const path = join(metadataDirectory, METADATA_LOG_LOCK)
   if ((await fileSystem.stat(path)) === undefined || !(await locks.isHeld(path))) return

@@ -70,9 +70,7 @@ export class DirHistory {
     })
   }
 
-  /**
-   * Call this when all dirs are online and no log has two copies. Never rejects, since a stale mark does little harm.
-   */
+  /** Call this when all dirs are online and no log has two copies. Errors are only logged: stale marks are safe. */
   forgetMissed(logger: Logger): Promise<void> {
     const changing = this.#change((marks) => {
       for (const dir of this.dirsWith('missed')) marks.delete(lineOf('missed', dir))

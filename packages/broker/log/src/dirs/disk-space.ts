@@ -10,9 +10,7 @@ export interface DiskSpaceOptions {
   readonly path: string
   /** `log.dir.reserved.bytes`. A value of 0 disables the reserve. */
   readonly reservedBytes: number
-  /**
-   * Whether writes are waiting for disk space. A disk with free bytes can still exceed a quota or run out of inodes.
-   */
+  /** Whether writes are waiting for disk space. Even a disk with free bytes can hit a quota or run out of inodes. */
   readonly isFull: () => boolean
   readonly logger: Logger
 }

@@ -6,7 +6,7 @@ export interface DirectoryLock {
 
 /** Locks log dirs, so that two processes never use the same one. */
 export interface DirectoryLocks {
-  /** Rejects with a FolderLockedError if another live process, in any container, holds the lock. */
+  /** Rejects with a DirectoryLockedError if another live process, in any container, holds the lock. */
   acquire(directory: string): Promise<DirectoryLock>
   /** Whether another process holds the OS lock on an existing file. */
   isHeld(path: string): Promise<boolean>

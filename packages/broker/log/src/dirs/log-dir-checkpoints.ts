@@ -98,7 +98,7 @@ export class LogDirCheckpoints {
     return this.#cleanedOffsets.run()
   }
 
-  /** Saves the offsets of a log that is moving in from another log dir, before its directory arrives. */
+  /** Saves the offsets of a log that is moving in from another log dir, before its directory is renamed into place. */
   async put(name: string, offsets: SavedOffsets): Promise<void> {
     this.#options.saved.set(name, { ...offsets })
     await Promise.all([this.saveRecoveryPoints(), this.saveHighWatermarks()])

@@ -45,16 +45,10 @@ const CLOSE_CONCURRENCY = 16
 
 /** Number of logs that may write journaled data to their own files concurrently. */
 const WRITERS_BEHIND = 2
-/**
- * Journaled data is written to the logs' own files after this delay, or once `BEHIND_BYTES` are pending, so that each
- * write is large. Until then, reads are served from memory.
- */
+/** Journaled data stays in memory this long, or until `BEHIND_BYTES` are pending, so that file writes are large. */
 const BEHIND_MS = 500
 const BEHIND_BYTES = 4 * 1024 * 1024
-/**
- * The journal is purged this long after records were erased. Each purge syncs all logs in the journal, so the delay
- * lets several erasures share one purge.
- */
+/** Delay between erasing records and purging the journal. It lets erasures share a purge, which syncs many logs. */
 const PURGE_DELAY_MS = 30_000
 
 /** Shared by all log dirs of a broker. */
@@ -94,10 +88,7 @@ export interface LogToOpen {
   readonly config: LogConfig
 }
 
-/**
- * One log dir: its logs, their checkpoints, and the journal used for group commit. Each dir works independently, so
- * that a hanging disk does not block the other dirs.
- */
+/** One log dir: its logs, checkpoints and journal. Dirs are independent, so a hanging disk blocks only its own dir. */
 export class LogDir implements LogHost {
   readonly path: string
   readonly lock: DirectoryLock
@@ -223,10 +214,7 @@ export class LogDir implements LogHost {
     return this.#logs.get(name)?.identity.topicId ?? this.#unopened.get(name)
   }
 
-  /**
-   * Sets the directory aside if it belongs to an earlier topic with the same name. It is not deleted, since that topic
-   * may have been deleted by mistake.
-   */
+  /** Sets aside the directory of an earlier topic with this name, in case that topic was deleted by mistake. */
   async setAsideSameName(name: string, identity: LogIdentity): Promise<void> {
     const topicId = this.topicIdOf(name)
     if (topicId === undefined || topicId === identity.topicId) return
@@ -348,10 +336,7 @@ export class LogDir implements LogHost {
     return log
   }
 
-  /**
-   * Renames the directory of a partition so that it is never opened again, and removes it from the checkpoints. The
-   * directory is deleted after `delayMs`, or kept if `delayMs` is undefined.
-   */
+  /** Renames a partition directory and drops its checkpoints. It is deleted after `delayMs`, if that is set. */
   async setAside(
     name: string,
     options: {
@@ -410,9 +395,7 @@ export class LogDir implements LogHost {
     if (!this.has(name)) await this.#checkpoints.forget(name)
   }
 
-  /**
-   * Durably takes over a log that was copied from another dir. Call `adopt` once the source dir has released the log.
-   */
+  /** Durably takes over a log copied from another dir. Call `adopt` once the source dir has released the log. */
   async receive(
     name: string,
     copy: { readonly directory: string; readonly topicId: TopicId; readonly offsets: SavedOffsets }

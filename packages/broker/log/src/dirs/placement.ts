@@ -24,10 +24,7 @@ export class Placement {
     this.#wanted.delete(name)
   }
 
-  /**
-   * Returns the requested log dir, or the one with the fewest logs. A cordoned dir is only used as a last resort, so
-   * that a manual assignment to this broker still succeeds.
-   */
+  /** Returns the requested or least used dir. Cordoned dirs are a last resort, so that manual assignments work. */
   choose(dirs: readonly LogDir[], name: string): LogDir | undefined {
     const wanted = this.#wanted.get(name)
     this.#wanted.delete(name)

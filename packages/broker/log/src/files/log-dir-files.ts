@@ -26,9 +26,7 @@ export interface LogDirFilesOptions {
 export interface LogDirFiles {
   readonly fileSystem: FileSystem
   readonly watch: LogDirWatch
-  /**
-   * Retries operations that fail for lack of disk space, memory or file descriptors. Retries end when it is stopped.
-   */
+  /** Retries operations that fail for lack of disk space, memory or file descriptors, until its deadline. */
   readonly retry: ShortageRetry
   readonly dirOf: (path: string) => string | undefined
   /**
@@ -69,10 +67,7 @@ export function logDirFinder(dirs: readonly string[]): LogDirFiles['dirOf'] {
   return (path) => prefixes.find(({ dir, prefix }) => path === dir || path.startsWith(prefix))?.dir
 }
 
-/**
- * Operations that make records durable. They need a reserve because there is no limit to the other operations:
- * thousands of logs may be created, read or deleted concurrently.
- */
+/** Operations that make records durable. They get reserved slots, or thousands of other operations could delay them. */
 const RECORD_WRITES: ReadonlySet<FileOperation['kind']> = new Set(['write', 'sync', 'truncate'])
 
 /** Number of concurrent operations reserved for `RECORD_WRITES`, no matter how many other operations are waiting. */

@@ -12,10 +12,7 @@ export function isDiskFailure(error: unknown): boolean {
   return isLastingError(error) && !NAME_CODES.has(errorCode(error)!)
 }
 
-/**
- * Whether an error at startup makes a log dir unusable. A temporary error such as a full disk does not: it aborts
- * startup instead, so that nothing is lost.
- */
+/** Whether a startup error makes a log dir unusable. A temporary error, such as a full disk, aborts startup instead. */
 export function isUnusable(error: unknown): boolean {
   if (error instanceof DirectoryLockedError) return false
   return error instanceof LogDirOfflineError || isLastingError(error)

@@ -33,7 +33,7 @@ export interface MemoryFileSystem extends FileSystem {
   kill(): MemoryFileSystem
   intercept(before: MemoryFileSystemOptions['before']): void
   readonly openFiles: number
-  /** Returns the value that `freeBytes` reports, which defaults to Infinity. It does not limit writes. */
+  /** Supplies the value that `freeBytes` reports, which defaults to Infinity. It does not limit writes. */
   room: () => number
 }
 
@@ -61,7 +61,6 @@ interface Range {
 type Node = File | 'folder'
 type Names = Map<string, Node>
 
-/** Creates an in-memory disk. By default it contains only "/". */
 export function memoryFileSystem(options: MemoryFileSystemOptions = {}): MemoryFileSystem {
   const names: Names = new Map([['/', 'folder']])
   for (const [path, bytes] of options.content ?? []) names.set(path, bytes === 'folder' ? bytes : durableFile(bytes))

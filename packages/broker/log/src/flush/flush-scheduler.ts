@@ -11,10 +11,7 @@ export interface FlushSchedulerOptions {
   readonly scheduler: Scheduler
   /** Maximum number of logs that are written and synced concurrently. */
   readonly concurrencyMax: number
-  /**
-   * How long a flush waits for other logs to join, unless `isUrgent` returns true. By default it waits until the end of
-   * the event-loop iteration.
-   */
+  /** How long a flush waits for other logs to join, unless it is urgent. The default is one event-loop iteration. */
   readonly delay?: { readonly ms: number; readonly isUrgent: () => boolean }
   /** The journal is used when at least `logsMin` logs are waiting or being flushed. */
   readonly journal?: { readonly journal: Journal; readonly logsMin: number }

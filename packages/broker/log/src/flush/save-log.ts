@@ -7,10 +7,7 @@ import { LEADER_EPOCH_FILE, offsetFileName, PARTITION_METADATA_FILE, SNAPSHOT_SU
 import type { LogServices, LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
 
-/**
- * Writes the topic id into the log's directory. A new log defers this until it is about to write another file, so that
- * creating thousands of topics does not write and sync thousands of files.
- */
+/** Writes the topic id into the log's directory. Deferred until the first write, so that creating topics is cheap. */
 export async function identifyDirectory(
   log: Pick<LogState, 'directory' | 'identity' | 'identified'>,
   services: LogServices

@@ -46,9 +46,7 @@ export class IndexEntries {
     this.#count = Math.min(this.#count, count)
   }
 
-  /**
-   * Counts the entries before the first one that satisfies `isBeyond`. The predicate must hold for all later entries.
-   */
+  /** Counts the entries before the first one that satisfies `isBeyond`, which must also be true for later entries. */
   countUntil(isBeyond: (buffer: Buffer, at: number) => boolean): number {
     let low = 0
     let high = this.#count

@@ -25,10 +25,7 @@ export interface OffsetEntry {
   readonly position: number
 }
 
-/**
- * Returns where to start searching for the batch that contains `offset`, or undefined for the start of the segment. The
- * index must be loaded unless `canLocate` is true.
- */
+/** Returns the entry at which to start searching for `offset`, if any. Load the index first unless `canLocate`. */
 export function entryFor(index: IndexFile, offset: Offset, baseOffset: Offset): OffsetEntry | undefined {
   return floorEntry(index.pending, offset, baseOffset) ?? floorEntry(index.loaded, offset, baseOffset)
 }

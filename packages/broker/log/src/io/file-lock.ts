@@ -61,10 +61,7 @@ interface Attempt {
   readonly link: (target: string, path: string) => Promise<void>
 }
 
-/**
- * Tries a memory-backed directory first, because the database needs no sync there. Hard links are needed because
- * Windows allows only privileged users to create symbolic links.
- */
+/** Tries a memory-backed directory first, where syncs are free. On Windows, symbolic links require privileges. */
 function attemptsFor(path: string): Attempt[] {
   const byHardLink = { parent: dirname(path), link: fs.link }
   if (process.platform === 'win32') return [byHardLink]

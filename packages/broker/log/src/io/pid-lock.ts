@@ -4,10 +4,7 @@ import { isLinkRefused } from './file-lock.ts'
 
 const ATTEMPTS = 5
 
-/**
- * Creates a lock file that contains the holder's pid, to keep out brokers of earlier versions. Unlike the OS lock, this
- * lock only works within one PID namespace. A lock held by a dead process is taken over.
- */
+/** Creates a pid file to keep out earlier versions in the same PID namespace. A dead process's lock is taken over. */
 export async function takePidLock(directory: string, path: string): Promise<void> {
   const own = `${path}.${process.pid}`
   await fs.writeFile(own, await describeProcess(process.pid))
@@ -48,7 +45,7 @@ async function readLock(path: string): Promise<string | undefined> {
   }
 }
 
-/** Removes the lock file of a dead process. If another process has taken the lock meanwhile, its file is restored. */
+/** Removes a dead process's lock file. If another process has taken the lock in the meantime, restores its file. */
 async function removeStale(path: string, holder: string): Promise<void> {
   const aside = `${path}.stale.${process.pid}`
   try {

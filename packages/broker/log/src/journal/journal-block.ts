@@ -53,7 +53,7 @@ export type ReadEntry =
 export interface ReadBlock {
   readonly sequence: number
   readonly entries: readonly ReadEntry[]
-  /** Where the next block begins. */
+  /** Position of the next block. */
   readonly end: number
 }
 

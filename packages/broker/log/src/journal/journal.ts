@@ -69,9 +69,7 @@ export class Journal {
   #sequence = 0
   /** True if a released file is available for reuse. */
   #hasSpare = false
-  /**
-   * Logs whose batches may still be in a journal file. This includes voided entries and old blocks of a reused file.
-   */
+  /** Logs whose batches may still be in a journal file, including voided entries and old blocks of a reused file. */
   #written = new Set<string>()
   #isPurgeDue = false
   /** True if the last write failed. The next block reuses the sequence and must overwrite the failed block. */
@@ -89,10 +87,7 @@ export class Journal {
     return (this.#file?.sizeBytes ?? 0) < 2 * this.#options.fileBytesMax
   }
 
-  /**
-   * Resolves when the entry is durable. Rejects on a resource shortage such as a full disk, in which case the caller
-   * may retry. After a disk failure, all calls reject.
-   */
+  /** Resolves when the entry is durable. A rejection can be retried after a resource shortage, but not a disk error. */
   append(entry: JournalEntry): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure)
     return new Promise((resolve, reject) => {

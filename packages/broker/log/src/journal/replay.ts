@@ -24,10 +24,7 @@ type DataEntry = Exclude<ReadEntry, { kind: 'void' }>
 interface JournalSurvey {
   /** Names of the files with valid blocks. */
   readonly files: readonly string[]
-  /**
-   * Sequence of the last block. Only this block may be torn, because each block was durable before the next was
-   * written. A torn block was never acknowledged.
-   */
+  /** Sequence of the last block, the only one that a crash can tear. A torn block was never acknowledged. */
   readonly tornSequence: number | undefined
   /** For each log name, the index of the last entry that voided earlier entries. */
   readonly voids: ReadonlyMap<string, number>
@@ -144,7 +141,7 @@ async function* blocksOf(
   }
 }
 
-/** Yields the data to replay by log name, in order, one part of the journal at a time. */
+/** Calls `replay` for each part of the journal, in order, with the part's entries grouped by log name. */
 async function replayParts(
   fileSystem: FileSystem,
   directory: string,

@@ -74,10 +74,7 @@ export class LogCopy {
     }
   }
 
-  /**
-   * Makes the copy durable and identical to the log. This adds data that is durable only in the journal, and removes
-   * files that the log no longer has. Needs exclusive access to the log's files.
-   */
+  /** Makes the copy durable and identical to the log, including journaled data. Needs exclusive access to the files. */
   async complete(): Promise<void> {
     const { fileSystem, files } = this.#services
     const { directory, segments } = this.#state

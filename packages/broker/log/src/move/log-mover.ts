@@ -79,10 +79,7 @@ export class LogMover {
       }))
   }
 
-  /**
-   * Starts moving a log. Resolves once the move is recorded on disk and would resume after a restart. `directory` is
-   * set if a previous run had already started the copy.
-   */
+  /** Resolves once the move would survive a restart. `directory` is set if an earlier run had started the copy. */
   async begin(log: FilePartitionLog, { from, to, directory }: MoveOrder): Promise<void> {
     const name = basename(log.directory)
     const path = directory ?? (await to.createFuture({ name, topicId: log.identity.topicId }))

@@ -21,10 +21,7 @@ export function cachedAborted(state: LogState, from: Offset, to: Offset): Aborte
   return found
 }
 
-/**
- * Like `cachedAborted`, but loads missing indexes. They do not all have to fit into memory at once. The caller must
- * retry if the files changed during the call.
- */
+/** Like `cachedAborted`, but loads missing indexes one at a time. Retry if the files changed during the call. */
 export async function abortedBetween(
   state: LogState,
   services: LogServices,
@@ -41,10 +38,7 @@ export async function abortedBetween(
   return found
 }
 
-/**
- * Like `abortedBetween`, but returns raw index entries, because creating thousands of objects would take too long. Some
- * entries may be outside the range.
- */
+/** Like `abortedBetween`, but returns raw index entries, which is faster. Some may be outside the range. */
 export async function abortedEntries(
   state: LogState,
   services: LogServices,

@@ -39,10 +39,7 @@ export class ProducerStateManager {
   readonly #postponed = new SparseMap<ProducerId, PostponedBatch & { seenMs?: number }>()
   readonly #unknownGuard: Offset
 
-  /**
-   * `reloads` counts how often the state has been reloaded. A reload invalidates all earlier guards, because marker
-   * offsets are not persisted.
-   */
+  /** `reloads` counts reloads of the state. Each one invalidates all guards, since marker offsets are not persisted. */
   constructor(reloads = 0) {
     this.#unknownGuard = Offset(-1 - reloads)
   }
@@ -117,9 +114,7 @@ export class ProducerStateManager {
     }
   }
 
-  /**
-   * Ends the producer's open transaction, if any, with the marker at `offset`. Returns the transaction if it aborted.
-   */
+  /** Applies the end marker at `offset`. Returns the producer's open transaction if the marker aborts it. */
   appendMarker(marker: EndMarker, offset: Offset): AbortedTransaction | undefined {
     const entry = this.#entryFor(marker.producerId)
     enterEpoch(entry, marker.producerEpoch)
@@ -137,10 +132,7 @@ export class ProducerStateManager {
     return { producerId: marker.producerId, firstOffset, lastOffset: offset, lastStableOffset }
   }
 
-  /**
-   * Returns the first offset of the oldest transaction that is open or whose end marker is not yet below the high
-   * watermark. Returns -1 if all transactions are decided.
-   */
+  /** Returns the first offset of the oldest transaction that is open or has an unreplicated marker, or -1 if none. */
   firstUnstableOffset(highWatermark: Offset): Offset {
     if (this.#completed.length > 0) {
       this.#completed = this.#completed.filter((transaction) => transaction.lastOffset >= highWatermark)

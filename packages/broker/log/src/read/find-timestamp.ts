@@ -23,10 +23,7 @@ import { positionOf } from './locate-batch.ts'
 /** To bound memory, a larger batch is not decompressed. The lookup returns its base offset instead. */
 const UNPACKED_BYTES_MAX = 64 * 1024 * 1024
 
-/**
- * Number of segments whose max timestamps are read concurrently. These timestamps are unknown at startup, and a log may
- * have thousands of segments.
- */
+/** Number of segments whose max timestamps are loaded concurrently after startup. A log may have thousands. */
 const SEGMENT_CONCURRENCY = 16
 
 /** Finds the first record at or after the timestamp and below `upTo`. The log must be fully written to its files. */

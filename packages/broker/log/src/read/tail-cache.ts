@@ -3,9 +3,7 @@ import type { Segment } from '../segment/segment.ts'
 
 const FIRST_SLAB_BYTES = 4096
 const SLAB_BYTES_MAX = 256 * 1024
-/**
- * A batch of at least this size becomes its own slab without being copied, provided that it fills most of its buffer.
- */
+/** A batch of at least this size becomes its own slab without a copy, if it fills at least half of its buffer. */
 const ADOPT_BYTES_MIN = 64 * 1024
 /** Memory overhead per batch. */
 const BATCH_OVERHEAD_BYTES = 32
@@ -23,7 +21,7 @@ interface Slab {
   readonly positions: number[]
 }
 
-/** A batch being appended: `size` bytes at position `at` in `source`. */
+/** A batch being appended: `sizeBytes` bytes at position `at` in `source`. */
 export interface CachedBatch {
   readonly source: Buffer
   readonly at: number
@@ -78,10 +76,7 @@ export class TailCache {
     return this.#memoryBytes - before
   }
 
-  /**
-   * Reads complete batches, starting with the one that contains `from`. Returns undefined if any of them is not cached.
-   * `from` must be below the log end offset.
-   */
+  /** Reads complete batches from `from`, which must be below the log end. Returns undefined on a cache miss. */
   read(wanted: TailRead): { readonly records: Buffer; readonly nextOffset: Offset } | undefined {
     let index = this.#slabIndexOf(wanted.from)
     if (index < 0) return undefined

@@ -95,10 +95,7 @@ async function finishSwaps(services: LogServices, directory: string, names: read
   return swaps.length > 0
 }
 
-/**
- * Finds the offset after the last batch. The result is at least `base` + 1, so that the old segment's indexes are
- * removed too.
- */
+/** Finds the offset after the last batch. Returns at least `base` + 1, so that the old indexes are removed too. */
 async function endOf(services: LogServices, path: string, base: number): Promise<number> {
   let end = base + 1
   const file = await services.fileSystem.open(path, 'read')

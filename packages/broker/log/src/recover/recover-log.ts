@@ -28,10 +28,7 @@ export interface Recovery {
   readonly logStartOffset: Offset
 }
 
-/**
- * Checks the segments from the recovery point onward, truncates a torn tail, and rebuilds their indexes and epochs.
- * Resolves with the recovered, durable part of the log.
- */
+/** Checks the segments from the recovery point on, truncates a torn tail, and rebuilds indexes and epochs. */
 export async function recoverSegments(
   services: LogServices,
   segments: readonly Segment[],

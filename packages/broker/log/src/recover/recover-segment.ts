@@ -150,10 +150,7 @@ function looksLikeBatch(
   return bytes >= BATCH_HEADER_BYTES && bytes <= context.left && hasExpectedOffsets(buffer, at, context.expected)
 }
 
-/**
- * Whether any sector between `from` and `to` is all zeros. The first sector is only checked from `from` onward, since
- * the part before that was synced earlier.
- */
+/** Whether any sector between `from` and `to` is all zeros. Bytes before `from` were synced and are not checked. */
 async function hasLostSector(file: FileHandle, from: number, to: number): Promise<boolean> {
   for (let start = from; start < to; start += SEARCH_BYTES) {
     const aligned = start === from ? start : start - (start % SECTOR_BYTES)

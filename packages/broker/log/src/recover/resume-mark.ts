@@ -31,10 +31,7 @@ interface OffsetEntry {
   readonly position: number
 }
 
-/**
- * Restores a segment up to its recovery mark from its indexes. Returns undefined if the indexes do not match the
- * batches, in which case the entire segment is checked.
- */
+/** Restores a segment up to its recovery mark from its indexes. Returns undefined if they do not match the batches. */
 export async function resumeAtMark(
   services: LogServices,
   segment: Segment,

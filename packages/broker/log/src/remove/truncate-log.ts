@@ -93,7 +93,7 @@ async function baseOffsetAt(services: LogServices, segment: Segment, position: n
   )
 }
 
-/** Finds where to truncate. A batch that holds the offset is removed completely. */
+/** Finds where to truncate. The batch that contains the offset is removed completely. */
 async function findCut(state: LogState, services: LogServices, segment: Segment, offset: Offset): Promise<Cut> {
   const position = offset <= segment.baseOffset ? 0 : await positionOf(state, services, segment, offset)
   if (position === undefined) return { position: segment.sizeBytes, offset }

@@ -15,7 +15,7 @@ export interface ScrubberOptions {
   readonly logger: Logger
   /** `log.scrub.bytes.per.second` */
   readonly bytesPerSecond: number
-  /** The delay comes before the first round, and is repeated while no log is open. The pause separates rounds. */
+  /** `delayMs` is the wait before the first round, repeated while no log is open. `pauseMs` separates rounds. */
   readonly delayMs: number
   readonly pauseMs: number
   readonly scrubbedBytes: Counter
@@ -24,10 +24,7 @@ export interface ScrubberOptions {
 /** Maximum read size, small enough not to delay other disk I/O. */
 const PIECE_BYTES_MAX = 256 * 1024
 
-/**
- * Reads all logs of a log dir sequentially at a limited rate, to find damage while other replicas are still intact.
- * Between rounds, the scrubber holds no resources except one timer.
- */
+/** Reads all logs of a log dir at a limited rate, to find damage while other replicas are still intact. */
 export class Scrubber {
   readonly #options: ScrubberOptions
   #timer: Timer | undefined

@@ -6,10 +6,7 @@ const SCAN_BYTES = 256 * 1024
 export interface ScanOptions {
   readonly from: number
   readonly to: number
-  /**
-   * Called with each complete batch, its position `at` in `buffer`, and its `position` in the file. Return false to
-   * stop before this batch.
-   */
+  /** Receives each batch with its position in `buffer` (`at`) and in the file. Return false to stop before it. */
   readonly visit: (buffer: Buffer, at: number, position: number) => boolean
   readonly chunkBytes?: number
 }

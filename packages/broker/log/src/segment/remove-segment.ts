@@ -3,7 +3,7 @@ import type { IndexFile } from '../index/index-file.ts'
 import type { LogServices } from '../log-state.ts'
 import { indexesOf, type Segment, segmentFiles } from './segment.ts'
 
-/** Durably removes a segment's files. The `.log` file goes first, since indexes without a segment are harmless. */
+/** Durably removes a segment's files. The `.log` file is removed first, since orphaned indexes are harmless. */
 export async function removeSegment(services: LogServices, segment: Segment): Promise<void> {
   forgetIndexes(services, segment)
   for (const path of segmentFiles(segment)) {

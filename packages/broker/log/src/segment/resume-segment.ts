@@ -7,10 +7,7 @@ import { readExactly } from './batch-scan.ts'
 import { scanSegment } from './scan-segment.ts'
 import { NO_TIMESTAMP, type Segment } from './segment.ts'
 
-/**
- * Loads the state that is needed to append to the active segment, from the first batch header and the last index
- * entries. `end` is the offset after the segment's last batch, if known.
- */
+/** Loads the state needed to append to the active segment. `end` is the offset after its last batch, if known. */
 export async function resumeSegment(services: LogServices, segment: Segment, end: Offset | undefined): Promise<void> {
   if (segment.sizeBytes === 0) return
   segment.firstTimestampMs = await firstTimestamp(services, segment)

@@ -126,10 +126,7 @@ export function indexesOf(segment: Segment): readonly IndexFile[] {
   return [segment.offsetIndex, segment.timeIndex, segment.transactionIndex]
 }
 
-/**
- * Whether to roll a new segment before `batch`, because of segment.bytes, segment.ms, max.compaction.lag.ms, a full
- * index or a relative offset overflow.
- */
+/** Whether to roll a new segment before `batch`, because of size, age, a full index or a relative offset overflow. */
 export function mustRoll(
   segment: Segment,
   batch: PlacedBatch,

@@ -86,7 +86,7 @@ describe('a producer', () => {
       expect(verdict(states, batch(sequence))).toBe(`repeat of ${100 + sequence}`)
   })
 
-  test('has a batch treated as a duplicate only if both the first and the last sequence match', () => {
+  test('only gets a duplicate response if both the first and the last sequence of the batch match', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { count: 4 }), at(0))
     expect(verdict(states, batch(0, { count: 4 }))).toBe('repeat of 0')
@@ -207,7 +207,7 @@ describe('a transaction', () => {
     expect(refusal(states, { producerEpoch: ProducerEpoch(32_767) }, 2)).toBeUndefined()
   })
 
-  test('that wrote nothing to the partition lets the next transaction start at any sequence', () => {
+  test('lets the next transaction start at any sequence if it wrote nothing to the partition', () => {
     const states = new ProducerStateManager()
     states.appendMarker({ ...marker, producerEpoch: ProducerEpoch(3) }, at(0))
     expect(verdict(states, batch(17, { epoch: 3, transactional: true }))).toBe('append')
@@ -245,7 +245,7 @@ describe('a transaction', () => {
     expect(states.transactionOf({ producerId, producerEpoch })).toEqual({ open: false, guard: 1 })
   })
 
-  test('that was restored from a snapshot is ordered before later transactions', () => {
+  test('is ordered before later transactions after it is restored from a snapshot', () => {
     const states = new ProducerStateManager()
     for (const [id, offset] of [
       [5, 40],
@@ -274,7 +274,7 @@ describe('a producer snapshot', () => {
     expect(decodeProducerSnapshot(encodeProducerSnapshot(entries))).toEqual(entries)
   })
 
-  test("in Kafka's format, which omits the older batches, restores one batch per producer", () => {
+  test("restores one batch per producer if it is in Kafka's format, which omits the older batches", () => {
     const entries = [...someStates().entries()].map((entry) => ({ ...entry, batches: entry.batches.slice(-1) }))
     const bytes = encodeProducerSnapshot(entries)
     expect(bytes.length).toBe(10 + 2 * 46)

@@ -6,9 +6,7 @@ const LOST_MS = 2000
 const RECONNECT_MS = 500
 
 export interface ContactEnd {
-  /**
-   * When the follower last confirmed on this stream that it receives the leader's messages. Undefined if it never has.
-   */
+  /** When the follower last confirmed on this stream that it receives the leader's messages, if it ever has. */
   readonly confirmedMs: number | undefined
   /** 'reset': the connection broke, as when a process dies. 'silence': it timed out. 'closed': one side ended it. */
   readonly cause: 'reset' | 'silence' | 'closed'
@@ -21,9 +19,7 @@ interface Loss {
   readonly isCut: boolean
 }
 
-/**
- * Scales the timeouts that start when a stream ends. Unscaled, they already allow for a peer at half its usual speed.
- */
+/** Scales the timeouts that start when a stream ends. They already tolerate a peer at half its usual speed. */
 export function graceFactor(slowness: number): number {
   return Math.max(1, slowness / 2)
 }

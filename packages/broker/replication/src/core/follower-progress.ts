@@ -93,9 +93,7 @@ export class FollowerProgress {
     return true
   }
 
-  /**
-   * Called before an append. A follower that has all records is caught up now, no matter how old its last report is.
-   */
+  /** Called before an append. A follower with all records is caught up now, however old its last report is. */
   beforeAppend(logEndOffset: Offset, nowMs: number): void {
     if (this.flushedOffset >= logEndOffset) this.#caughtUpMs = nowMs
   }

@@ -11,10 +11,7 @@ export interface Leadership {
   readonly partitionEpoch: PartitionEpoch
   readonly replicas: readonly BrokerId[]
   readonly isr: readonly BrokerId[]
-  /**
-   * The effective replication factor for `min.insync.replicas`. Defaults to the number of replicas. During a
-   * reassignment, the partition has more replicas than this.
-   */
+  /** The replication factor that caps `min.insync.replicas`. It is below `replicas.length` during a reassignment. */
   readonly requiredReplicas?: number
 }
 
@@ -115,9 +112,7 @@ export class LeaderState {
     return end < 0 ? undefined : end
   }
 
-  /**
-   * The lowest log start offset of any active replica. Inactive replicas adopt this offset before rejoining the ISR.
-   */
+  /** Returns the lowest log start offset of any active replica. Inactive replicas adopt it before they rejoin. */
   lowWatermark(ownStartOffset: Offset, brokers: BrokerDirectory): Offset {
     let low = ownStartOffset
     for (const [broker, { logStartOffset }] of this.#followers) {
@@ -206,9 +201,7 @@ export class LeaderState {
     return needed > 1 && lost.length >= needed && lost.length === this.isr.current.length - 1
   }
 
-  /**
-   * Makes the high watermark wait for an out-of-sync follower if it is close enough. Returns true if the wait starts.
-   */
+  /** Makes the high watermark wait for an out-of-sync follower that is close enough. Returns whether it started. */
   awaitJoin(broker: BrokerId, lag: Omit<FollowerLag, 'lagMs'>, brokers: BrokerDirectory): boolean {
     const follower = this.#followers.get(broker)
     if (follower === undefined || this.isr.includes(broker) || !follower.attached || follower.lacksRoom) return false

@@ -9,10 +9,7 @@ const WEIGHT_MAX = 20_000
 const WEIGHT_MIN = 100
 /** The fraction of requests that may be slower than usual. */
 const SLOW_SHARE = 0.01
-/**
- * The unused allowance for slow requests accumulates over at most this many checks. This tolerates the latency spikes
- * that machines have even without catch-up traffic.
- */
+/** Number of checks over which the unused allowance for slow requests accumulates, to tolerate normal spikes. */
 const SPARE_VERDICTS = 10
 
 /** Detects when the 99th percentile of produce latency is more than twice its baseline. */

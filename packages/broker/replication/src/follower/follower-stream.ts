@@ -113,7 +113,7 @@ export class FollowerStream {
     })
   }
 
-  /** Called when the leader has moved or restarted, which makes the open stream useless. */
+  /** Called when the leader has changed its address or restarted, which makes the open stream useless. */
   reconnect(): void {
     const stream = this.#stream
     this.#attempts = 0

@@ -20,7 +20,7 @@ export class Following {
   refused = false
   /** Bytes that have arrived since the last acknowledgement. */
   takenBytes = 0
-  /** The leader's high watermark. A replica that ends before it is not in sync. */
+  /** The leader's high watermark. This replica is out of sync if its log ends before this offset. */
   committedEnd = 0
   /** Incremented with each follow request. Responses to earlier requests are ignored. */
   session = 0

@@ -6,10 +6,7 @@ import { DeferredTask } from '../scheduling/deferred-task.ts'
 import { Timeouts } from '../scheduling/timeouts.ts'
 
 export interface AlterPartitionItem {
-  /**
-   * Returns the change that is currently needed, if any. The change includes the epochs that it applies to, so it is
-   * safe to send twice.
-   */
+  /** Returns the change that is currently needed, if any. It includes its epochs, so it is safe to send twice. */
   change(): IsrChange | undefined
   /**
    * Handles the controller's response. Returns the retry delay in milliseconds, or undefined for no retry. The outcome

@@ -20,10 +20,7 @@ export class IsolationWatch {
     this.#partitions = partitions
   }
 
-  /**
-   * Whether this broker is isolated. That requires losing the controller, and also either being isolated as a leader or
-   * following a leader that is cut off.
-   */
+  /** Set if this broker has lost the controller, and is either an isolated leader or follows a cut-off leader. */
   get current(): Isolation | undefined {
     if (!hasLostController(this.#context)) return undefined
     const isReported = this.#context.clock.monotonicMs() - this.#reportedMs <= REPORT_AGE_MS_MAX

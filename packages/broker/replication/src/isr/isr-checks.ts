@@ -8,10 +8,7 @@ export interface CheckedIsr {
   reviewIsr(): void
 }
 
-/**
- * Runs the timed ISR checks for partitions that this broker leads. There are two kinds of check: one for partitions
- * with lagging followers, and one for partitions that need a review soon. Each kind uses a single timer.
- */
+/** Runs the timed ISR checks of this broker's leaders, with one timer for lag checks and one for reviews. */
 export class IsrChecks {
   readonly #context: ReplicationContext
   readonly #lagging = new Set<CheckedIsr>()
@@ -31,10 +28,7 @@ export class IsrChecks {
     this.#laggingTimer ??= this.#startLaggingTimer()
   }
 
-  /**
-   * Reviews the ISR after a short delay. Used when the controller has rejected a change, or when writes are waiting for
-   * a follower that may not catch up.
-   */
+  /** Reviews the ISR after a short delay, for example after a rejected change or while writes wait for a follower. */
   checkSoon(partition: CheckedIsr): void {
     if (this.#closed) return
     this.#toReview.add(partition)

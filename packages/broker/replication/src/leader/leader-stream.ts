@@ -88,7 +88,7 @@ export class LeaderStream {
     })
   }
 
-  /** The follower's broker epoch; -1 before its first message. */
+  /** The follower's broker epoch, or -1 before its first message. */
   get brokerEpoch(): BrokerEpoch {
     return this.#brokerEpoch
   }

@@ -20,9 +20,9 @@ export class PushSession implements FollowerSession {
   readonly leaderEpoch: LeaderEpoch
   readonly window = new PushWindow()
   readonly #owner: SessionOwner
-  /** The value of the partition's `appendedBytes` up to which bytes were either sent or part of the initial backlog. */
+  /** The partition's `appendedBytes` up to which all bytes were either sent or counted as backlog. */
   #countedBytes: number
-  /** The next offset to send. The follower cannot acknowledge more than that. */
+  /** The next offset to send. The follower cannot acknowledge a higher offset. */
   nextOffset: Offset
   /** The offset from which the last records were read. */
   readOffset = Offset(-1)
@@ -94,10 +94,7 @@ export class PushSession implements FollowerSession {
     this.#lastPushMs = pushMs
   }
 
-  /**
-   * Bytes produced since the follower was last in sync that have not been accounted for yet. They are exempt from the
-   * throttle, or the follower would never catch up.
-   */
+  /** Unsent bytes produced since the follower was last in sync. They bypass the throttle so that it can catch up. */
   get freshBytes(): number {
     return this.partition.appendedBytes - this.#countedBytes
   }

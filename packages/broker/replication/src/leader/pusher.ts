@@ -96,7 +96,7 @@ export class Pusher implements SessionOwner {
     })
   }
 
-  /** Batches new records while the follower is busy with earlier ones. They would wait for its next flush anyway. */
+  /** Delays new records to batch them while the follower is busy, since they would wait for its next flush anyway. */
   wake(session: PushSession): void {
     this.#dirty.add(session)
     if (this.#inFlight.size === 0) this.#pump.scheduleNow()

@@ -65,10 +65,7 @@ export class DamagedReplicas {
     return leader !== NO_BROKER && leader !== this.#ports.context.self.brokerId && this.#ports.logs.usable
   }
 
-  /**
-   * Called when the metadata changes for a replica that cannot restart yet, since an unclean election may have made
-   * that replica the leader.
-   */
+  /** Called on a metadata change for a replica that cannot restart yet. An unclean election may have elected it. */
   recheck(partition: Partition): void {
     const damaged = this.#damaged.get(partition)
     const leads = partition.metadata.leader === this.#ports.context.self.brokerId

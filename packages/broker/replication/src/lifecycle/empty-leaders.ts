@@ -93,9 +93,7 @@ export class EmptyLeaders {
     })
   }
 
-  /**
-   * Whether the partition is probably empty rather than lost. If so, an unreachable bucket should not block producers.
-   */
+  /** Whether the partition is probably empty rather than lost. If so, a bucket outage should not block producers. */
   #looksIntact({ name, topicId, index, metadata }: Partition, { lastEpoch, logEndOffset }: PartitionLog): boolean {
     const { context, logs } = this.#ports
     if (lastEpoch >= 0 && lastEpoch >= metadata.leaderEpoch - 2) return true

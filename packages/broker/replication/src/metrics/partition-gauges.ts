@@ -12,10 +12,7 @@ export interface PartitionGaugeSources {
   readonly partitionSeriesMax: number
 }
 
-/**
- * Maintains per-replica series for the first `seriesMax` replicas of this broker. With series for thousands of
- * partitions, scrapes would be slow for the broker and expensive for the monitoring system.
- */
+/** Maintains series for the first `partitionSeriesMax` replicas only, since thousands would make scrapes expensive. */
 export function keepPartitionGauges(
   metrics: Metrics,
   { partitions, image, partitionSeriesMax: seriesMax }: PartitionGaugeSources

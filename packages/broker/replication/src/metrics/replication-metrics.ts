@@ -124,12 +124,12 @@ export const replicationMetrics = defineMetrics({
   reassignmentBytesIn: {
     name: 'kafka_server_brokertopicmetrics_reassignmentbytesin_total',
     type: 'counter',
-    help: 'The part of replicationbytesin for replicas that are moving to this broker.'
+    help: 'Bytes copied from leaders for replicas that are moving to this broker. Also counted in replicationbytesin.'
   },
   reassignmentBytesOut: {
     name: 'kafka_server_brokertopicmetrics_reassignmentbytesout_total',
     type: 'counter',
-    help: 'The part of replicationbytesout for replicas that are moving to other brokers.'
+    help: 'Bytes pushed to replicas that are moving to other brokers. Also counted in replicationbytesout.'
   },
   leaderThrottledRate: {
     name: 'kafka_server_leaderreplication_byte_rate',
@@ -180,13 +180,13 @@ export const replicationMetrics = defineMetrics({
   partitionReplicas: {
     name: 'kafka_cluster_partition_replicascount',
     type: 'gauge',
-    help: 'Replicas of a partition, on its leader; 0 elsewhere.',
+    help: 'Number of replicas of a partition. Reported by the leader; other brokers report 0.',
     labels: byPartition
   },
   partitionInSync: {
     name: 'kafka_cluster_partition_insyncreplicascount',
     type: 'gauge',
-    help: 'In-sync replicas of a partition, on its leader; 0 elsewhere.',
+    help: 'Number of in-sync replicas of a partition. Reported by the leader; other brokers report 0.',
     labels: byPartition
   },
   partitionStableLag: {
@@ -221,7 +221,7 @@ export const replicationMetrics = defineMetrics({
   catchUpBytesLeft: {
     name: 'gregor_replication_catchup_bytes_left',
     type: 'gauge',
-    help: 'Approximate number of bytes by which a follower lags, over the partitions led by this broker in which it is out of sync.',
+    help: 'Approximate lag of a follower in bytes, summed over the partitions that this broker leads and in which the follower is out of sync.',
     labels: ['follower']
   },
   catchUpBytes: {

@@ -129,7 +129,7 @@ export class Appender {
     try {
       return await this.#prepareBatch(records, rules)
     } catch (error) {
-      const message = `the batch was not appended, since preparing it failed (${asError(error).message}); try again`
+      const message = `the batch was not appended because it could not be prepared (${asError(error).message}); try again`
       return err({ code: ErrorCode.KAFKA_STORAGE_ERROR, message })
     }
   }
@@ -139,7 +139,7 @@ export class Appender {
     return this.#completeRejected(append, refusedAppend(code, message, { recordErrors }))
   }
 
-  /** A batch that the producer will retry keeps its position ahead of later batches. */
+  /** Rejects an entry. If the producer will retry it, later batches are kept from overtaking it. */
   #completeRejected({ request, entry, produce, index }: EntryAppend, outcome: AppendOutcome): undefined {
     if (request.origin === 'client' && errorInfo(outcome.errorCode).retriable) this.#partitions.postpone(entry)
     produce.answer(index, outcome)
@@ -283,7 +283,7 @@ export class AppendWait implements OffsetWait {
     this.#queue.noteOver()
   }
 
-  /** End the wait, because a producer with pending requests sends nothing more and does not look for another leader. */
+  /** Ends the wait, because a producer with pending requests sends nothing more and does not look for a new leader. */
   stalled(): void {
     if (this.#isFromClient) this.expire()
   }

@@ -27,10 +27,7 @@ export class RecordDeleter {
     this.#ports = ports
   }
 
-  /**
-   * Resolves when no live replica has records below the offset. The timeout only applies to the followers: this broker
-   * always waits until the new log start offset is on its own disk.
-   */
+  /** Resolves when no live replica has records below the offset. The timeout does not apply to the local write. */
   readonly deleteRecords: Replicas['deleteRecords'] = async (entry, { timeoutMs }) => {
     const { context, partitions } = this.#ports
     const led = partitions.findLed(entry.topicId, entry.partition, NO_EPOCH)
@@ -82,10 +79,7 @@ export class RecordDeleter {
   }
 }
 
-/**
- * A leader cannot be sure that an offset is too high in two cases: it does not know yet what is committed (P12), or it
- * may have been replaced without knowing it.
- */
+/** Avoids OFFSET_OUT_OF_RANGE if this leader does not know yet what is committed (P12), or may have been replaced. */
 function outOfRangeCode({ leader, log, partition }: Led): number {
   const isInContact = leader.isInContact(partition.settings['min.insync.replicas'])
   const isCertain = leader.knowsCommitted(log.highWatermark) && isInContact

@@ -74,10 +74,7 @@ export function readableBytes(
   return Math.max(1, Math.min(maxBytes, log.bytesBetween(fetchOffset, limit)))
 }
 
-/**
- * Returns where the client's log diverges. That happens if the client has read beyond the point where its epoch ends on
- * this leader. (KIP-320, KIP-595)
- */
+/** Returns the diverging epoch if the client has read past the end of its epoch on this leader (KIP-320, KIP-595). */
 function divergence(
   log: PartitionLog,
   entry: { fetchOffset: Offset; lastFetchedEpoch: LeaderEpoch }

@@ -6,10 +6,7 @@ import { Throttle } from './throttle.ts'
 const INTERVAL_MS = 1000
 /** Catch-up is considered finished after this many intervals without traffic. */
 const IDLE_INTERVALS = 10
-/**
- * The latency baseline is renewed at this interval, so it covers between one and two intervals. Otherwise slow requests
- * from an earlier peak would mask the impact of catch-up.
- */
+/** How often the latency baseline is renewed. Otherwise an earlier latency peak would mask the impact of catch-up. */
 const USUAL_MS = 15_000
 
 /** Limits what this broker sends to followers that are catching up, to minimize the impact on producers. */

@@ -86,7 +86,7 @@ describe('a follower that is about to join', () => {
     expect(leader.awaitJoin(three, lag(16_100, 100), allActive)).toBe(true)
   })
 
-  test('with a backlog holds back the high watermark only after its lag has stayed below 1 s for 3 s', () => {
+  test('holds back the high watermark despite a backlog only after its lag has stayed below 1 s for 3 s', () => {
     const leader = leaderWithLaggard()
     const begun = [1, 2, 3, 4, 5, 6, 7].map((step) => {
       const nowMs = 10_100 + 500 * step

@@ -21,10 +21,7 @@ interface Options<Outgoing, Incoming> {
   readonly breakDuplex: (message: string, isUnsupported: boolean) => void
 }
 
-/**
- * A PeerStream on either end of a grpc-js stream. The two ends are wired differently (`client-stream.ts`, `server-stream.ts`),
- * and report the end of the stream with `finish`.
- */
+/** A PeerStream on either end of a grpc-js stream. `client-stream.ts` and `server-stream.ts` call `finish`. */
 export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing, Incoming> {
   readonly #options: Options<Outgoing, Incoming>
   #handlers: Handlers<Incoming> | undefined
@@ -111,7 +108,7 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
     this.finish({ kind: 'broken', message })
   }
 
-  /** Ends the stream. Only the first call has an effect, since later calls merely report its consequences. */
+  /** Ends the stream. Only the first call has an effect, since later calls merely report side effects of the first. */
   finish(end: StreamEnd): void {
     if (this.#end !== undefined) return
     this.#end = end

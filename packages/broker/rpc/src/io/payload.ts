@@ -14,8 +14,5 @@ export function asPayload({ length, write }: PreparedMessage): Buffer {
   return { length, byteLength: length, copy } as unknown as Buffer
 }
 
-/**
- * A pass-through serializer for client and server. Streams do their own encoding and decoding, because they need the
- * sizes and handle the errors.
- */
+/** A pass-through serializer. Streams encode and decode messages themselves, to get the sizes and handle errors. */
 export const asIs = (bytes: Buffer): Buffer => bytes

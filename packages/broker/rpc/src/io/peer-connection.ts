@@ -54,9 +54,7 @@ export class GrpcPeerConnection implements PeerConnection {
   readonly #large: Channel
   /** The connection for replicated records. */
   readonly #bulk: Channel
-  /**
-   * The connection for requests relayed from HTTP clients, so that they cannot exhaust the streams of other traffic.
-   */
+  /** A separate connection for requests relayed from HTTP clients, so that they cannot use up all streams. */
   readonly #relayed: Channel
   /** Callbacks that end the open streams and calls on `close`. */
   readonly #open = new Set<() => void>()

@@ -131,5 +131,5 @@ function acceptClient(
   socket.on('close', rejectClient)
 }
 
-/** Errors of a connection that has sent nothing do not matter. */
+/** Ignores errors on connections that have not been identified yet. */
 const ignore = (): void => {}

@@ -3,10 +3,7 @@ import type { Reader } from 'protobufjs/minimal.js'
 import { createReader } from './wire-reader.ts'
 import { WireWriter } from './wire-writer.ts'
 
-/**
- * Encodes and decodes one message type. `Input` may omit fields that have their default value (0, false, '', empty, not
- * set).
- */
+/** Encodes and decodes one message type. `Input` may omit fields that have their protobuf default value. */
 export interface Codec<Message, Input> {
   readonly encode: (message: Input) => Buffer
   /** Decoded `bytes` fields are views of the input buffer. Throws an Error if the input is malformed. */

@@ -65,10 +65,7 @@ class ChunkWriter extends WireWriter {
   }
 }
 
-/**
- * Splits a byte stream into messages. A message that fits in one chunk is a view of that chunk. A message that spans
- * chunks is copied once.
- */
+/** Splits a byte stream into messages. A message is copied only if it spans chunks, and is otherwise a view. */
 export class MessageSplitter {
   readonly #messageBytesMax: number
   #pieces: Buffer[] = []

@@ -120,6 +120,7 @@ export function sizeNested(size: number): number {
 
 /** The zigzag codes of 0, -1, 1, -2 … are 0, 1, 2, 3 …: twice the magnitude, minus one for a negative value. */
 function zigZagMagnitude(value: number): number {
-  if (!Number.isSafeInteger(value)) throw new RangeError(`not an integer below 2^53 in magnitude: ${value}`)
+  if (!Number.isSafeInteger(value))
+    throw new RangeError(`${value} is not a safe integer (its magnitude must be below 2^53)`)
   return value < 0 ? -1 - value : value
 }

@@ -83,7 +83,7 @@ describe('the loss of a peer', () => {
     expect(await ends[0]).toMatchObject({ kind: 'broken' })
   })
 
-  test('makes the stream time out if the peer had accepted the connection', async () => {
+  test('makes the stream time out if the peer accepted the connection but never responds', async () => {
     const { port } = await startMute()
     const connection = connectTo({ from: 2, to: 1, port, limits: { connectTimeoutMs: 50 } })
     const end = await collect(connection.session()).ended
@@ -92,7 +92,7 @@ describe('the loss of a peer', () => {
     expect(failure).toMatchObject({ kind: 'deadline' })
   })
 
-  test('is declared only after a longer timeout on an established connection, since the peer may be busy', async () => {
+  test('is declared only after a longer timeout on an established connection, since the peer may just be busy', async () => {
     const { handlers } = greeter()
     const { port } = await startNode({ nodeId: 1, limits: patient, handlers })
     const proxy = await startProxy(port)

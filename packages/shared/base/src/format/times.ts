@@ -5,10 +5,7 @@ export function time(timestampMs: number): string | null {
   return timestampMs < 0 || timestampMs > 8.64e15 ? null : new Date(timestampMs).toISOString()
 }
 
-/**
- * Parses ISO 8601, or milliseconds since 1970. Returns undefined if the text is neither. A time without a zone is in
- * `defaultZone`; Kafka's own tools assume UTC.
- */
+/** Parses ISO 8601 or epoch milliseconds, or returns undefined. Like Kafka's tools, assumes UTC by default. */
 export function parseTime(text: string, defaultZone: 'utc' | 'local' = 'utc'): number | undefined {
   if (/^\d{10,}$/.test(text)) return Number(text)
   const [, date, clock = '00:00', zone = defaultZone === 'utc' ? 'Z' : ''] = isoTime.exec(text) ?? []
