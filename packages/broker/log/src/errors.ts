@@ -55,3 +55,11 @@ export function errorCode(error: unknown): string | undefined {
   if (typeof error !== 'object' || error === null || !('code' in error)) return undefined
   return typeof error.code === 'string' ? error.code : undefined
 }
+
+/** Resolves with the result of a file operation, or with undefined if the file does not exist. */
+export function ignoreMissing<Value>(operation: Promise<Value>): Promise<Value | undefined> {
+  return operation.catch((error: unknown) => {
+    if (errorCode(error) === 'ENOENT') return undefined
+    throw error
+  })
+}

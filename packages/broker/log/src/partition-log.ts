@@ -36,7 +36,7 @@ import { firstGap } from './offset-gaps.ts'
 import { abortedBetween, cachedAborted } from './producers/aborted-transactions.ts'
 import { producedBatch } from './producers/track-producer.ts'
 import { findMaxTimestamp, findTimestamp } from './read/find-timestamp.ts'
-import { readFiles, type ReadOptions } from './read/read-files.ts'
+import { readFiles } from './read/read-files.ts'
 import { deleteOldSegments } from './remove/retention.ts'
 import { resetLog, truncateLog } from './remove/truncate-log.ts'
 import { LogScrub } from './scrub/scrub-log.ts'
@@ -56,6 +56,7 @@ import type {
   LogRead,
   PartitionLog,
   ProducerTransaction,
+  ReadOptions,
   TimestampedOffset
 } from './types.ts'
 

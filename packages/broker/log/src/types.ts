@@ -64,6 +64,15 @@ export interface LogRead {
   readonly neededBytes?: number
 }
 
+export interface ReadOptions {
+  readonly maxBytes: number
+  readonly upTo: Offset
+  readonly minOneBatch: boolean
+  readonly batchBytesMax?: number
+  readonly checkCrc?: boolean
+  readonly withAborted?: boolean
+}
+
 export interface LeaderAppendOptions {
   readonly leaderEpoch: LeaderEpoch
   /** Control batches are rejected if the origin is 'client'. */
@@ -179,28 +188,10 @@ export interface PartitionLog {
    * transactions. If the first batch is in a file and exceeds `batchBytesMax`, nothing is read, so that the caller can
    * reserve memory first.
    */
-  read(
-    from: Offset,
-    options: {
-      readonly maxBytes: number
-      readonly upTo: Offset
-      readonly minOneBatch: boolean
-      readonly batchBytesMax?: number
-      readonly checkCrc?: boolean
-      readonly withAborted?: boolean
-    }
-  ): Promise<LogRead>
+  read(from: Offset, options: ReadOptions): Promise<LogRead>
 
   /** Like `read`, but only from memory. Returns undefined if a file would have to be read. */
-  readCached(
-    from: Offset,
-    options: {
-      readonly maxBytes: number
-      readonly upTo: Offset
-      readonly minOneBatch: boolean
-      readonly withAborted?: boolean
-    }
-  ): LogRead | undefined
+  readCached(from: Offset, options: Omit<ReadOptions, 'batchBytesMax' | 'checkCrc'>): LogRead | undefined
 
   /** Estimates the bytes between two offsets without I/O, for fetch.min.bytes. */
   bytesBetween(from: Offset, to: Offset): number

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path'
 import { asError, type FileSystem, type Logger } from '@gregor/base'
+import { Mutex } from '../concurrency.ts'
 import { readText } from '../files/read-text.ts'
 
 type Mark =
@@ -20,7 +21,7 @@ export class DirHistory {
   readonly #fileSystem: FileSystem
   readonly #path: string
   #marks: ReadonlySet<string>
-  #writing: Promise<void> = Promise.resolve()
+  readonly #writes = new Mutex()
 
   private constructor(fileSystem: FileSystem, path: string, marks: ReadonlySet<string>) {
     this.#fileSystem = fileSystem
@@ -29,7 +30,8 @@ export class DirHistory {
   }
 
   static async load(fileSystem: FileSystem, path: string): Promise<DirHistory> {
-    return new DirHistory(fileSystem, path, new Set(await readLines(fileSystem, path)))
+    const text = (await readText(fileSystem, path)) ?? ''
+    return new DirHistory(fileSystem, path, new Set(text.split('\n').filter((line) => line !== '')))
   }
 
   missed(dir: string): boolean {
@@ -82,17 +84,14 @@ export class DirHistory {
 
   /** Rewrites the file if the marks changed. Writes are serialized. */
   #change(edit: (marks: Set<string>) => void): Promise<void> {
-    const change = async (): Promise<void> => {
+    return this.#writes.run(async () => {
       const marks = new Set(this.#marks)
       edit(marks)
       if (textOf(marks) === textOf(this.#marks)) return
       await this.#fileSystem.makeDirectory(dirname(this.#path))
       await this.#fileSystem.replaceFile(this.#path, textOf(marks))
       this.#marks = marks
-    }
-    const changing = this.#writing.then(change)
-    this.#writing = changing.catch(() => undefined)
-    return changing
+    })
   }
 }
 
@@ -102,9 +101,4 @@ function lineOf(mark: Mark, dir: string): string {
 
 function textOf(lines: ReadonlySet<string>): string {
   return Array.from(lines, (line) => `${line}\n`).join('')
-}
-
-async function readLines(fileSystem: FileSystem, path: string): Promise<string[]> {
-  const text = (await readText(fileSystem, path)) ?? ''
-  return text.split('\n').filter((line) => line !== '')
 }

@@ -106,16 +106,13 @@ export class LogDirWatch {
   }
 }
 
+const NO_PERMISSION =
+  "the broker's user has no write permission: make it the owner of the directory (chown), or start the broker as the owner"
+
 /** Advice for operators on errors that are not hardware failures. */
 const HINTS: ReadonlyMap<string | undefined, string> = new Map([
-  [
-    'EACCES',
-    "the broker's user has no write permission: make it the owner of the directory (chown), or start the broker as the owner"
-  ],
-  [
-    'EPERM',
-    "the broker's user has no write permission: make it the owner of the directory (chown), or start the broker as the owner"
-  ],
+  ['EACCES', NO_PERMISSION],
+  ['EPERM', NO_PERMISSION],
   ['EROFS', 'its file system is mounted read-only'],
   ['EEXIST', 'the path exists but is not a directory'],
   ['ENOTDIR', 'a component of the path is not a directory']

@@ -1,8 +1,7 @@
 import type { FileHandle } from '@gregor/base'
-import { batchBytesOf, hasValidCrc } from '@gregor/protocol'
 import { CorruptLogError } from '../errors.ts'
 import type { LogServices } from '../log-state.ts'
-import { wrongChecksum } from '../read/read-files.ts'
+import { checkCrcs } from '../read/read-files.ts'
 import type { TailCache } from '../read/tail-cache.ts'
 import { batchPieces } from '../segment/batch-pieces.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -47,8 +46,7 @@ async function copyInPlace(
 ): Promise<void> {
   const { path } = segment
   for await (const { batches, position } of batchPieces(services, segment, range)) {
-    for (let at = 0; at < batches.length; at += batchBytesOf(batches, at))
-      if (!hasValidCrc(batches, at)) throw wrongChecksum(path, position + at)
+    checkCrcs(batches, { path, position })
     await services.files.use(path, 'write', (file) => file.write([batches], position))
   }
 }

@@ -3,7 +3,7 @@ import * as fsPromises from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { FileHandle, FileSystem } from '@gregor/base'
 import { Coalesced } from '../concurrency.ts'
-import { errorCode } from '../errors.ts'
+import { ignoreMissing } from '../errors.ts'
 import { syncAfterWrites } from '../files/wrap-files.ts'
 import { diskSpace } from './disk-space.ts'
 import { copyOnWrite } from './own-copy.ts'
@@ -34,13 +34,7 @@ export const nodeFileSystem: FileSystem = {
     return mode !== 'read' && (await isShared(descriptor)) ? copyOnWrite(file, path, reopen) : file
   },
 
-  readFile: (path) =>
-    new Promise((resolve, reject) => {
-      fs.readFile(path, (error, content) => {
-        if (error === null) resolve(content)
-        else reject(error)
-      })
-    }),
+  readFile: (path) => settled((done) => fs.readFile(path, done)),
 
   async replaceFile(path, content) {
     const temporary = `${path}.tmp`
@@ -83,13 +77,8 @@ export const nodeFileSystem: FileSystem = {
   },
 
   async stat(path) {
-    try {
-      const found = await fsPromises.stat(path)
-      return { size: found.size, folder: found.isDirectory(), modifiedMs: found.mtimeMs }
-    } catch (error) {
-      if (errorCode(error) === 'ENOENT') return undefined
-      throw error
-    }
+    const found = await ignoreMissing(fsPromises.stat(path))
+    return found && { size: found.size, folder: found.isDirectory(), modifiedMs: found.mtimeMs }
   },
 
   syncDirectory
@@ -123,12 +112,7 @@ async function syncDirectoryNow(path: string): Promise<void> {
 }
 
 function opened(path: string, flags: string | number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    fs.open(path, flags, 0o644, (error, descriptor) => {
-      if (error === null) resolve(descriptor)
-      else reject(error)
-    })
-  })
+  return settled((done) => fs.open(path, flags, 0o644, done))
 }
 
 /** Whether the file has another hard link. Returns true if unsure; the link count is checked again before a write. */
@@ -163,22 +147,14 @@ function nodeFileHandle(descriptor: number): FileHandle {
     sync: () => settled((done) => fs.fdatasync(descriptor, done)),
     truncate: (size) => settled((done) => fs.ftruncate(descriptor, size, done)),
     close: () => settled((done) => fs.close(descriptor, done)),
-
-    size() {
-      return new Promise((resolve, reject) => {
-        fs.fstat(descriptor, (error, found) => {
-          if (error === null) resolve(found.size)
-          else reject(error)
-        })
-      })
-    }
+    size: async () => (await settled<fs.Stats>((done) => fs.fstat(descriptor, done))).size
   }
 }
 
-function settled(start: (done: (error: Error | null | undefined) => void) => void): Promise<void> {
+function settled<Value = void>(start: (done: (error: Error | null, value?: Value) => void) => void): Promise<Value> {
   return new Promise((resolve, reject) => {
-    start((error) => {
-      if (error === null || error === undefined) resolve()
+    start((error, value) => {
+      if (error === null || error === undefined) resolve(value as Value)
       else reject(error)
     })
   })
@@ -186,20 +162,11 @@ function settled(start: (done: (error: Error | null | undefined) => void) => voi
 
 function readSome(descriptor: number, target: Uint8Array, offset: number, position: number): Promise<number> {
   const length = Math.min(target.length - offset, READ_BYTES_MAX)
-  return new Promise((resolve, reject) => {
-    fs.read(descriptor, target, offset, length, position, (error, count) => {
-      if (error === null) resolve(count)
-      else reject(error)
-    })
-  })
+  return settled((done) => fs.read(descriptor, target, offset, length, position, done))
 }
 
 function writeSome(descriptor: number, chunks: readonly Uint8Array[], position: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const done = (error: Error | null, count: number): void => {
-      if (error === null) resolve(count)
-      else reject(error)
-    }
+  return settled((done) => {
     if (chunks.length === 1) fs.write(descriptor, chunks[0]!, 0, chunks[0]!.length, position, done)
     else fs.writev(descriptor, chunks, position, done)
   })

@@ -1,5 +1,5 @@
 import * as fs from 'node:fs/promises'
-import { errorCode, DirectoryLockedError } from '../errors.ts'
+import { DirectoryLockedError, errorCode, ignoreMissing } from '../errors.ts'
 import { isLinkRefused } from './file-lock.ts'
 
 const ATTEMPTS = 5
@@ -11,7 +11,7 @@ export async function takePidLock(directory: string, path: string): Promise<void
   try {
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       if (await linkNew(own, path)) return
-      const holder = await readLock(path)
+      const holder = await ignoreMissing(fs.readFile(path, 'utf8'))
       if (holder === undefined) continue
       if (await isAlive(holder)) throw lockedBy(directory, `process ${Number.parseInt(holder, 10)}`)
       await removeStale(path, holder)
@@ -32,15 +32,6 @@ async function linkNew(own: string, path: string): Promise<boolean> {
     return true
   } catch (error) {
     if (errorCode(error) === 'EEXIST') return false
-    throw error
-  }
-}
-
-async function readLock(path: string): Promise<string | undefined> {
-  try {
-    return await fs.readFile(path, 'utf8')
-  } catch (error) {
-    if (errorCode(error) === 'ENOENT') return undefined
     throw error
   }
 }

@@ -2,7 +2,7 @@ import { basename, join } from 'node:path'
 import { type FileHandle, Offset } from '@gregor/base'
 import { batchBytesOf, lastOffsetOf } from '@gregor/protocol'
 import type { Throttler } from '../compact/throttler.ts'
-import { errorCode } from '../errors.ts'
+import { ignoreMissing } from '../errors.ts'
 import { CLEANED_SUFFIX, DELETED_SUFFIX, PARTITION_METADATA_FILE } from '../layout.ts'
 import { activeSegment, type LogServices, type LogState } from '../log-state.ts'
 import { checkCrcs } from '../read/read-files.ts'
@@ -146,13 +146,8 @@ export class LogCopy {
 
   /** Copies a small file in one piece, if it exists. */
   async #copyFile(path: string): Promise<void> {
-    let content: Buffer
-    try {
-      content = await this.#services.fileSystem.readFile(path)
-    } catch (error) {
-      if (errorCode(error) === 'ENOENT') return
-      throw error
-    }
+    const content = await ignoreMissing(this.#services.fileSystem.readFile(path))
+    if (content === undefined) return
     await this.#write(path, async (file) => {
       await file.truncate(0)
       if (content.length > 0) await file.write([content], 0)

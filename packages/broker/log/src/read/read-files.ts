@@ -12,17 +12,8 @@ import { CorruptLogError } from '../errors.ts'
 import { segmentIndexOf, type LogServices, type LogState } from '../log-state.ts'
 import { readExactly } from '../segment/batch-scan.ts'
 import type { Segment } from '../segment/segment.ts'
-import type { LogRead } from '../types.ts'
+import type { LogRead, ReadOptions } from '../types.ts'
 import { positionOf } from './locate-batch.ts'
-
-export interface ReadOptions {
-  readonly maxBytes: number
-  readonly upTo: Offset
-  readonly minOneBatch: boolean
-  readonly batchBytesMax?: number
-  readonly checkCrc?: boolean
-  readonly withAborted?: boolean
-}
 
 const NOTHING = Buffer.alloc(0)
 /** Number of sequential readers per log whose next position is cached. */

@@ -10,7 +10,7 @@ import {
   maxTimestampOf
 } from '@gregor/protocol'
 import type { IndexEntries } from '../index/index-entries.ts'
-import { pushOffsetEntry } from '../index/offset-index.ts'
+import { type OffsetEntry, pushOffsetEntry, readOffsetEntry } from '../index/offset-index.ts'
 import { pushTimeEntry, readTimeEntry, type TimeEntry } from '../index/time-index.ts'
 import { countValid, pushAborted, readAborted } from '../index/transaction-index.ts'
 import type { LogServices } from '../log-state.ts'
@@ -24,11 +24,6 @@ export interface ResumedSegment {
   readonly segment: Segment
   readonly position: number
   readonly nextOffset: Offset
-}
-
-interface OffsetEntry {
-  readonly lastOffset: Offset
-  readonly position: number
 }
 
 /** Restores a segment up to its recovery mark from its indexes. Returns undefined if they do not match the batches. */
@@ -71,10 +66,7 @@ export async function resumeAtMark(
 function offsetEntries(segment: Segment, mark: Offset): OffsetEntry[] {
   const entries: OffsetEntry[] = []
   for (const [buffer, at] of eachOf(segment.offsetIndex.loaded)) {
-    const entry = {
-      lastOffset: Offset(segment.baseOffset + buffer.readInt32BE(at)),
-      position: buffer.readInt32BE(at + 4)
-    }
+    const entry = readOffsetEntry(buffer, at, segment.baseOffset)
     const before = entries.at(-1)
     const ascends = before === undefined || (entry.lastOffset > before.lastOffset && entry.position > before.position)
     if (!ascends || entry.lastOffset >= mark || entry.position >= segment.sizeBytes) break

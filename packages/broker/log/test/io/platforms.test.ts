@@ -19,7 +19,7 @@ test('counts disk space in fragments, not in transfer blocks', async () => {
 })
 
 const onLinux = process.platform === 'linux' ? test : test.skip
-onLinux('asks the system for the fragment size if Node does not report it', async () => {
+onLinux('queries the system for the fragment size if Node does not report it', async () => {
   expect((await diskSpace(directory, async () => counts)).freeBytes).toBe(10 * statfsSync(directory).bsize)
 })
 

@@ -242,17 +242,7 @@ export const replicationMetrics = defineMetrics({
 })
 
 /** The counters of one topic, looked up once. Each counter also increments the total for all topics. */
-export interface TopicMeters {
-  readonly bytesIn: Counter
-  readonly messagesIn: Counter
-  readonly bytesOut: Counter
-  readonly bytesRejected: Counter
-  readonly conversions: Counter
-  readonly produceRequests: Counter
-  readonly fetchRequests: Counter
-  readonly failedProduces: Counter
-  readonly failedFetches: Counter
-}
+export type TopicMeters = Readonly<Record<TopicCounterName, Counter>>
 
 export interface ReplicationMeters {
   readonly isrShrinks: Counter
@@ -327,18 +317,8 @@ type TopicCounterName = keyof typeof topicCounters
 function topicMeters(
   counter: (definition: (typeof topicCounters)[TopicCounterName], name: TopicCounterName) => Counter
 ): TopicMeters {
-  const of = (name: TopicCounterName): Counter => counter(topicCounters[name], name)
-  return {
-    bytesIn: of('bytesIn'),
-    messagesIn: of('messagesIn'),
-    bytesOut: of('bytesOut'),
-    bytesRejected: of('bytesRejected'),
-    conversions: of('conversions'),
-    produceRequests: of('produceRequests'),
-    fetchRequests: of('fetchRequests'),
-    failedProduces: of('failedProduces'),
-    failedFetches: of('failedFetches')
-  }
+  const names = Object.keys(topicCounters) as TopicCounterName[]
+  return Object.fromEntries(names.map((name) => [name, counter(topicCounters[name], name)])) as TopicMeters
 }
 
 class CounterPair implements Counter {
