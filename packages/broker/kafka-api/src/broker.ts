@@ -89,7 +89,7 @@ export interface KafkaBroker {
   readonly isOutOfDescriptors: boolean
 }
 
-/** Responses that name other brokers as leaders are delayed this long, giving this broker time to notice a crash. */
+/** Responses that name other brokers as leaders are delayed by this much, so this broker can notice a crash first. */
 const NOTICE_MS = 10
 
 /**

@@ -87,7 +87,7 @@ export const brokerMetrics = defineMetrics({
   connectionsRefused: {
     name: 'gregor_listener_connections_refused_total',
     type: 'counter',
-    help: 'Connections closed immediately because of max.connections or max.connections.per.ip.',
+    help: 'Connections refused because of a connection limit, connection_creation_rate or a shortage of file descriptors.',
     labels: ['listener']
   },
   connectionWait: {

@@ -165,9 +165,7 @@ export interface SchemaRule {
   readonly strategy: string
 }
 
-/**
- * Resolves with the reason for rejecting the batch, if any. The promise rejects if the schema registry is unavailable.
- */
+/** Resolves with the batch's violation of the rules, if any. Rejects if the schema registry is unavailable. */
 export type CheckSchemas = (batch: Buffer, rules: readonly SchemaRule[]) => Promise<RecordsFault | undefined>
 
 /** Everything that the broker needs from the rest of the process. A handler gets only the ports it declares. */

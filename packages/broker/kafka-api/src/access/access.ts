@@ -29,7 +29,7 @@ export interface GuardedCall<Request, ResponseInput> {
   readonly client: ClientPermissions
   readonly ports: AccessPorts
   proceed(this: void, request: Request, context?: RequestContext): Answer<ResponseInput>
-  /** Builds the error response, in the same way as when the handler fails. */
+  /** Builds the same error response as for a handler failure. */
   refuse(this: void, failure: Failure, request?: Request): ResponseInput
 }
 
@@ -81,7 +81,7 @@ export function onOne<Request, RequestInput, Response, ResponseInput>(
   }
 }
 
-/** Requires all of the given conditions, checked in order. */
+/** Applies all of the given rules, in order. */
 export function allOf<Request, ResponseInput>(
   ...steps: readonly Access<Request, ResponseInput>[]
 ): Access<Request, ResponseInput> {

@@ -10,15 +10,7 @@ const options = {
 } as const
 
 /** Returns the command that an administrator can run to grant a permission. */
-export function allowCommand({
-  principal,
-  permission,
-  name
-}: {
-  readonly principal: string
-  readonly permission: Permission
-  readonly name: string
-}): string {
+export function allowCommand(principal: string, permission: Permission, name: string): string {
   const resource = permission.resource === 'cluster' ? '--cluster' : `${options[permission.resource]} ${quoted(name)}`
   return `To allow it: kafka-acls --add --allow-principal ${quoted(principal)} --operation ${permission.name} ${resource}`
 }

@@ -111,7 +111,7 @@ export class ClientPermissions {
   #logDenial(permission: Permission, name: string, { rule }: AclDecision): void {
     const { principal } = this
     const resource = `${permission.resource} ${name}`
-    const remedy = typeof rule === 'string' ? allowCommand({ principal, permission, name }) : denyingText(rule)
+    const remedy = typeof rule === 'string' ? allowCommand(principal, permission, name) : denyingText(rule)
     this.#audit.refused(
       `${principal} ${permission.name} ${resource}`,
       { ...actor(this.#connection), principal, operation: permission.name, resource },

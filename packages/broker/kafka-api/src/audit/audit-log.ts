@@ -3,9 +3,7 @@ import { errorInfo, ErrorCode } from '@gregor/protocol'
 import { LogLimiter } from '../network/log-limiter.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
 
-/**
- * The logger name in every audit line, for filtering and forwarding. Its level is configured like any other logger's.
- */
+/** The logger name in every audit line, for filtering and forwarding. Its level is set like any other logger's. */
 const loggerName = 'gregor.audit'
 
 /** The maximum number of distinct changes logged per second. */
@@ -31,12 +29,7 @@ export interface AuditEvent {
 
 type Client = Pick<ClientConnection, 'principal' | 'remoteAddress' | 'remotePort' | 'listener'>
 
-export function actor({
-  principal,
-  remoteAddress: address,
-  remotePort: port,
-  listener
-}: Client): Pick<AuditEvent, 'principal' | 'address' | 'port' | 'listener'> {
+export function actor({ principal, remoteAddress: address, remotePort: port, listener }: Client) {
   return { principal, address, port, listener }
 }
 
@@ -46,15 +39,12 @@ export class AuditLog {
   readonly #changes: LogLimiter
 
   /** `topic` receives the same lines, regardless of the logger's level. */
-  constructor({
-    loggers,
-    clock,
-    topic
-  }: {
+  constructor(options: {
     readonly loggers: LoggerTree
     readonly clock: Clock
     readonly topic?: AuditSink | undefined
   }) {
+    const { loggers, clock, topic } = options
     const own = loggers.of(loggerName).child({ logger: loggerName })
     const logger = topic === undefined ? own : alsoTo(topic, own)
     this.#refusals = new LogLimiter(logger, clock)

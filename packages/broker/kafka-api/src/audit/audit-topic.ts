@@ -1,6 +1,6 @@
 import { asError, type BrokerId, type Clock, type Logger, type Scheduler, type Timer } from '@gregor/base'
 import { buildRecordBatch } from '@gregor/protocol'
-import type { TopicCreator } from '../metadata/topic-creator.ts'
+import { type TopicCreator, ensureInternalTopic } from '../metadata/topic-creator.ts'
 import type { BrokerPort, MetadataSource } from '../ports.ts'
 import { produceAsBroker } from '../produce/produce-as-broker.ts'
 import { brokerConnection } from '../requests/request-context.ts'
@@ -24,10 +24,10 @@ interface Line {
 
 /** Lines that arrive within this time are written together. */
 const DELAY_MS = 200
-/** The batch size limit, which is half the default limit of a topic. */
+/** The batch size limit, about half of a topic's default limit. */
 const BATCH_BYTES_MAX = 500_000
 const RETRY_MS = 1000
-/** The maximum number of queued lines. Further lines are not written to the topic, but still appear in the log. */
+/** The maximum number of queued lines. Beyond that, the oldest lines are dropped, but they are still in the log. */
 const LINES_MAX = 10_000
 const asBroker = { connection: brokerConnection, clientId: 'audit' }
 
@@ -53,7 +53,7 @@ export class AuditTopic {
     this.#sendLater(DELAY_MS)
   }
 
-  /** Flushes the queued lines if that can be done without waiting. */
+  /** Writes the queued lines, without retrying on failure. */
   async close(): Promise<void> {
     this.#timer?.cancel()
     await this.#sending
@@ -103,8 +103,8 @@ export class AuditTopic {
   }
 
   async #write(lines: readonly Line[]): Promise<void> {
-    const { name, nodeId, metadata, brokers, topicCreator } = this.#options
-    if (metadata.image.topicByName(name) === undefined) await topicCreator.create([name], asBroker)
+    const { name, nodeId, metadata, brokers } = this.#options
+    await ensureInternalTopic(this.#options, name, asBroker)
     const topic = metadata.image.topicByName(name)
     const led = topic?.partitions.filter(({ leader }) => leader >= 0) ?? []
     const partition = led.find(({ leader }) => leader === nodeId) ?? led[0]

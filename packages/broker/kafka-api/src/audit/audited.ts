@@ -27,11 +27,8 @@ function withAudit(served: ServedApi, audit: AuditLog): ServedApi {
     } catch (error) {
       // For example, the controller did not respond. The change may still have been made.
       if (error instanceof ProtocolError && handler.failed !== undefined) {
-        report(
-          request,
-          handler.failed({ errorCode: error.code, errorMessage: error.message }, request, context),
-          context
-        )
+        const response = handler.failed({ errorCode: error.code, errorMessage: error.message }, request, context)
+        report(request, response, context)
       }
       throw error
     }

@@ -165,11 +165,11 @@ interface ConfigResource {
   readonly resourceName: string
 }
 
+type ChangedResource = ConfigResource & { readonly configs: readonly { readonly name: string }[] }
+
 /** Includes the config names but not their values. */
 function ofConfigs(
-  {
-    resources
-  }: { readonly resources: readonly (ConfigResource & { readonly configs: readonly { name: string }[] })[] },
+  { resources }: { readonly resources: readonly ChangedResource[] },
   { responses }: { readonly responses: readonly (ConfigResource & Failable)[] }
 ): readonly Change[] {
   return responses.map(({ resourceType, resourceName, errorCode }) => ({

@@ -42,9 +42,7 @@ export function oauthBearerMechanism(options: {
   }
 }
 
-/**
- * Parses the client's message: an optional authorization id, followed by key-value pairs, one of which holds the token.
- */
+/** Parses the client's message: an optional authorization id, then key-value pairs that include the token. */
 function parseMessage(text: string): { readonly otherUser: string; readonly token: string } | undefined {
   const [header = '', ...pairs] = text.split('\u0001')
   // kafkajs sends a stray quote before the user.

@@ -96,7 +96,7 @@ export class ProviderKeys {
     if (!this.#stopped.signal.aborted) this.#next = scheduler.after(againMs, () => this.start())
   }
 
-  /** Retries until loading succeeds, and logs the failure once. */
+  /** Logs a failure to load the keys, unless the previous attempt failed for the same reason. */
   #fail(problem: string): void {
     if (problem === this.#problem || this.#stopped.signal.aborted) return
     this.#problem = problem

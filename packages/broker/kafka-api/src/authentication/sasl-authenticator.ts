@@ -33,7 +33,7 @@ export interface SaslAuthenticatorOptions {
   readonly audit: AuditLog
   /** Counts successful logins, and connections that were closed without a login. */
   readonly onLogin: (succeeded: boolean) => void
-  /** Closes the connection; `why` continues the sentence "The client …". */
+  /** Closes the connection. `why` completes the sentence "The client …". */
   readonly close: (why: string) => void
 }
 
@@ -53,7 +53,7 @@ export class SaslAuthenticator implements RequestServer {
     this.#options = options
   }
 
-  /** A raw token may be no longer than a password, so shorter frames are allowed. */
+  /** A raw token can be shorter than any request, so the minimum size does not apply to it. */
   get frameBytesMin(): number {
     return this.#options.session.awaitsRawToken ? 0 : REQUEST_BYTES_MIN
   }

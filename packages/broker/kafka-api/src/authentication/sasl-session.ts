@@ -70,7 +70,7 @@ export class SaslSession {
     return this.#refusedUser === undefined ? this.principal : `User:${this.#refusedUser.slice(0, NAME_LENGTH_MAX)}`
   }
 
-  /** Why the connection must close after the last response. The text continues the sentence "The client …". */
+  /** Why the connection must close after the last response. The text completes the sentence "The client …". */
   get ending(): string | undefined {
     return this.#ending
   }
@@ -79,7 +79,7 @@ export class SaslSession {
     return this.#step.at === 'exchange' && this.#step.raw
   }
 
-  /** Whether all request types are allowed. This stays true while a logged-in user re-authenticates. */
+  /** Whether the client is logged in and may send any request. This stays true while the client re-authenticates. */
   serves(nowMs: number): boolean {
     return this.#login !== undefined && nowMs < this.#login.endMs && this.#step.at !== 'refused'
   }

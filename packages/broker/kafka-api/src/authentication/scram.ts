@@ -43,16 +43,16 @@ export function scramExchange(options: ScramExchangeOptions): SaslExchange {
     const token = byToken ? await tokenOf!(user) : undefined
     const known = byToken ? token?.credential : credentialOf(user)
     const credential = known ?? decoyOf(user)
-    const answer = formatServerFirst({ ...credential, nonce: nonce + options.nonce })
+    const serverFirst = formatServerFirst({ ...credential, nonce: nonce + options.nonce })
     const watchRevocation = byToken ? token?.watchRevocation : options.removalOf?.(user)
-    const begun = { first, answer, credential, isKnown: known !== undefined, token, watchRevocation }
+    const begun = { first, serverFirst, credential, isKnown: known !== undefined, token, watchRevocation }
     awaitsProof = (final) => finish(final, begun)
-    return { type: 'challenge', message: Buffer.from(answer) }
+    return { type: 'challenge', message: Buffer.from(serverFirst) }
   }
 
   function finish(
     message: string,
-    { first, answer, credential, isKnown, token, watchRevocation }: StartedExchange
+    { first, serverFirst, credential, isKnown, token, watchRevocation }: StartedExchange
   ): SaslStep {
     const { user } = first
     const final = parseClientFinal(message)
@@ -62,7 +62,7 @@ export function scramExchange(options: ScramExchangeOptions): SaslExchange {
     if (!final.nonce.endsWith(first.nonce + options.nonce))
       return refused('The nonce belongs to a different login attempt', user)
     if (final.header !== first.header) return refused('The channel binding does not match the first message', user)
-    const authMessage = `${first.bare},${answer},${final.withoutProof}`
+    const authMessage = `${first.bare},${serverFirst},${final.withoutProof}`
     const proven = isScramProof(mechanism, credential.storedKey, { authMessage, proof: final.proof })
     if (!proven || !isKnown) return refused(wrongCredentials(mechanism), user)
     const signature = scramServerSignature(mechanism, credential.serverKey, authMessage)
@@ -80,8 +80,7 @@ export function scramExchange(options: ScramExchangeOptions): SaslExchange {
 
 interface StartedExchange {
   readonly first: ClientFirst
-  /** The server's first message. */
-  readonly answer: string
+  readonly serverFirst: string
   readonly credential: ScramCredential
   readonly isKnown: boolean
   readonly token: TokenLogin | undefined

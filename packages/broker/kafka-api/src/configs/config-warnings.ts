@@ -8,11 +8,11 @@ interface ConfigResponse {
 }
 
 /** Logs warnings about configs that were accepted but have no effect, because few clients display these warnings. */
-export function withConfigWarnings<Answer extends ConfigResponse>(
+export function withConfigWarnings<Response extends ConfigResponse>(
   logger: Logger,
-  responses: readonly Answer[],
-  nameOf: (response: Answer) => string
-): readonly Answer[] {
+  responses: readonly Response[],
+  nameOf: (response: Response) => string
+): readonly Response[] {
   for (const response of responses) {
     const { errorCode, errorMessage } = response
     if (errorCode === ErrorCode.NONE && errorMessage !== null) {

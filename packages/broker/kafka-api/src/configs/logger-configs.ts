@@ -32,24 +32,21 @@ function problemOf(
   known: ReadonlyMap<string, LogLevel>
 ): Failure | undefined {
   if (configOperation !== Operation.set && configOperation !== Operation.delete) {
-    return refuse(ErrorCode.INVALID_REQUEST, 'The level of a logger can be set or deleted, not appended to')
+    return failure(ErrorCode.INVALID_REQUEST, 'The level of a logger can be set or deleted, not appended to')
   }
   if (!known.has(name)) {
-    return refuse(
-      ErrorCode.INVALID_CONFIG,
-      `There is no logger ${name}. The loggers are ${[...known.keys()].join(', ')}`
-    )
+    const names = [...known.keys()].join(', ')
+    return failure(ErrorCode.INVALID_CONFIG, `There is no logger ${name}. The loggers are ${names}`)
   }
   if (configOperation === Operation.delete) {
-    return name === 'root'
-      ? refuse(
-          ErrorCode.INVALID_REQUEST,
-          'The level of the root logger cannot be deleted: set a different level instead'
-        )
-      : undefined
+    if (name !== 'root') return undefined
+    return failure(
+      ErrorCode.INVALID_REQUEST,
+      'The level of the root logger cannot be deleted: set a different level instead'
+    )
   }
   if (logLevels.some((level) => level === value)) return undefined
-  return refuse(
+  return failure(
     ErrorCode.INVALID_CONFIG,
     `Logger ${name} cannot have level ${value}. Valid levels are ${logLevels.join(', ')}`
   )
@@ -58,10 +55,10 @@ function problemOf(
 /** A broker can change only its own loggers. */
 export function loggerResourceProblem(nodeId: BrokerId, resourceName: string): Failure | undefined {
   if (resourceName === String(nodeId)) return undefined
-  return refuse(
+  return failure(
     ErrorCode.INVALID_REQUEST,
     `This is broker ${nodeId}. Send requests about the loggers of broker ${resourceName} to that broker`
   )
 }
 
-const refuse = (errorCode: number, errorMessage: string): Failure => ({ errorCode, errorMessage })
+const failure = (errorCode: number, errorMessage: string): Failure => ({ errorCode, errorMessage })

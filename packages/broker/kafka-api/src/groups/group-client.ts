@@ -1,9 +1,7 @@
 import type { GroupClient } from '@gregor/coordinator'
 import type { RequestContext } from '../requests/request-context.ts'
 
-/**
- * Describes a client for DescribeGroups. The address gets a leading slash, which is how Java prints a bare IP address.
- */
+/** Describes a client for DescribeGroups. The address gets a leading slash, as Java prints a bare IP address. */
 export function groupClient({ clientId, connection, mayUseTopic }: RequestContext): GroupClient {
   return { clientId, clientHost: `/${connection.remoteAddress}`, ...(mayUseTopic && { seesTopic: mayUseTopic }) }
 }

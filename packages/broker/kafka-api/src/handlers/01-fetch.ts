@@ -205,9 +205,7 @@ function followerReads({ ports, request, context }: Call): FollowerReads | undef
 /** Used for a client that specifies no rack, or the same rack as this broker. */
 const NO_PREFERRED_REPLICAS: FollowerReads = { isNear: () => false }
 
-/**
- * Reads local replicas for kafka-replica-verification. Empty responses are delayed by maxWaitMs to avoid busy polling.
- */
+/** Reads local replicas for kafka-replica-verification. Empty responses wait maxWaitMs, to avoid busy polling. */
 async function compare(call: Call): Promise<FetchResponseInput> {
   const { ports, request, plan } = call
   const bytesMax = Math.min(request.maxBytes, COMPARED_BYTES_MAX)

@@ -8,15 +8,12 @@ import {
   type ListOffsetsRequest,
   type ListOffsetsTopic
 } from '@gregor/protocol/messages/list-offsets'
-import { OffsetSpec, type Replicas } from '@gregor/replication'
-import type { MetadataSource } from '../ports.ts'
+import { OffsetSpec } from '@gregor/replication'
 import { serve } from '../requests/api-registry.ts'
 import { findPartition } from '../metadata/topic-reference.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports {
-  readonly metadata: MetadataSource
-  readonly replicas: Replicas
-}
+type Ports = PortsOf<'metadata' | 'replicas'>
 
 /** Special timestamps and the version that introduced each. */
 const SPEC_VERSION_MIN: ReadonlyMap<number, number> = new Map([
@@ -108,7 +105,7 @@ function locate(image: MetadataImage, name: string, index: number) {
   return topic === undefined || partition === undefined ? undefined : { topicId: topic.id, partition }
 }
 
-/** Offset and timestamp stay -1. */
+/** The offset and the timestamp default to -1. */
 function failed({ partitionIndex }: ListOffsetsPartition, errorCode: number): ListOffsetsPartitionResponseInput {
   return { partitionIndex, errorCode }
 }

@@ -1,5 +1,4 @@
 import { ZERO_TOPIC_ID, TopicId, type BrokerId } from '@gregor/base'
-import type { BrokerConfigValues } from '@gregor/config'
 import {
   internalTopics,
   isInternalTopic,
@@ -16,28 +15,24 @@ import {
   type MetadataResponseInput,
   type MetadataResponseTopicInput
 } from '@gregor/protocol/messages/metadata'
+import type { AccessPorts } from '../access/access.ts'
 import { clusterOperations, topicOperations } from '../metadata/authorized-operations.ts'
 import { aliveEndpoints, controllerFor } from '../metadata/endpoints.ts'
-import type { StartingBrokers } from '../metadata/starting-brokers.ts'
-import type { RecentlyFenced } from '../metadata/recently-fenced.ts'
 import { reachabilityOf, viewPartition } from '../metadata/partition-view.ts'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import { CloseConnection, type RequestContext } from '../requests/request-context.ts'
-import type { UnreachableBrokers } from '../metadata/unreachable-brokers.ts'
-import type { TopicCreator } from '../metadata/topic-creator.ts'
-import type { ClientSoftwareNames } from '../telemetry/client-software.ts'
 
-interface Ports {
-  readonly nodeId: BrokerId
-  readonly metadata: MetadataSource
-  readonly unreachableBrokers: UnreachableBrokers
-  readonly recentlyFenced: RecentlyFenced
-  readonly software: ClientSoftwareNames
-  readonly startingBrokers: StartingBrokers
-  readonly topicCreator: TopicCreator
-  readonly settings: () => Pick<BrokerConfigValues, 'auto.create.topics.enable'>
-}
+type Ports = PortsOf<
+  | 'nodeId'
+  | 'metadata'
+  | 'unreachableBrokers'
+  | 'recentlyFenced'
+  | 'software'
+  | 'startingBrokers'
+  | 'topicCreator'
+  | 'settings'
+>
 
 /**
  * Metadata: v0-13
@@ -89,7 +84,7 @@ export const metadataHandler = serve(MetadataApi, (ports: Ports) => ({
 const noFailures: ReadonlyMap<string, number> = new Map()
 
 export function missingNames(
-  { metadata: { image }, settings }: Pick<Ports, 'metadata' | 'settings'>,
+  { metadata: { image }, settings }: Pick<AccessPorts, 'metadata' | 'settings'>,
   request: MetadataRequest,
   context: RequestContext
 ): string[] {

@@ -1,18 +1,9 @@
-import type { Scheduler } from '@gregor/base'
-import {
-  OffsetCommitApi,
-  type OffsetCommitRequest,
-  type OffsetCommitResponseInput
-} from '@gregor/protocol/messages/offset-commit'
+import { OffsetCommitApi } from '@gregor/protocol/messages/offset-commit'
 import { respondToAll, findCommittedTopics } from '../groups/committed-topics.ts'
-import type { GroupPort, MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports {
-  readonly scheduler: Scheduler
-  readonly metadata: MetadataSource
-  readonly groups: Pick<GroupPort, 'commitOffsets'>
-}
+type Ports = PortsOf<'scheduler' | 'metadata' | 'groups'>
 
 export const TOPIC_IDS_VERSION = 10
 
@@ -28,16 +19,14 @@ export const TOPIC_IDS_VERSION = 10
  * - v9: member epochs of consumer groups, which must be current (KIP-848); v10: topic ids instead of names (KIP-848)
  */
 export const offsetCommitHandler = serve(OffsetCommitApi, (ports: Ports) => ({
-  handle: (request, { apiVersion }) => commit(ports, request, apiVersion),
+  handle: async (request, { apiVersion: version }) => {
+    const byId = version >= TOPIC_IDS_VERSION
+    const topics = await findCommittedTopics(ports, request.topics, { byId })
+    // The coordinator validates the member even if the request has no topics.
+    if (topics.known.length === 0 && request.topics.length > 0) return { topics: topics.answer([]) }
+    const committed = await ports.groups.commitOffsets({ ...request, topics: topics.known }, version)
+    return { topics: topics.answer(committed.topics) }
+  },
   failed: ({ errorCode }, { topics }) => ({ topics: topics.map((topic) => respondToAll(topic, errorCode)) }),
   errorCodes: ({ topics }) => topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))
 }))
-
-async function commit(ports: Ports, request: OffsetCommitRequest, version: number): Promise<OffsetCommitResponseInput> {
-  const byId = version >= TOPIC_IDS_VERSION
-  const topics = await findCommittedTopics(ports, request.topics, { byId })
-  // The coordinator validates the member even if the request has no topics.
-  if (topics.known.length === 0 && request.topics.length > 0) return { topics: topics.answer([]) }
-  const committed = await ports.groups.commitOffsets({ ...request, topics: topics.known }, version)
-  return { topics: topics.answer(committed.topics) }
-}

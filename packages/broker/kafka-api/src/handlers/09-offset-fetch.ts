@@ -11,13 +11,10 @@ import {
   type OffsetFetchResponseInput,
   type OffsetFetchResponseTopics
 } from '@gregor/protocol/messages/offset-fetch'
-import type { GroupPort, MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports {
-  readonly metadata: MetadataSource
-  readonly groups: Pick<GroupPort, 'fetchOffsets'>
-}
+type Ports = PortsOf<'metadata' | 'groups'>
 
 /**
  * OffsetFetch: v1-10
@@ -55,16 +52,16 @@ async function fetchByIds(
   const named = request.groups.map((group) => nameTopics(image, group))
   const response = await groups.fetchOffsets({ ...request, groups: named }, version)
   return {
-    groups: response.groups.map((answer, index) => {
+    groups: response.groups.map((result, index) => {
       const requested = request.groups[index]
       return requested?.topics === null || requested === undefined
-        ? withIds(image, answer)
-        : withUnknown(requested.topics, answer)
+        ? withIds(image, result)
+        : withUnknown(requested.topics, result)
     })
   }
 }
 
-/** Resolves the group's topic ids to names, and omits topics that have no name. */
+/** Resolves the group's topic ids to names, and omits unknown ids. */
 function nameTopics(image: MetadataImage, group: OffsetFetchRequestGroup): OffsetFetchRequestGroup {
   if (group.topics === null) return group
   const topics = group.topics
@@ -74,21 +71,21 @@ function nameTopics(image: MetadataImage, group: OffsetFetchRequestGroup): Offse
 }
 
 /** Adds the current topic ids to a response with all offsets of a group. */
-function withIds(image: MetadataImage, answer: OffsetFetchResponseGroup): OffsetFetchResponseGroup {
-  const topics = answer.topics
+function withIds(image: MetadataImage, result: OffsetFetchResponseGroup): OffsetFetchResponseGroup {
+  const topics = result.topics
     .map((topic) => ({ ...topic, topicId: image.topicByName(topic.name)?.id }))
     .filter((topic): topic is OffsetFetchResponseTopics & { topicId: TopicId } => topic.topicId !== undefined)
-  return { ...answer, topics }
+  return { ...result, topics }
 }
 
 /** Builds the response in request order, with an error for each unknown topic id. */
 function withUnknown(
   requested: readonly OffsetFetchRequestTopics[],
-  answer: OffsetFetchResponseGroup
+  result: OffsetFetchResponseGroup
 ): OffsetFetchResponseGroup {
-  const known = new Map(answer.topics.map((topic) => [topic.topicId, topic]))
+  const known = new Map(result.topics.map((topic) => [topic.topicId, topic]))
   return {
-    ...answer,
+    ...result,
     topics: requested.map((topic) => known.get(topic.topicId) ?? failedTopic(topic, ErrorCode.UNKNOWN_TOPIC_ID))
   }
 }

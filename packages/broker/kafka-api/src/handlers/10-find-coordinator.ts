@@ -1,5 +1,4 @@
 import { NO_BROKER } from '@gregor/base'
-import type { BrokerConfig } from '@gregor/config'
 import { isShareKeyName } from '@gregor/coordinator'
 import { finalizedLevel, internalTopics, shareGroupsAreOff, shareVersion } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
@@ -9,23 +8,15 @@ import {
   type FindCoordinatorRequest,
   type FindCoordinatorResponseInput
 } from '@gregor/protocol/messages/find-coordinator'
-import type { StartingBrokers } from '../metadata/starting-brokers.ts'
 import { coordinatorPartition } from '../groups/coordinator-partition.ts'
 import { endpointOf } from '../metadata/endpoints.ts'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 import { stateTopicProblem } from '../share-state/state-topic.ts'
-import type { UnreachableBrokers } from '../metadata/unreachable-brokers.ts'
-import { ensureInternalTopic, type TopicCreator } from '../metadata/topic-creator.ts'
+import { ensureInternalTopic } from '../metadata/topic-creator.ts'
 
-interface Ports {
-  readonly metadata: MetadataSource
-  readonly unreachableBrokers: UnreachableBrokers
-  readonly startingBrokers: StartingBrokers
-  readonly topicCreator: TopicCreator
-  readonly config: BrokerConfig
-}
+type Ports = PortsOf<'metadata' | 'unreachableBrokers' | 'startingBrokers' | 'topicCreator' | 'config'>
 
 export const KeyType = { group: 0, transaction: 1, share: 2 } as const
 

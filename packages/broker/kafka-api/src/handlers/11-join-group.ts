@@ -1,7 +1,7 @@
 import { JoinGroupApi } from '@gregor/protocol/messages/join-group'
-import type { GroupPort } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
 import { groupClient } from '../groups/group-client.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * JoinGroup: v0-9
@@ -13,7 +13,7 @@ import { groupClient } from '../groups/group-client.ts'
  * - v1: rebalance timeout; v4: MEMBER_ID_REQUIRED (KIP-394); v5: static members (KIP-345)
  * - v7: protocol type and a null protocol name; v8: reason (KIP-800); v9: skipAssignment (KIP-814)
  */
-export const joinGroupHandler = serve(JoinGroupApi, ({ groups }: { readonly groups: Pick<GroupPort, 'join'> }) => ({
+export const joinGroupHandler = serve(JoinGroupApi, ({ groups }: PortsOf<'groups'>) => ({
   handle: (request, context) => groups.join(request, context.apiVersion, groupClient(context)),
   failed: ({ errorCode }, _request, { apiVersion }) => ({
     errorCode,

@@ -1,6 +1,6 @@
 import { HeartbeatApi } from '@gregor/protocol/messages/heartbeat'
-import type { GroupPort } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * Heartbeat: v0-4
@@ -11,10 +11,7 @@ import { serve } from '../requests/api-registry.ts'
  * Version notes:
  * - v3: static members (KIP-345); v4: flexible
  */
-export const heartbeatHandler = serve(
-  HeartbeatApi,
-  ({ groups }: { readonly groups: Pick<GroupPort, 'heartbeat'> }) => ({
-    handle: (request) => groups.heartbeat(request),
-    failed: ({ errorCode }) => ({ errorCode })
-  })
-)
+export const heartbeatHandler = serve(HeartbeatApi, ({ groups }: PortsOf<'groups'>) => ({
+  handle: (request) => groups.heartbeat(request),
+  failed: ({ errorCode }) => ({ errorCode })
+}))

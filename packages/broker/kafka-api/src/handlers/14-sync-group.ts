@@ -1,6 +1,6 @@
 import { SyncGroupApi } from '@gregor/protocol/messages/sync-group'
-import type { GroupPort } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * SyncGroup: v0-5
@@ -11,7 +11,7 @@ import { serve } from '../requests/api-registry.ts'
  * Version notes:
  * - v3: static members (KIP-345); v5: protocol type and name (KIP-559)
  */
-export const syncGroupHandler = serve(SyncGroupApi, ({ groups }: { readonly groups: Pick<GroupPort, 'sync'> }) => ({
+export const syncGroupHandler = serve(SyncGroupApi, ({ groups }: PortsOf<'groups'>) => ({
   handle: (request, { apiVersion }) => groups.sync(request, apiVersion),
   failed: ({ errorCode }) => ({ errorCode, assignment: Buffer.alloc(0) })
 }))

@@ -1,6 +1,6 @@
 import { ListGroupsApi } from '@gregor/protocol/messages/list-groups'
-import type { GroupPort } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * ListGroups: v0-5
@@ -11,10 +11,7 @@ import { serve } from '../requests/api-registry.ts'
  * Version notes:
  * - v4: by state (KIP-518); v5: by type (KIP-848)
  */
-export const listGroupsHandler = serve(
-  ListGroupsApi,
-  ({ groups }: { readonly groups: Pick<GroupPort, 'listGroups'> }) => ({
-    handle: (request) => groups.listGroups(request),
-    failed: ({ errorCode }) => ({ errorCode, groups: [] })
-  })
-)
+export const listGroupsHandler = serve(ListGroupsApi, ({ groups }: PortsOf<'groups'>) => ({
+  handle: (request) => groups.listGroups(request),
+  failed: ({ errorCode }) => ({ errorCode, groups: [] })
+}))

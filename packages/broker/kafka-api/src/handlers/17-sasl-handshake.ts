@@ -1,13 +1,9 @@
-import type { Clock } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { SaslHandshakeApi } from '@gregor/protocol/messages/sasl-handshake'
-import type { AuditLog } from '../audit/audit-log.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports {
-  readonly clock: Clock
-  readonly audit: AuditLog
-}
+type Ports = PortsOf<'clock' | 'audit'>
 
 /**
  * SaslHandshake: v0-1

@@ -6,10 +6,10 @@ import {
   type ApiVersionsRequest,
   type ApiVersionsResponseInput
 } from '@gregor/protocol/messages/api-versions'
-import type { MetadataSource } from '../ports.ts'
-import { serve, type AdvertisedApi } from '../requests/api-registry.ts'
-import type { ClientSoftwareNames } from '../telemetry/client-software.ts'
-import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
+import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
+
+type Ports = PortsOf<'nodeId' | 'metadata' | 'advertisedApis' | 'software' | 'telemetry'>
 
 /**
  * ApiVersions: v0-5
@@ -23,35 +23,26 @@ import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
  * - The response header is v0 in all versions.
  *
  * Version notes:
- * - v3: client software name and version, whose format is checked; features (KIP-584)
+ * - v3: client software name and version, whose format is validated; features (KIP-584)
  * - v4: the lowest level of a supported feature may be 0 (KIP-1022); such features are hidden from v3 clients
  * - v5: the client sends the cluster and node that it expects; a mismatch returns REBOOTSTRAP_REQUIRED (KIP-1242)
  */
-export const apiVersionsHandler = serve(
-  ApiVersionsApi,
-  (ports: {
-    readonly nodeId: BrokerId
-    readonly metadata: MetadataSource
-    readonly advertisedApis: readonly AdvertisedApi[]
-    readonly software: ClientSoftwareNames
-    readonly telemetry: Pick<ClientTelemetry, 'wanted'>
-  }) => ({
-    handle: (request, { apiVersion, connection }) => {
-      const { image } = ports.metadata
-      const errorCode = checkClient(request, { version: apiVersion, nodeId: ports.nodeId, clusterId: image.clusterId })
-      if (errorCode !== ErrorCode.NONE) return { errorCode, apiKeys: [] }
-      const { clientSoftwareName: name, clientSoftwareVersion: version } = request
-      if (name !== '') ports.software.told(connection, { name, version })
-      const apiKeys = ports.advertisedApis.filter(({ apiKey }) => ports.telemetry.wanted || !telemetryApis.has(apiKey))
-      return { errorCode, apiKeys, ...featureFields(apiVersion, image) }
-    },
-    failed: ({ errorCode }) => ({ errorCode, apiKeys: [] })
-  })
-)
+export const apiVersionsHandler = serve(ApiVersionsApi, (ports: Ports) => ({
+  handle: (request, { apiVersion, connection }) => {
+    const { image } = ports.metadata
+    const errorCode = checkClient(request, { version: apiVersion, nodeId: ports.nodeId, clusterId: image.clusterId })
+    if (errorCode !== ErrorCode.NONE) return { errorCode, apiKeys: [] }
+    const { clientSoftwareName: name, clientSoftwareVersion: version } = request
+    if (name !== '') ports.software.set(connection, { name, version })
+    const apiKeys = ports.advertisedApis.filter(({ apiKey }) => ports.telemetry.wanted || !telemetryApis.has(apiKey))
+    return { errorCode, apiKeys, ...featureFields(apiVersion, image) }
+  },
+  failed: ({ errorCode }) => ({ errorCode, apiKeys: [] })
+}))
 
 const telemetryApis: ReadonlySet<number> = new Set([ApiKey.GetTelemetrySubscriptions, ApiKey.PushTelemetry])
 
-/** Client software names and versions consist of one or more letters, digits, dots and dashes (KIP-511). */
+/** Client software names and versions consist of letters, digits, dots and dashes (KIP-511). */
 const SOFTWARE = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
 
 function checkClient(

@@ -1,23 +1,13 @@
-import { ZERO_TOPIC_ID, type Clock, type Logger, type Scheduler } from '@gregor/base'
+import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
-import {
-  CreateTopicsApi,
-  type CreateTopicsRequest,
-  type CreateTopicsResponse
-} from '@gregor/protocol/messages/create-topics'
+import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { awaitImage, topicServes } from '../metadata/await-image.ts'
 import { withConfigWarnings } from '../configs/config-warnings.ts'
 import { forwardRequest, forwardTimeoutMs, type ForwardPorts } from '../requests/forward.ts'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
-import type { RequestContext } from '../requests/request-context.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports extends ForwardPorts {
-  readonly logger: Logger
-  readonly clock: Clock
-  readonly scheduler: Scheduler
-  readonly metadata: MetadataSource
-}
+type Ports = ForwardPorts & PortsOf<'logger' | 'clock' | 'scheduler' | 'metadata'>
 
 /**
  * CreateTopics: v2-7
@@ -30,24 +20,18 @@ interface Ports extends ForwardPorts {
  * - v4: -1 for the default partitions and replicas (KIP-464); v5: resulting configs (KIP-525); v7: topic ids
  */
 export const createTopicsHandler = serve(CreateTopicsApi, (ports: Ports) => ({
-  handle: (request, context) => createTopics(ports, request, context),
+  handle: async (request, context) => {
+    const deadlineMs = ports.clock.monotonicMs() + forwardTimeoutMs(request.timeoutMs, ports.timeoutMsMax)
+    const response = await forwardRequest(ports, CreateTopicsApi, request, context)
+    withConfigWarnings(ports.logger, response.topics, ({ name }) => name)
+    if (request.validateOnly) return response
+    const created = response.topics.filter(({ errorCode }) => errorCode === ErrorCode.NONE)
+    const leftMs = deadlineMs - ports.clock.monotonicMs()
+    await awaitImage(ports, (image) => created.every(({ name }) => topicServes(image, name)), leftMs)
+    return response
+  },
   failed: (failure, request) => ({
     topics: request.topics.map(({ name }) => ({ name, topicId: ZERO_TOPIC_ID, ...failure, configs: [] }))
   }),
   errorCodes: ({ topics }) => topics.map(({ errorCode }) => errorCode)
 }))
-
-async function createTopics(
-  ports: Ports,
-  request: CreateTopicsRequest,
-  context: RequestContext
-): Promise<CreateTopicsResponse> {
-  const deadlineMs = ports.clock.monotonicMs() + forwardTimeoutMs(request.timeoutMs, ports.timeoutMsMax)
-  const response = await forwardRequest(ports, CreateTopicsApi, request, context)
-  withConfigWarnings(ports.logger, response.topics, ({ name }) => name)
-  if (request.validateOnly) return response
-  const created = response.topics.filter(({ errorCode }) => errorCode === ErrorCode.NONE)
-  const leftMs = deadlineMs - ports.clock.monotonicMs()
-  await awaitImage(ports, (image) => created.every(({ name }) => topicServes(image, name)), leftMs)
-  return response
-}

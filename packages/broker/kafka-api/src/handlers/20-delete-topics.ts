@@ -1,5 +1,4 @@
-import { TopicId, ZERO_TOPIC_ID, type Clock, type Scheduler } from '@gregor/base'
-import type { BrokerConfigValues } from '@gregor/config'
+import { TopicId, ZERO_TOPIC_ID } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import {
   DeleteTopicsApi,
@@ -10,19 +9,12 @@ import {
 import { splitItems } from '../access/access.ts'
 import { awaitImage } from '../metadata/await-image.ts'
 import { forwardRequest, forwardTimeoutMs, type ForwardPorts } from '../requests/forward.ts'
-import type { MetadataSource } from '../ports.ts'
-import type { TopicGuards } from '../produce/topic-guards.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import type { Answer, Failure } from '../requests/handler.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 
-interface Ports extends ForwardPorts {
-  readonly clock: Clock
-  readonly scheduler: Scheduler
-  readonly metadata: MetadataSource
-  readonly topicGuards: TopicGuards
-  readonly settings: () => Pick<BrokerConfigValues, 'delete.topic.enable'>
-}
+type Ports = ForwardPorts & PortsOf<'clock' | 'scheduler' | 'metadata' | 'topicGuards' | 'settings'>
 
 /**
  * DeleteTopics: v1-6
@@ -86,10 +78,10 @@ async function deleteTopics(
   }
   const response = await forwardRequest(ports, DeleteTopicsApi, request, context, ({ responses, ...rest }) => ({
     ...rest,
-    responses: responses.map((answer) => {
-      const topic = there.get(answer.name ?? answer.topicId)
-      const isGone = topic !== undefined && GONE_CODES.has(answer.errorCode)
-      return isGone ? { ...answer, ...topic, errorCode: ErrorCode.NONE, errorMessage: null } : answer
+    responses: responses.map((result) => {
+      const topic = there.get(result.name ?? result.topicId)
+      const isGone = topic !== undefined && GONE_CODES.has(result.errorCode)
+      return isGone ? { ...result, ...topic, errorCode: ErrorCode.NONE, errorMessage: null } : result
     })
   }))
   const deleted = response.responses.filter(({ errorCode }) => errorCode === ErrorCode.NONE)

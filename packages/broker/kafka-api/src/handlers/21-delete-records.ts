@@ -7,18 +7,12 @@ import {
   type DeleteRecordsTopic,
   type DeleteRecordsTopicResultInput
 } from '@gregor/protocol/messages/delete-records'
-import type { Replicas } from '@gregor/replication'
-import type { MetadataSource } from '../ports.ts'
-import type { TopicGuards } from '../produce/topic-guards.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 import { serve } from '../requests/api-registry.ts'
 import { findPartition } from '../metadata/topic-reference.ts'
 
-interface Ports {
-  readonly metadata: MetadataSource
-  readonly topicGuards: TopicGuards
-  readonly replicas: Pick<Replicas, 'deleteRecords'>
-}
+type Ports = PortsOf<'metadata' | 'topicGuards' | 'replicas'>
 
 const NO_WATERMARK = -1
 
@@ -26,10 +20,10 @@ const NO_WATERMARK = -1
  * DeleteRecords: v0-2
  *
  * Behavior:
- * - The leader deletes the records below an offset; -1 means the high watermark (KIP-107). Kafka Streams empties its
- *   repartition topics in this way.
+ * - The leader deletes the records below an offset; -1 means the high watermark (KIP-107). Kafka Streams uses this to
+ *   purge its repartition topics.
  * - The response is sent once all live replicas have deleted the records. It contains the low watermark, which is the
- *   lowest start offset of their logs. If that takes longer than the timeout, the response is REQUEST_TIMED_OUT, but
+ *   lowest start offset of their logs. If the timeout expires first, the response is REQUEST_TIMED_OUT, but
  *   the records are still deleted.
  * - Returns POLICY_VIOLATION for topics whose cleanup.policy does not include `delete`, and INVALID_TOPIC_EXCEPTION for
  *   internal topics.
@@ -60,28 +54,24 @@ async function deleteOfTopic(
 ): Promise<DeleteRecordsTopicResultInput> {
   const topic = ports.metadata.image.topicByName(name)
   const refusal = ports.topicGuards.refusal(topic, context)
-  if (refusal !== undefined) return { name, partitions: partitions.map((asked) => refused(asked, refusal.errorCode)) }
+  if (refusal !== undefined)
+    return { name, partitions: partitions.map((requested) => refused(requested, refusal.errorCode)) }
   // If a partition is listed twice, the last entry wins.
   const distinct = new Map(partitions.map((partition) => [partition.partitionIndex, partition]))
-  const results = Array.from(distinct.values(), (asked) =>
-    deleteOfPartition(ports.replicas, { topic, asked, timeoutMs })
-  )
+  const results = Array.from(distinct.values(), (requested) => deleteOfPartition(ports, topic, requested, timeoutMs))
   return { name, partitions: await Promise.all(results) }
 }
 
 async function deleteOfPartition(
-  replicas: Ports['replicas'],
-  options: {
-    readonly topic: TopicImage | undefined
-    readonly asked: DeleteRecordsPartition
-    readonly timeoutMs: number
-  }
+  { replicas }: Ports,
+  topic: TopicImage | undefined,
+  requested: DeleteRecordsPartition,
+  timeoutMs: number
 ): Promise<DeleteRecordsPartitionResultInput> {
-  const { topic, asked, timeoutMs } = options
-  const { partitionIndex, offset } = asked
+  const { partitionIndex, offset } = requested
   const partition = topic && findPartition(topic, partitionIndex)
-  if (topic === undefined || partition === undefined) return refused(asked, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
-  if (isInternalTopic(topic.name)) return refused(asked, ErrorCode.INVALID_TOPIC_EXCEPTION)
+  if (topic === undefined || partition === undefined) return refused(requested, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+  if (isInternalTopic(topic.name)) return refused(requested, ErrorCode.INVALID_TOPIC_EXCEPTION)
   const outcome = await replicas.deleteRecords({ topicId: topic.id, partition, offset }, { timeoutMs })
   return { partitionIndex, ...outcome }
 }

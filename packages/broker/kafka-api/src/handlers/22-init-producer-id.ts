@@ -1,10 +1,10 @@
-import type { Logger } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { InitProducerIdApi, type InitProducerIdResponseInput } from '@gregor/protocol/messages/init-producer-id'
-import type { TransactionPort } from '../ports.ts'
-import type { ProducerIdManager } from '../transactions/producer-id-manager.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import { fencedCode } from '../transactions/error-codes.ts'
+
+type Ports = PortsOf<'producerIds' | 'transactions' | 'logger'>
 
 /** The first version with PRODUCER_FENCED. */
 const FENCED_VERSION = 4
@@ -23,29 +23,16 @@ const FENCED_VERSION = 4
  * - v3: the producer's current id and epoch (KIP-360); without a transactional id they are ignored
  * - v4: PRODUCER_FENCED; v5: TRANSACTION_ABORTABLE (KIP-890); v6 is not stable
  */
-export const initProducerIdHandler = serve(
-  InitProducerIdApi,
-  (ports: {
-    readonly producerIds: ProducerIdManager
-    readonly transactions: Pick<TransactionPort, 'initProducer'>
-    readonly logger: Logger
-  }) => ({
-    handle: async ({ transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch }, { apiVersion }) => {
-      if (transactionalId === null) return newProducer(ports)
-      const response = await ports.transactions.initProducer({ transactionalId, timeoutMs, producerId, producerEpoch })
-      return { ...response, errorCode: fencedCode(response.errorCode, apiVersion >= FENCED_VERSION) }
-    },
-    failed: ({ errorCode }) => ({ errorCode, producerId: -1, producerEpoch: -1 })
-  })
-)
+export const initProducerIdHandler = serve(InitProducerIdApi, (ports: Ports) => ({
+  handle: async ({ transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch }, { apiVersion }) => {
+    if (transactionalId === null) return newProducer(ports)
+    const response = await ports.transactions.initProducer({ transactionalId, timeoutMs, producerId, producerEpoch })
+    return { ...response, errorCode: fencedCode(response.errorCode, apiVersion >= FENCED_VERSION) }
+  },
+  failed: ({ errorCode }) => ({ errorCode, producerId: -1, producerEpoch: -1 })
+}))
 
-async function newProducer({
-  producerIds,
-  logger
-}: {
-  readonly producerIds: ProducerIdManager
-  readonly logger: Logger
-}): Promise<InitProducerIdResponseInput> {
+async function newProducer({ producerIds, logger }: Ports): Promise<InitProducerIdResponseInput> {
   try {
     return { errorCode: ErrorCode.NONE, producerId: await producerIds.take(), producerEpoch: 0 }
   } catch (error) {

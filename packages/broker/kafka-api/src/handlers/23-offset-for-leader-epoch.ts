@@ -7,9 +7,9 @@ import {
 } from '@gregor/protocol/messages/offset-for-leader-epoch'
 import type { TopicImage } from '@gregor/metadata'
 import type { Replicas } from '@gregor/replication'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
 import { findPartition } from '../metadata/topic-reference.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * OffsetForLeaderEpoch: v2-4
@@ -25,7 +25,7 @@ import { findPartition } from '../metadata/topic-reference.ts'
  */
 export const offsetForLeaderEpochHandler = serve(
   OffsetForLeaderEpochApi,
-  (ports: { readonly metadata: MetadataSource; readonly replicas: Replicas }) => ({
+  (ports: PortsOf<'metadata' | 'replicas'>) => ({
     handle: ({ topics }) => ({
       topics: topics.map(({ topic, partitions }) => {
         const image = ports.metadata.image.topicByName(topic)

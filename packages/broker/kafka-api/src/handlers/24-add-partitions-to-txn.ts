@@ -9,15 +9,12 @@ import {
   type AddPartitionsToTxnTopicResult,
   type AddPartitionsToTxnTransaction
 } from '@gregor/protocol/messages/add-partitions-to-txn'
-import type { MetadataSource, TransactionPort } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
 import { findPartition } from '../metadata/topic-reference.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import { fencedCode } from '../transactions/error-codes.ts'
 
-interface Ports {
-  readonly metadata: MetadataSource
-  readonly transactions: Pick<TransactionPort, 'addPartitions' | 'verifyPartitions'>
-}
+type Ports = PortsOf<'metadata' | 'transactions'>
 
 /** From this version on, the request is sent by brokers and can contain several transactions. */
 export const BATCHED_VERSION = 4
@@ -47,14 +44,7 @@ export const addPartitionsToTxnHandler = serve(AddPartitionsToTxnApi, (ports: Po
     apiVersion >= BATCHED_VERSION ? addAll(ports, request, apiVersion) : addOne(ports, request, apiVersion),
   failed: ({ errorCode }, { v3AndBelowTopics }, { apiVersion }) => {
     if (apiVersion >= BATCHED_VERSION) return { errorCode }
-    const refuse = (partitionIndex: number) => ({ partitionIndex, partitionErrorCode: errorCode })
-    return {
-      errorCode: ErrorCode.NONE,
-      resultsByTopicV3AndBelow: v3AndBelowTopics.map(({ name, partitions }) => ({
-        name,
-        resultsByPartition: partitions.map(refuse)
-      }))
-    }
+    return { errorCode: ErrorCode.NONE, resultsByTopicV3AndBelow: results(v3AndBelowTopics, () => errorCode) }
   },
   errorCodes: function* ({ errorCode, resultsByTransaction = [], resultsByTopicV3AndBelow = [] }) {
     yield errorCode

@@ -3,17 +3,13 @@ import { internalTopics } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { AddOffsetsToTxnApi, type AddOffsetsToTxnRequest } from '@gregor/protocol/messages/add-offsets-to-txn'
 import { coordinatorPartition } from '../groups/coordinator-partition.ts'
-import type { MetadataSource, TransactionPort } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import type { RequestContext } from '../requests/request-context.ts'
-import { ensureInternalTopic, type TopicCreator } from '../metadata/topic-creator.ts'
+import { ensureInternalTopic } from '../metadata/topic-creator.ts'
 import { fencedCode } from '../transactions/error-codes.ts'
 
-interface Ports {
-  readonly metadata: MetadataSource
-  readonly transactions: Pick<TransactionPort, 'addPartitions'>
-  readonly topicCreator: TopicCreator
-}
+type Ports = PortsOf<'metadata' | 'transactions' | 'topicCreator'>
 
 const FENCED_VERSION = 2
 

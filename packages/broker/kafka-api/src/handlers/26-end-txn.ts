@@ -1,7 +1,7 @@
 import { TransactionVersion } from '@gregor/coordinator'
 import { EndTxnApi } from '@gregor/protocol/messages/end-txn'
-import type { TransactionPort } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import { fencedCode } from '../transactions/error-codes.ts'
 
 const FENCED_VERSION = 2
@@ -19,16 +19,13 @@ const BUMP_VERSION = 5
  * Version notes:
  * - v2: PRODUCER_FENCED; v4: TRANSACTION_ABORTABLE (KIP-890); v5: the producer's next epoch, or next id
  */
-export const endTxnHandler = serve(
-  EndTxnApi,
-  ({ transactions }: { readonly transactions: Pick<TransactionPort, 'endTransaction'> }) => ({
-    handle: async ({ transactionalId, producerId, producerEpoch, committed: commit }, { apiVersion }) => {
-      const clientVersion = apiVersion >= BUMP_VERSION ? TransactionVersion.v2 : TransactionVersion.v0
-      const claim = { transactionalId, producerId, producerEpoch }
-      const response = await transactions.endTransaction({ ...claim, commit, clientVersion })
-      const errorCode = fencedCode(response.errorCode, apiVersion >= FENCED_VERSION)
-      return { throttleTimeMs: 0, ...response, errorCode }
-    },
-    failed: ({ errorCode }) => ({ errorCode })
-  })
-)
+export const endTxnHandler = serve(EndTxnApi, ({ transactions }: PortsOf<'transactions'>) => ({
+  handle: async ({ transactionalId, producerId, producerEpoch, committed: commit }, { apiVersion }) => {
+    const clientVersion = apiVersion >= BUMP_VERSION ? TransactionVersion.v2 : TransactionVersion.v0
+    const claim = { transactionalId, producerId, producerEpoch }
+    const response = await transactions.endTransaction({ ...claim, commit, clientVersion })
+    const errorCode = fencedCode(response.errorCode, apiVersion >= FENCED_VERSION)
+    return { throttleTimeMs: 0, ...response, errorCode }
+  },
+  failed: ({ errorCode }) => ({ errorCode })
+}))

@@ -1,6 +1,6 @@
 import { WriteTxnMarkersApi } from '@gregor/protocol/messages/write-txn-markers'
 import { serve } from '../requests/api-registry.ts'
-import type { WriteTxnMarkers } from '../transactions/txn-marker-writer.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * WriteTxnMarkers: v1-2
@@ -13,22 +13,19 @@ import type { WriteTxnMarkers } from '../transactions/txn-marker-writer.ts'
  * Version notes:
  * - v2: the level of transaction.version that applies to a marker (KIP-1228)
  */
-export const writeTxnMarkersHandler = serve(
-  WriteTxnMarkersApi,
-  ({ writeTxnMarkers }: { readonly writeTxnMarkers: WriteTxnMarkers }) => ({
-    handle: (request) => writeTxnMarkers(request),
-    failed: ({ errorCode }, { markers }) => ({
-      markers: markers.map(({ producerId, topics }) => ({
-        producerId,
-        topics: topics.map(({ name, partitionIndexes }) => ({
-          name,
-          partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, errorCode }))
-        }))
+export const writeTxnMarkersHandler = serve(WriteTxnMarkersApi, ({ writeTxnMarkers }: PortsOf<'writeTxnMarkers'>) => ({
+  handle: (request) => writeTxnMarkers(request),
+  failed: ({ errorCode }, { markers }) => ({
+    markers: markers.map(({ producerId, topics }) => ({
+      producerId,
+      topics: topics.map(({ name, partitionIndexes }) => ({
+        name,
+        partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, errorCode }))
       }))
-    }),
-    errorCodes: function* ({ markers }) {
-      for (const { topics } of markers)
-        for (const { partitions } of topics) for (const { errorCode } of partitions) yield errorCode
-    }
-  })
-)
+    }))
+  }),
+  errorCodes: function* ({ markers }) {
+    for (const { topics } of markers)
+      for (const { partitions } of topics) for (const { errorCode } of partitions) yield errorCode
+  }
+}))

@@ -1,5 +1,4 @@
 import { PartitionIndex, ProducerEpoch, ProducerId } from '@gregor/base'
-import type { BrokerConfigValues } from '@gregor/config'
 import { internalTopics } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import {
@@ -8,17 +7,12 @@ import {
   type TxnOffsetCommitResponseInput
 } from '@gregor/protocol/messages/txn-offset-commit'
 import { respondToAll, resolveCommittedTopics } from '../groups/committed-topics.ts'
-import type { GroupPort, MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import { abortableCode } from '../transactions/error-codes.ts'
-import { type Verdict, type VerificationPorts, verifyTargets } from '../transactions/verification.ts'
+import { type Verdict, verifyTargets } from '../transactions/verification.ts'
 
-interface Ports {
-  readonly metadata: MetadataSource
-  readonly groups: Pick<GroupPort, 'commitTransactionalOffsets' | 'partitionOf'>
-  readonly verification: VerificationPorts
-  readonly settings: () => Pick<BrokerConfigValues, 'transaction.partition.verification.enable'>
-}
+type Ports = PortsOf<'metadata' | 'groups' | 'verification' | 'settings'>
 
 /** The first version with TRANSACTION_ABORTABLE (KIP-890). */
 const ABORTABLE_VERSION = 4

@@ -1,4 +1,4 @@
-import type { BrokerConfig } from '@gregor/config'
+import { groupBy } from '@gregor/base'
 import { type Acl, aclFilterOf, isKnownFilter, matchesAcl } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import {
@@ -7,13 +7,10 @@ import {
   type DescribeAclsRequest,
   type DescribeAclsResponseInput
 } from '@gregor/protocol/messages/describe-acls'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports {
-  readonly config: BrokerConfig
-  readonly metadata: MetadataSource
-}
+type Ports = PortsOf<'config' | 'metadata'>
 
 /**
  * DescribeAcls: v1-3
@@ -42,26 +39,15 @@ function describe(acls: Iterable<Acl>, request: DescribeAclsRequest): DescribeAc
   if (!isKnownFilter(filter)) {
     return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: 'The filter has an unknown code', resources: [] }
   }
-  const resources = new Map<string, { readonly of: Acl; readonly acls: AclDescription[] }>()
-  for (const acl of acls) {
-    if (!matchesAcl(filter, acl)) continue
-    const { principal, host, operation, permission: permissionType } = acl
-    const key = `${acl.resourceType} ${acl.patternType} ${acl.resourceName}`
-    const resource = resources.get(key) ?? { of: acl, acls: [] }
-    resources.set(key, resource)
-    resource.acls.push({ principal, host, operation, permissionType })
-  }
-  return {
-    errorCode: ErrorCode.NONE,
-    errorMessage: null,
-    resources: Array.from(
-      resources.values(),
-      ({ of: { resourceType, resourceName, patternType }, acls: described }) => ({
-        resourceType,
-        resourceName,
-        patternType,
-        acls: described
-      })
-    )
-  }
+  const matching = [...acls].filter((acl) => matchesAcl(filter, acl))
+  const byResource = groupBy(matching, (acl) => `${acl.resourceType} ${acl.patternType} ${acl.resourceName}`)
+  const resources = Array.from(byResource.values(), (group) => {
+    const { resourceType, resourceName, patternType } = group[0]!
+    return { resourceType, resourceName, patternType, acls: group.map(describeAcl) }
+  })
+  return { errorCode: ErrorCode.NONE, errorMessage: null, resources }
+}
+
+function describeAcl({ principal, host, operation, permission }: Acl): AclDescription {
+  return { principal, host, operation, permissionType: permission }
 }

@@ -1,8 +1,8 @@
-import type { BrokerConfig } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
 import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import type { Failure } from '../requests/handler.ts'
 
 /** The result for an ACL that would have no effect because there is no authorizer. */
@@ -24,7 +24,7 @@ export const noAuthorizer: Failure = {
  * Version notes:
  * - v1: pattern types (KIP-290); v2: flexible; v3: ACLs of user resources
  */
-export const createAclsHandler = serve(CreateAclsApi, (ports: ForwardPorts & { readonly config: BrokerConfig }) => ({
+export const createAclsHandler = serve(CreateAclsApi, (ports: ForwardPorts & PortsOf<'config'>) => ({
   handle: (request, context) =>
     ports.config.values['authorizer.class.name'] === ''
       ? { results: request.creations.map(() => noAuthorizer) }

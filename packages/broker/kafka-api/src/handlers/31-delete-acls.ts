@@ -1,17 +1,13 @@
-import type { BrokerConfig } from '@gregor/config'
 import { aclFilterOf, matchesAcl, removedAcl } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { DeleteAclsApi, type DeleteAclsRequest, type DeleteAclsResponse } from '@gregor/protocol/messages/delete-acls'
-import type { MetadataSource } from '../ports.ts'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 import { noAuthorizer } from './30-create-acls.ts'
 
-interface Ports extends ForwardPorts {
-  readonly config: BrokerConfig
-  readonly metadata: MetadataSource
-}
+type Ports = ForwardPorts & PortsOf<'config' | 'metadata'>
 
 /**
  * DeleteAcls: v1-3

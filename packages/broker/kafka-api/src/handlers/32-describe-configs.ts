@@ -1,4 +1,3 @@
-import type { BrokerId, LoggerTree, Scheduler } from '@gregor/base'
 import {
   type ConfigType,
   allBrokerKeys,
@@ -13,7 +12,6 @@ import {
   resolveClientMetricsEntry,
   resolveGroupEntry,
   resolveTopicEntry,
-  type BrokerConfig,
   type ConfigEntry,
   type ConfigSynonym
 } from '@gregor/config'
@@ -26,19 +24,13 @@ import {
   type DescribeConfigsResourceResultInput,
   type DescribeConfigsResultInput
 } from '@gregor/protocol/messages/describe-configs'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import { mapInChunks } from '../requests/map-in-chunks.ts'
 import { loggerResourceProblem } from '../configs/logger-configs.ts'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
 import type { Failure } from '../requests/handler.ts'
 
-interface Ports {
-  readonly nodeId: BrokerId
-  readonly metadata: MetadataSource
-  readonly config: BrokerConfig
-  readonly loggers: LoggerTree
-  readonly scheduler: Scheduler
-}
+type Ports = PortsOf<'nodeId' | 'metadata' | 'config' | 'loggers' | 'scheduler'>
 
 /** Kafka's codes for config types in this response (KIP-569). */
 const CONFIG_TYPE_CODES: Readonly<Record<ConfigType, number>> = {
@@ -73,7 +65,7 @@ const CONFIG_TYPE_CODES: Readonly<Record<ConfigType, number>> = {
 export const describeConfigsHandler = serve(DescribeConfigsApi, (ports: Ports) => ({
   handle: async (request) => {
     const described: Described = new Map()
-    const describeOne = (resource: DescribeConfigsResource) => describe(ports, { request, resource, described })
+    const describeOne = (resource: DescribeConfigsResource) => describe(ports, request, resource, described)
     return { results: await mapInChunks(ports.scheduler, request.resources, describeOne) }
   },
   failed: (failure, { resources }) => ({
@@ -103,15 +95,9 @@ type Changeable = (entry: ConfigEntry) => boolean
 
 function describe(
   ports: Ports,
-  {
-    request,
-    resource,
-    described
-  }: {
-    readonly request: DescribeConfigsRequest
-    readonly resource: DescribeConfigsResource
-    readonly described: Described
-  }
+  request: DescribeConfigsRequest,
+  resource: DescribeConfigsResource,
+  described: Described
 ): DescribeConfigsResultInput {
   const { resourceType, resourceName, configurationKeys } = resource
   if (resourceType === ConfigResourceType.brokerLogger) return describeLoggers(ports, resource)
@@ -238,11 +224,7 @@ function describeEntry(
 ): DescribeConfigsResourceResultInput {
   const isSensitive = key.type === 'password'
   const shown = (text: string | undefined): string | null => (isSensitive ? null : (text ?? null))
-  const describeSynonym = (synonym: ConfigSynonym) => ({
-    name: synonym.name,
-    value: shown(synonym.value),
-    source: synonym.source
-  })
+  const describeSynonym = ({ name, value, source }: ConfigSynonym) => ({ name, value: shown(value), source })
   return {
     name,
     value: shown(value),

@@ -1,16 +1,11 @@
-import type { BrokerId, Logger } from '@gregor/base'
 import { AlterConfigsApi } from '@gregor/protocol/messages/alter-configs'
 import { withConfigWarnings } from '../configs/config-warnings.ts'
 import { refuseForeignDirs } from '../configs/foreign-dirs.ts'
-import type { LogDirs } from '../ports.ts'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports extends ForwardPorts {
-  readonly nodeId: BrokerId
-  readonly logger: Logger
-  readonly logDirs: Pick<LogDirs, 'paths'>
-}
+type Ports = ForwardPorts & PortsOf<'nodeId' | 'logger' | 'logDirs'>
 
 /**
  * AlterConfigs: v0-2
@@ -28,8 +23,8 @@ export const alterConfigsHandler = serve(AlterConfigsApi, (ports: Ports) => ({
     const resources = request.resources.filter((resource) => !refused.has(resource))
     if (refused.size > 0 && resources.length === 0) return { responses: [...refused.values()] }
     const { responses } = await forwardRequest(ports, AlterConfigsApi, { ...request, resources }, context)
-    const answers = withConfigWarnings(ports.logger, responses, ({ resourceName }) => resourceName).values()
-    return { responses: request.resources.map((resource) => refused.get(resource) ?? answers.next().value!) }
+    const results = withConfigWarnings(ports.logger, responses, ({ resourceName }) => resourceName).values()
+    return { responses: request.resources.map((resource) => refused.get(resource) ?? results.next().value!) }
   },
   failed: (failure, { resources }) => ({
     responses: resources.map(({ resourceType, resourceName }) => ({ ...failure, resourceType, resourceName }))

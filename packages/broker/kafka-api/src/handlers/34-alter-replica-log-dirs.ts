@@ -6,13 +6,10 @@ import {
   type AlterReplicaLogDirTopicResultInput
 } from '@gregor/protocol/messages/alter-replica-log-dirs'
 import { findPartition } from '../metadata/topic-reference.ts'
-import type { LogDirs, MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports {
-  readonly metadata: MetadataSource
-  readonly logDirs: Pick<LogDirs, 'paths' | 'moveReplica'>
-}
+type Ports = PortsOf<'metadata' | 'logDirs'>
 
 /**
  * AlterReplicaLogDirs: v1-2

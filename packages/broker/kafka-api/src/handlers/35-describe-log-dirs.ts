@@ -5,8 +5,9 @@ import {
   type DescribeLogDirsRequest,
   type DescribeLogDirsResultInput
 } from '@gregor/protocol/messages/describe-log-dirs'
-import type { LogDirDescription, LogDirs } from '../ports.ts'
+import type { LogDirDescription } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /** Used when the operating system does not report a size. */
 const UNKNOWN_BYTES = -1
@@ -29,7 +30,7 @@ const ERROR_VERSION = 3
  * - v4: total and free bytes of the disk (KIP-827)
  * - v5: whether the log dir is cordoned (KIP-1066)
  */
-export const describeLogDirsHandler = serve(DescribeLogDirsApi, (ports: { readonly logDirs: LogDirs }) => ({
+export const describeLogDirsHandler = serve(DescribeLogDirsApi, (ports: PortsOf<'logDirs'>) => ({
   handle: async (request) => {
     const wanted = filterOf(request)
     return {
@@ -38,7 +39,7 @@ export const describeLogDirsHandler = serve(DescribeLogDirsApi, (ports: { readon
     }
   },
   failed: ({ errorCode }, _request, { apiVersion }) => {
-    // Before the top-level error existed, clients interpreted an empty list as an authorization failure.
+    // In versions without a top-level error, clients interpret an empty list as an authorization failure.
     const isReported = apiVersion >= ERROR_VERSION || errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
     return { errorCode, results: isReported ? [] : [{ errorCode, logDir: '', topics: [] }] }
   },

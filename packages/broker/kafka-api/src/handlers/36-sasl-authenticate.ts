@@ -1,7 +1,7 @@
-import type { Clock } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { SaslAuthenticateApi } from '@gregor/protocol/messages/sasl-authenticate'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * SaslAuthenticate: v0-2
@@ -13,7 +13,7 @@ import { serve } from '../requests/api-registry.ts'
  * Version notes:
  * - v1: how long the login is valid (KIP-368)
  */
-export const saslAuthenticateHandler = serve(SaslAuthenticateApi, ({ clock }: { readonly clock: Clock }) => ({
+export const saslAuthenticateHandler = serve(SaslAuthenticateApi, ({ clock }: PortsOf<'clock'>) => ({
   handle: ({ authBytes }, { connection }) =>
     connection.sasl?.authenticate(authBytes, clock) ?? {
       errorCode: ErrorCode.ILLEGAL_SASL_STATE,

@@ -1,4 +1,3 @@
-import type { Clock, Scheduler } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import {
   CreatePartitionsApi,
@@ -9,8 +8,7 @@ import {
 import { splitItems } from '../access/access.ts'
 import { awaitImage, topicServes } from '../metadata/await-image.ts'
 import { forwardRequest, forwardTimeoutMs, type ForwardPorts } from '../requests/forward.ts'
-import type { MetadataSource } from '../ports.ts'
-import type { TopicGuards } from '../produce/topic-guards.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import type { Failure } from '../requests/handler.ts'
 import { serve } from '../requests/api-registry.ts'
 import type { RequestContext } from '../requests/request-context.ts'
@@ -18,12 +16,7 @@ import type { RequestContext } from '../requests/request-context.ts'
 /** How far this broker's metadata may lag behind the controller's. */
 const EARLIER_WORK_MS = 1000
 
-interface Ports extends ForwardPorts {
-  readonly clock: Clock
-  readonly scheduler: Scheduler
-  readonly metadata: MetadataSource
-  readonly topicGuards: TopicGuards
-}
+type Ports = ForwardPorts & PortsOf<'clock' | 'scheduler' | 'metadata' | 'topicGuards'>
 
 /**
  * CreatePartitions: v0-3
@@ -66,8 +59,8 @@ async function createPartitions(
   const smaller = request.topics.filter(
     ({ name, count }) => (image.topicByName(name)?.partitions.length ?? count) < count
   )
-  const response = await forwardRequest(ports, CreatePartitionsApi, request, context, (answer) =>
-    afterEarlierAttempt(ports, smaller, answer)
+  const response = await forwardRequest(ports, CreatePartitionsApi, request, context, (result) =>
+    afterEarlierAttempt(ports, smaller, result)
   )
   if (request.validateOnly) return response
   const done = new Set(response.results.filter(({ errorCode }) => errorCode === ErrorCode.NONE).map(({ name }) => name))
@@ -91,8 +84,8 @@ async function afterEarlierAttempt(
     ports.metadata.image.topicByName(name)?.partitions.length === count
   await awaitImage(ports, () => doubtful.every(hasGrown), EARLIER_WORK_MS)
   const grown = new Set(doubtful.filter(hasGrown).map(({ name }) => name))
-  const results = response.results.map((answer) =>
-    grown.has(answer.name) ? { ...answer, errorCode: ErrorCode.NONE, errorMessage: null } : answer
+  const results = response.results.map((result) =>
+    grown.has(result.name) ? { ...result, errorCode: ErrorCode.NONE, errorMessage: null } : result
   )
   return { ...response, results }
 }

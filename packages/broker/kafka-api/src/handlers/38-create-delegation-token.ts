@@ -1,13 +1,11 @@
-import type { BrokerConfig } from '@gregor/config'
 import { principalParts } from '@gregor/metadata'
 import { CreateDelegationTokenApi } from '@gregor/protocol/messages/create-delegation-token'
 import { tokenRequestHandler } from '../authentication/token-requests.ts'
 import { serve } from '../requests/api-registry.ts'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports extends ForwardPorts {
-  readonly config: BrokerConfig
-}
+type Ports = ForwardPorts & PortsOf<'config'>
 
 /**
  * CreateDelegationToken: v1-3

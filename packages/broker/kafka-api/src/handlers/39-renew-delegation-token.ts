@@ -1,12 +1,10 @@
-import type { BrokerConfig } from '@gregor/config'
 import { RenewDelegationTokenApi } from '@gregor/protocol/messages/renew-delegation-token'
 import { tokenRequestHandler } from '../authentication/token-requests.ts'
 import { serve } from '../requests/api-registry.ts'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports extends ForwardPorts {
-  readonly config: BrokerConfig
-}
+type Ports = ForwardPorts & PortsOf<'config'>
 
 /**
  * RenewDelegationToken: v1-2

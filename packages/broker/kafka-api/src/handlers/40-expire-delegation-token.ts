@@ -1,18 +1,12 @@
-import type { Clock } from '@gregor/base'
-import type { BrokerConfig } from '@gregor/config'
 import { tokenByHmac } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { ExpireDelegationTokenApi } from '@gregor/protocol/messages/expire-delegation-token'
 import { tokenRequestHandler } from '../authentication/token-requests.ts'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports extends ForwardPorts {
-  readonly config: BrokerConfig
-  readonly metadata: MetadataSource
-  readonly clock: Clock
-}
+type Ports = ForwardPorts & PortsOf<'config' | 'metadata' | 'clock'>
 
 /**
  * ExpireDelegationToken: v1-2

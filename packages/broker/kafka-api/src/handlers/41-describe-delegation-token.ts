@@ -1,4 +1,3 @@
-import type { BrokerConfig } from '@gregor/config'
 import {
   type DelegationToken,
   delegationTokens,
@@ -13,13 +12,10 @@ import {
   type DescribeDelegationTokenResponseInput
 } from '@gregor/protocol/messages/describe-delegation-token'
 import { tokenRequestHandler } from '../authentication/token-requests.ts'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports {
-  readonly config: BrokerConfig
-  readonly metadata: MetadataSource
-}
+type Ports = PortsOf<'config' | 'metadata'>
 
 /**
  * DescribeDelegationToken: v1-3

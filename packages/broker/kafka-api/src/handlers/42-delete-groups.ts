@@ -1,7 +1,7 @@
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { DeleteGroupsApi } from '@gregor/protocol/messages/delete-groups'
-import type { GroupPort } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * DeleteGroups: v0-3
@@ -12,19 +12,16 @@ import { serve } from '../requests/api-registry.ts'
  * Version notes:
  * - v3: an error message for each group
  */
-export const deleteGroupsHandler = serve(
-  DeleteGroupsApi,
-  ({ groups }: { readonly groups: Pick<GroupPort, 'deleteGroups'> }) => ({
-    handle: async (request, { apiVersion }) => {
-      const { results } = await groups.deleteGroups(request)
-      return { results: results.map((result) => ({ ...result, errorMessage: messageFor(result, apiVersion) })) }
-    },
-    failed: ({ errorCode }, { groupsNames }) => ({
-      results: groupsNames.map((groupId) => ({ groupId, errorCode }))
-    }),
-    errorCodes: ({ results }) => results.map(({ errorCode }) => errorCode)
-  })
-)
+export const deleteGroupsHandler = serve(DeleteGroupsApi, ({ groups }: PortsOf<'groups'>) => ({
+  handle: async (request, { apiVersion }) => {
+    const { results } = await groups.deleteGroups(request)
+    return { results: results.map((result) => ({ ...result, errorMessage: messageFor(result, apiVersion) })) }
+  },
+  failed: ({ errorCode }, { groupsNames }) => ({
+    results: groupsNames.map((groupId) => ({ groupId, errorCode }))
+  }),
+  errorCodes: ({ results }) => results.map(({ errorCode }) => errorCode)
+}))
 
 function messageFor(
   { errorCode, errorMessage }: { readonly errorCode: number; readonly errorMessage: string | null },

@@ -1,4 +1,3 @@
-import type { Clock, Scheduler } from '@gregor/base'
 import type { MetadataImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import {
@@ -9,15 +8,11 @@ import {
 } from '@gregor/protocol/messages/elect-leaders'
 import { awaitImage } from '../metadata/await-image.ts'
 import { forwardRequest, forwardTimeoutMs, type ForwardPorts } from '../requests/forward.ts'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 
-interface Ports extends ForwardPorts {
-  readonly clock: Clock
-  readonly scheduler: Scheduler
-  readonly metadata: MetadataSource
-}
+type Ports = ForwardPorts & PortsOf<'clock' | 'scheduler' | 'metadata'>
 
 /** Kafka's ElectionType code for a preferred replica election. */
 const PREFERRED = 0
@@ -70,8 +65,8 @@ async function elect(
   }
   const { image } = ports.metadata
   const waiting = requestedPartitions(image, request).filter((place) => !isLed(image, place))
-  const response = await forwardRequest(ports, ElectLeadersApi, request, context, (answer) =>
-    afterEarlierAttempt(answer, waiting)
+  const response = await forwardRequest(ports, ElectLeadersApi, request, context, (result) =>
+    afterEarlierAttempt(result, waiting)
   )
   const elected = response.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
     partitionResult
@@ -96,9 +91,8 @@ function requestedPartitions(
 }
 
 /**
- * Handles a retry after a controller change. The new controller may find that some partitions no longer need an
- * election. If such a partition is in `waiting`, it is reported as elected by this request. If the request has no topic
- * list, the controller's response omits these partitions.
+ * Handles a retry after a controller change. The new controller may find that a partition in `waiting` no longer needs
+ * an election, and omits it if the request has no topic list. Such a partition is reported as elected by this request.
  */
 function afterEarlierAttempt(response: ElectLeadersResponse, waiting: readonly ElectionTarget[]): ElectLeadersResponse {
   const topics = new Map(

@@ -1,4 +1,3 @@
-import type { BrokerId, Logger, LoggerTree } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
 import {
@@ -11,15 +10,10 @@ import { withConfigWarnings } from '../configs/config-warnings.ts'
 import { refuseForeignDirs } from '../configs/foreign-dirs.ts'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
 import { alterLoggers, loggerResourceProblem } from '../configs/logger-configs.ts'
-import type { LogDirs } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports extends ForwardPorts {
-  readonly nodeId: BrokerId
-  readonly loggers: LoggerTree
-  readonly logger: Logger
-  readonly logDirs: Pick<LogDirs, 'paths'>
-}
+type Ports = ForwardPorts & PortsOf<'nodeId' | 'loggers' | 'logger' | 'logDirs'>
 
 /**
  * IncrementalAlterConfigs: v0-1
@@ -37,15 +31,15 @@ export const incrementalAlterConfigsHandler = serve(IncrementalAlterConfigsApi, 
     const isStored = (resource: AlterConfigsResource): boolean => !isLogger(resource) && !refused.has(resource)
     const stored = request.resources.filter(isStored)
     const forwarded = { ...request, resources: stored }
-    const hasResponse = stored.length === 0 && request.resources.length > 0
-    const { responses } = hasResponse
+    const isLocalOnly = stored.length === 0 && request.resources.length > 0
+    const { responses } = isLocalOnly
       ? { responses: [] }
       : await forwardRequest(ports, IncrementalAlterConfigsApi, forwarded, context)
-    const answers = withConfigWarnings(ports.logger, responses, ({ resourceName }) => resourceName).values()
+    const results = withConfigWarnings(ports.logger, responses, ({ resourceName }) => resourceName).values()
     return {
       responses: request.resources.map((resource) => {
         if (isLogger(resource)) return loggerResponse(ports, resource, request)
-        return refused.get(resource) ?? answers.next().value!
+        return refused.get(resource) ?? results.next().value!
       })
     }
   },

@@ -5,13 +5,11 @@ import {
   type AlterPartitionReassignmentsResponse
 } from '@gregor/protocol/messages/alter-partition-reassignments'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 
-interface Ports extends ForwardPorts {
-  readonly metadata: MetadataSource
-}
+type Ports = ForwardPorts & PortsOf<'metadata'>
 
 /**
  * AlterPartitionReassignments: v0-1
@@ -68,10 +66,10 @@ function afterEarlierAttempt(
 ): AlterPartitionReassignmentsResponse {
   const responses = response.responses.map(({ name, partitions }) => ({
     name,
-    partitions: partitions.map((answer) =>
-      answer.errorCode === ErrorCode.NO_REASSIGNMENT_IN_PROGRESS && before.has(`${name}-${answer.partitionIndex}`)
-        ? { ...answer, errorCode: ErrorCode.NONE, errorMessage: null }
-        : answer
+    partitions: partitions.map((result) =>
+      result.errorCode === ErrorCode.NO_REASSIGNMENT_IN_PROGRESS && before.has(`${name}-${result.partitionIndex}`)
+        ? { ...result, errorCode: ErrorCode.NONE, errorMessage: null }
+        : result
     )
   }))
   return { ...response, responses }

@@ -6,8 +6,8 @@ import {
   type ListPartitionReassignmentsRequest,
   type OngoingTopicReassignmentInput
 } from '@gregor/protocol/messages/list-partition-reassignments'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * ListPartitionReassignments: v0
@@ -18,7 +18,7 @@ import { serve } from '../requests/api-registry.ts'
  */
 export const listPartitionReassignmentsHandler = serve(
   ListPartitionReassignmentsApi,
-  ({ metadata }: { readonly metadata: MetadataSource }) => ({
+  ({ metadata }: PortsOf<'metadata'>) => ({
     handle: ({ topics }) => ({
       errorCode: ErrorCode.NONE,
       errorMessage: null,

@@ -1,9 +1,9 @@
 import { allQuotas } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { DescribeClientQuotasApi } from '@gregor/protocol/messages/describe-client-quotas'
-import type { MetadataSource } from '../ports.ts'
 import { filterProblem, findsQuotas } from '../quotas/quota-filter.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * DescribeClientQuotas: v0-1
@@ -14,19 +14,16 @@ import { serve } from '../requests/api-registry.ts'
  * Version notes:
  * - v1: flexible
  */
-export const describeClientQuotasHandler = serve(
-  DescribeClientQuotasApi,
-  ({ metadata }: { readonly metadata: MetadataSource }) => ({
-    handle: (request) => {
-      const problem = filterProblem(request)
-      if (problem !== undefined) return { ...problem, entries: null }
-      const found = [...allQuotas(metadata.image)].filter(({ entity }) => findsQuotas(request, entity))
-      const entries = found.map(({ entity, limits }) => ({
-        entity: Array.from(entity, ([entityType, entityName]) => ({ entityType, entityName })),
-        values: Array.from(limits, ([key, value]) => ({ key, value }))
-      }))
-      return { errorCode: ErrorCode.NONE, errorMessage: '', entries }
-    },
-    failed: (failure) => ({ ...failure, entries: null })
-  })
-)
+export const describeClientQuotasHandler = serve(DescribeClientQuotasApi, ({ metadata }: PortsOf<'metadata'>) => ({
+  handle: (request) => {
+    const problem = filterProblem(request)
+    if (problem !== undefined) return { ...problem, entries: null }
+    const found = [...allQuotas(metadata.image)].filter(({ entity }) => findsQuotas(request, entity))
+    const entries = found.map(({ entity, limits }) => ({
+      entity: Array.from(entity, ([entityType, entityName]) => ({ entityType, entityName })),
+      values: Array.from(limits, ([key, value]) => ({ key, value }))
+    }))
+    return { errorCode: ErrorCode.NONE, errorMessage: '', entries }
+  },
+  failed: (failure) => ({ ...failure, entries: null })
+}))

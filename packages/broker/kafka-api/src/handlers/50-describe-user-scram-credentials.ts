@@ -4,8 +4,8 @@ import {
   DescribeUserScramCredentialsApi,
   type DescribeUserScramCredentialsResultInput
 } from '@gregor/protocol/messages/describe-user-scram-credentials'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * DescribeUserScramCredentials: v0
@@ -16,7 +16,7 @@ import { serve } from '../requests/api-registry.ts'
  */
 export const describeUserScramCredentialsHandler = serve(
   DescribeUserScramCredentialsApi,
-  ({ metadata }: { readonly metadata: MetadataSource }) => ({
+  ({ metadata }: PortsOf<'metadata'>) => ({
     handle: ({ users }) => {
       const { image } = metadata
       const named = (users ?? []).map(({ name }) => name)

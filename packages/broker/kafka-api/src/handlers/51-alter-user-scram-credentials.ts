@@ -7,15 +7,13 @@ import {
   type AlterUserScramCredentialsResponseInput,
   type ScramCredentialDeletion
 } from '@gregor/protocol/messages/alter-user-scram-credentials'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import type { Failure } from '../requests/handler.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 
-interface Ports extends ForwardPorts {
-  readonly metadata: MetadataSource
-}
+type Ports = ForwardPorts & PortsOf<'metadata'>
 
 /**
  * AlterUserScramCredentials: v0

@@ -1,7 +1,6 @@
-import { DescribeQuorumApi, type DescribeQuorumResponseInput } from '@gregor/protocol/messages/describe-quorum'
+import { DescribeQuorumApi } from '@gregor/protocol/messages/describe-quorum'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
 import { serve } from '../requests/api-registry.ts'
-import type { Failure } from '../requests/handler.ts'
 
 /**
  * DescribeQuorum: v0-2
@@ -16,14 +15,9 @@ import type { Failure } from '../requests/handler.ts'
  */
 export const describeQuorumHandler = serve(DescribeQuorumApi, (ports: ForwardPorts) => ({
   handle: (request, context) => forwardRequest(ports, DescribeQuorumApi, request, context),
-  failed,
-  errorCodes: (response) => partitionErrors(response)
+  failed: ({ errorCode, errorMessage }) => ({ errorCode, errorMessage, topics: [], nodes: [] }),
+  errorCodes: ({ errorCode, topics }) => [
+    errorCode,
+    ...topics.flatMap(({ partitions }) => partitions.map((partition) => partition.errorCode))
+  ]
 }))
-
-function partitionErrors({ errorCode, topics }: DescribeQuorumResponseInput): number[] {
-  return [errorCode, ...topics.flatMap(({ partitions }) => partitions.map((partition) => partition.errorCode))]
-}
-
-function failed({ errorCode, errorMessage }: Failure): DescribeQuorumResponseInput {
-  return { errorCode, errorMessage, topics: [], nodes: [] }
-}

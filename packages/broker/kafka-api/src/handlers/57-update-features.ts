@@ -1,22 +1,12 @@
-import type { Clock, Scheduler } from '@gregor/base'
 import { features, finalizedLevel } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
-import {
-  UpdateFeaturesApi,
-  type UpdateFeaturesRequest,
-  type UpdateFeaturesResponse
-} from '@gregor/protocol/messages/update-features'
+import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { awaitImage } from '../metadata/await-image.ts'
 import { forwardRequest, forwardTimeoutMs, type ForwardPorts } from '../requests/forward.ts'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
-import type { RequestContext } from '../requests/request-context.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports extends ForwardPorts {
-  readonly clock: Clock
-  readonly scheduler: Scheduler
-  readonly metadata: MetadataSource
-}
+type Ports = ForwardPorts & PortsOf<'clock' | 'scheduler' | 'metadata'>
 
 /**
  * UpdateFeatures: v0-2
@@ -32,24 +22,18 @@ interface Ports extends ForwardPorts {
  * - v1: upgrade types, validateOnly (KIP-778); v2: no per-feature results
  */
 export const updateFeaturesHandler = serve(UpdateFeaturesApi, (ports: Ports) => ({
-  handle: (request, context) => update(ports, request, context),
+  handle: async (request, context) => {
+    const deadlineMs = ports.clock.monotonicMs() + forwardTimeoutMs(request.timeoutMs, ports.timeoutMsMax)
+    const response = await forwardRequest(ports, UpdateFeaturesApi, request, context)
+    if (response.errorCode !== ErrorCode.NONE || request.validateOnly) return response
+    const wanted = new Map(request.featureUpdates.map(({ feature, maxVersionLevel }) => [feature, maxVersionLevel]))
+    const changed = features.filter(({ name }) => wanted.has(name))
+    await awaitImage(
+      ports,
+      (image) => changed.every((feature) => finalizedLevel(image, feature) === wanted.get(feature.name)),
+      deadlineMs - ports.clock.monotonicMs()
+    )
+    return response
+  },
   failed: (failure) => ({ ...failure, results: [] })
 }))
-
-async function update(
-  ports: Ports,
-  request: UpdateFeaturesRequest,
-  context: RequestContext
-): Promise<UpdateFeaturesResponse> {
-  const deadlineMs = ports.clock.monotonicMs() + forwardTimeoutMs(request.timeoutMs, ports.timeoutMsMax)
-  const response = await forwardRequest(ports, UpdateFeaturesApi, request, context)
-  if (response.errorCode !== ErrorCode.NONE || request.validateOnly) return response
-  const wanted = new Map(request.featureUpdates.map(({ feature, maxVersionLevel }) => [feature, maxVersionLevel]))
-  const changed = features.filter(({ name }) => wanted.has(name))
-  await awaitImage(
-    ports,
-    (image) => changed.every((feature) => finalizedLevel(image, feature) === wanted.get(feature.name)),
-    deadlineMs - ports.clock.monotonicMs()
-  )
-  return response
-}

@@ -1,4 +1,4 @@
-import { NO_BROKER, type BrokerId } from '@gregor/base'
+import { NO_BROKER } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import {
   DescribeClusterApi,
@@ -6,18 +6,13 @@ import {
   type DescribeClusterRequest,
   type DescribeClusterResponseInput
 } from '@gregor/protocol/messages/describe-cluster'
-import type { StartingBrokers } from '../metadata/starting-brokers.ts'
 import { clusterOperations } from '../metadata/authorized-operations.ts'
 import { aliveEndpoints, controllerFor, endpointFor } from '../metadata/endpoints.ts'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 
-interface Ports {
-  readonly nodeId: BrokerId
-  readonly metadata: MetadataSource
-  readonly startingBrokers: StartingBrokers
-}
+type Ports = PortsOf<'nodeId' | 'metadata' | 'startingBrokers'>
 
 /** Types of endpoints (KIP-919). */
 const EndpointType = { broker: 1, controller: 2 } as const
@@ -28,7 +23,7 @@ const EndpointType = { broker: 1, controller: 2 } as const
  * Behavior:
  * - Returns the cluster id and the brokers with their endpoints for the client's listener. This broker is reported as
  *   the controller, as in Metadata.
- * - A starting broker waits for up to five seconds, until the controller has unfenced it.
+ * - A starting broker delays the response for up to five seconds, until the controller has unfenced the broker.
  * - Controllers have no endpoints for clients, so a request for them gets MISMATCHED_ENDPOINT_TYPE.
  *
  * Version notes:

@@ -2,36 +2,33 @@ import type { TopicImage } from '@gregor/metadata'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { DescribeProducersApi, type PartitionResponseInput } from '@gregor/protocol/messages/describe-producers'
 import type { Replicas } from '@gregor/replication'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
 import { findPartition } from '../metadata/topic-reference.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * DescribeProducers: v0
  *
  * Behavior:
- * - Returns the producers that a partition remembers (KIP-664), with the first offsets of their open transactions. Any
+ * - Returns the active producers of a partition (KIP-664), with the first offsets of their open transactions. Every
  *   replica responds from its own log, because `kafka-transactions find-hanging --broker-id` queries one broker about
  *   all partitions that it hosts.
  */
-export const describeProducersHandler = serve(
-  DescribeProducersApi,
-  (ports: { readonly metadata: MetadataSource; readonly replicas: Replicas }) => ({
-    handle: ({ topics }) => ({
-      topics: topics.map(({ name, partitionIndexes }) => {
-        const topic = ports.metadata.image.topicByName(name)
-        return { name, partitions: partitionIndexes.map((index) => describe(ports.replicas, topic, index)) }
-      })
-    }),
-    failed: ({ errorCode }, { topics }) => ({
-      topics: topics.map(({ name, partitionIndexes }) => ({
-        name,
-        partitions: partitionIndexes.map((index) => failed(index, errorCode))
-      }))
-    }),
-    errorCodes: ({ topics }) => topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))
-  })
-)
+export const describeProducersHandler = serve(DescribeProducersApi, (ports: PortsOf<'metadata' | 'replicas'>) => ({
+  handle: ({ topics }) => ({
+    topics: topics.map(({ name, partitionIndexes }) => {
+      const topic = ports.metadata.image.topicByName(name)
+      return { name, partitions: partitionIndexes.map((index) => describe(ports.replicas, topic, index)) }
+    })
+  }),
+  failed: ({ errorCode }, { topics }) => ({
+    topics: topics.map(({ name, partitionIndexes }) => ({
+      name,
+      partitions: partitionIndexes.map((index) => failed(index, errorCode))
+    }))
+  }),
+  errorCodes: ({ topics }) => topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))
+}))
 
 function describe(replicas: Replicas, topic: TopicImage | undefined, partitionIndex: number): PartitionResponseInput {
   const partition = topic && findPartition(topic, partitionIndex)

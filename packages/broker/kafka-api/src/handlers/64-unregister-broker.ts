@@ -1,18 +1,11 @@
 import { BrokerId } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
-import {
-  UnregisterBrokerApi,
-  type UnregisterBrokerRequest,
-  type UnregisterBrokerResponse
-} from '@gregor/protocol/messages/unregister-broker'
+import { UnregisterBrokerApi } from '@gregor/protocol/messages/unregister-broker'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
-import type { RequestContext } from '../requests/request-context.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports extends ForwardPorts {
-  readonly metadata: MetadataSource
-}
+type Ports = ForwardPorts & PortsOf<'metadata'>
 
 /**
  * UnregisterBroker: v0
@@ -23,20 +16,14 @@ interface Ports extends ForwardPorts {
  *   if the broker still has replicas.
  */
 export const unregisterBrokerHandler = serve(UnregisterBrokerApi, (ports: Ports) => ({
-  handle: (request, context) => unregister(ports, request, context),
+  handle: (request, context) => {
+    const registered = ports.metadata.image.brokers.has(BrokerId(request.brokerId))
+    // If the request is retried after a controller change, the first attempt may have removed the broker.
+    return forwardRequest(ports, UnregisterBrokerApi, request, context, (response) =>
+      registered && response.errorCode === ErrorCode.BROKER_ID_NOT_REGISTERED
+        ? { ...response, errorCode: ErrorCode.NONE, errorMessage: null }
+        : response
+    )
+  },
   failed: (failure) => failure
 }))
-
-function unregister(
-  ports: Ports,
-  request: UnregisterBrokerRequest,
-  context: RequestContext
-): Promise<UnregisterBrokerResponse> {
-  const registered = ports.metadata.image.brokers.has(BrokerId(request.brokerId))
-  // If the request is retried after a controller change, the first attempt may have removed the broker.
-  return forwardRequest(ports, UnregisterBrokerApi, request, context, (response) =>
-    registered && response.errorCode === ErrorCode.BROKER_ID_NOT_REGISTERED
-      ? { ...response, errorCode: ErrorCode.NONE, errorMessage: null }
-      : response
-  )
-}

@@ -1,6 +1,6 @@
 import { DescribeTransactionsApi } from '@gregor/protocol/messages/describe-transactions'
-import type { TransactionPort } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * DescribeTransactions: v0
@@ -11,7 +11,7 @@ import { serve } from '../requests/api-registry.ts'
  */
 export const describeTransactionsHandler = serve(
   DescribeTransactionsApi,
-  ({ transactions }: { readonly transactions: Pick<TransactionPort, 'describeTransactions'> }) => ({
+  ({ transactions }: PortsOf<'transactions'>) => ({
     handle: (request) => transactions.describeTransactions(request),
     failed: ({ errorCode }, { transactionalIds }) => ({
       transactionStates: transactionalIds.map((transactionalId) => ({

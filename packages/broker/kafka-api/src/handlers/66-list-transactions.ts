@@ -1,6 +1,6 @@
 import { ListTransactionsApi } from '@gregor/protocol/messages/list-transactions'
-import type { TransactionPort } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * ListTransactions: v0-2
@@ -13,10 +13,7 @@ import { serve } from '../requests/api-registry.ts'
  * - v1: filter by duration (KIP-994)
  * - v2: filter by an RE2 regular expression on the id (KIP-1152)
  */
-export const listTransactionsHandler = serve(
-  ListTransactionsApi,
-  ({ transactions }: { readonly transactions: Pick<TransactionPort, 'listTransactions'> }) => ({
-    handle: (request) => transactions.listTransactions(request),
-    failed: ({ errorCode }) => ({ errorCode, unknownStateFilters: [], transactionStates: [] })
-  })
-)
+export const listTransactionsHandler = serve(ListTransactionsApi, ({ transactions }: PortsOf<'transactions'>) => ({
+  handle: (request) => transactions.listTransactions(request),
+  failed: ({ errorCode }) => ({ errorCode, unknownStateFilters: [], transactionStates: [] })
+}))

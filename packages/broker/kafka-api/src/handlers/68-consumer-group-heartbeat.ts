@@ -1,7 +1,7 @@
 import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-group-heartbeat'
 import { groupClient } from '../groups/group-client.ts'
-import type { GroupPort } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * ConsumerGroupHeartbeat: v0-1
@@ -13,10 +13,7 @@ import { serve } from '../requests/api-registry.ts'
  * Version notes:
  * - v1: members generate their ids (KIP-1082); subscription by a regular expression
  */
-export const consumerGroupHeartbeatHandler = serve(
-  ConsumerGroupHeartbeatApi,
-  ({ groups }: { readonly groups: Pick<GroupPort, 'consumerHeartbeat'> }) => ({
-    handle: (request, context) => groups.consumerHeartbeat(request, context.apiVersion, groupClient(context)),
-    failed: (failure) => ({ ...failure, memberEpoch: 0, heartbeatIntervalMs: 0 })
-  })
-)
+export const consumerGroupHeartbeatHandler = serve(ConsumerGroupHeartbeatApi, ({ groups }: PortsOf<'groups'>) => ({
+  handle: (request, context) => groups.consumerHeartbeat(request, context.apiVersion, groupClient(context)),
+  failed: (failure) => ({ ...failure, memberEpoch: 0, heartbeatIntervalMs: 0 })
+}))

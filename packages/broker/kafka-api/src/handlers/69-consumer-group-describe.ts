@@ -1,7 +1,7 @@
 import { ConsumerGroupDescribeApi } from '@gregor/protocol/messages/consumer-group-describe'
 import { undescribedGroup, withGroupOperations } from '../groups/described-groups.ts'
-import type { GroupPort } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * ConsumerGroupDescribe: v0-1
@@ -13,14 +13,11 @@ import { serve } from '../requests/api-registry.ts'
  * Version notes:
  * - v1: which protocol a member uses (KIP-1099)
  */
-export const consumerGroupDescribeHandler = serve(
-  ConsumerGroupDescribeApi,
-  ({ groups }: { readonly groups: Pick<GroupPort, 'describeConsumerGroups'> }) => ({
-    handle: async (request) => {
-      const response = await groups.describeConsumerGroups(request)
-      return request.includeAuthorizedOperations ? { groups: response.groups.map(withGroupOperations) } : response
-    },
-    failed: (failure, { groupIds }) => ({ groups: groupIds.map((groupId) => undescribedGroup(groupId, failure)) }),
-    errorCodes: (response) => response.groups.map(({ errorCode }) => errorCode)
-  })
-)
+export const consumerGroupDescribeHandler = serve(ConsumerGroupDescribeApi, ({ groups }: PortsOf<'groups'>) => ({
+  handle: async (request) => {
+    const response = await groups.describeConsumerGroups(request)
+    return request.includeAuthorizedOperations ? { groups: response.groups.map(withGroupOperations) } : response
+  },
+  failed: (failure, { groupIds }) => ({ groups: groupIds.map((groupId) => undescribedGroup(groupId, failure)) }),
+  errorCodes: (response) => response.groups.map(({ errorCode }) => errorCode)
+}))

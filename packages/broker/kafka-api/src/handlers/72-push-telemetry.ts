@@ -1,6 +1,6 @@
 import { PushTelemetryApi } from '@gregor/protocol/messages/push-telemetry'
 import { serve } from '../requests/api-registry.ts'
-import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * PushTelemetry: v0
@@ -12,10 +12,7 @@ import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
  *   TELEMETRY_TOO_LARGE. A push within the interval gets THROTTLING_QUOTA_EXCEEDED, except for the final push of a
  *   terminating client.
  */
-export const pushTelemetryHandler = serve(
-  PushTelemetryApi,
-  ({ telemetry }: { readonly telemetry: ClientTelemetry }) => ({
-    handle: (request, context) => ({ errorCode: telemetry.push(request, context) }),
-    failed: ({ errorCode }) => ({ errorCode })
-  })
-)
+export const pushTelemetryHandler = serve(PushTelemetryApi, ({ telemetry }: PortsOf<'telemetry'>) => ({
+  handle: (request, context) => ({ errorCode: telemetry.push(request, context) }),
+  failed: ({ errorCode }) => ({ errorCode })
+}))

@@ -2,8 +2,8 @@ import { ConfigResourceType } from '@gregor/config'
 import type { MetadataImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { ListConfigResourcesApi, type ConfigResourceInput } from '@gregor/protocol/messages/list-config-resources'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * ListConfigResources: v0-1
@@ -16,23 +16,20 @@ import { serve } from '../requests/api-registry.ts'
  * Version notes:
  * - v0: subscriptions only (KIP-1000); v1: any resource types, where an empty list means all (KIP-1142)
  */
-export const listConfigResourcesHandler = serve(
-  ListConfigResourcesApi,
-  ({ metadata }: { readonly metadata: MetadataSource }) => ({
-    handle: ({ resourceTypes }, { apiVersion }) => {
-      const wanted = apiVersion === 0 ? [ConfigResourceType.clientMetrics] : resourceTypes
-      if (wanted.some((type) => !listed.includes(type))) {
-        return { errorCode: ErrorCode.UNSUPPORTED_VERSION, configResources: [] }
-      }
-      const types = wanted.length === 0 ? listed : listed.filter((type) => wanted.includes(type))
-      return {
-        errorCode: ErrorCode.NONE,
-        configResources: types.flatMap((type) => [...resourcesOf(metadata.image, type)])
-      }
-    },
-    failed: ({ errorCode }) => ({ errorCode, configResources: [] })
-  })
-)
+export const listConfigResourcesHandler = serve(ListConfigResourcesApi, ({ metadata }: PortsOf<'metadata'>) => ({
+  handle: ({ resourceTypes }, { apiVersion }) => {
+    const wanted = apiVersion === 0 ? [ConfigResourceType.clientMetrics] : resourceTypes
+    if (wanted.some((type) => !listed.includes(type))) {
+      return { errorCode: ErrorCode.UNSUPPORTED_VERSION, configResources: [] }
+    }
+    const types = wanted.length === 0 ? listed : listed.filter((type) => wanted.includes(type))
+    return {
+      errorCode: ErrorCode.NONE,
+      configResources: types.flatMap((type) => [...resourcesOf(metadata.image, type)])
+    }
+  },
+  failed: ({ errorCode }) => ({ errorCode, configResources: [] })
+}))
 
 const listed: readonly number[] = Object.values(ConfigResourceType)
 

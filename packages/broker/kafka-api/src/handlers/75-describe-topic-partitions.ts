@@ -1,5 +1,4 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
-import type { BrokerConfigValues } from '@gregor/config'
 import { isInternalTopic, topicNameProblem, type MetadataImage, type TopicImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import {
@@ -8,17 +7,12 @@ import {
   type DescribeTopicPartitionsResponseInput,
   type DescribeTopicPartitionsResponseTopicInput
 } from '@gregor/protocol/messages/describe-topic-partitions'
-import type { StartingBrokers } from '../metadata/starting-brokers.ts'
 import { topicOperations } from '../metadata/authorized-operations.ts'
 import { reachabilityOf, viewPartition, type Reachability } from '../metadata/partition-view.ts'
-import type { MetadataSource } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports {
-  readonly metadata: MetadataSource
-  readonly startingBrokers: StartingBrokers
-  readonly settings: () => Pick<BrokerConfigValues, 'max.request.partition.size.limit'>
-}
+type Ports = PortsOf<'metadata' | 'startingBrokers' | 'settings'>
 
 /**
  * DescribeTopicPartitions: v0
@@ -26,7 +20,7 @@ interface Ports {
  * Behavior:
  * - Returns the requested topics, or all, sorted by name, with their eligible leader replicas (KIP-966).
  * - A response has at most `max.request.partition.size.limit` partitions; the cursor indicates where the next request
- *   continues. A topic that was deleted in between is skipped.
+ *   continues. A topic that was deleted between two requests is skipped.
  * - While brokers are starting, a response about partitions that they are expected to lead waits for up to five
  *   seconds.
  * - A cursor with a negative partition returns INVALID_REQUEST for each requested topic.
@@ -79,11 +73,9 @@ function describe(
 function namesFrom(image: MetadataImage, { topics, cursor }: DescribeTopicPartitionsRequest): string[] {
   const names =
     topics.length === 0 ? Array.from(image.topics.values(), ({ name }) => name) : topics.map(({ name }) => name)
-  const sorted = [...new Set(names)].sort(byCodeUnits)
-  return cursor === null ? sorted : sorted.filter((name) => byCodeUnits(name, cursor.topicName) >= 0)
+  const sorted = [...new Set(names)].sort()
+  return cursor === null ? sorted : sorted.filter((name) => name >= cursor.topicName)
 }
-
-const byCodeUnits = (left: string, right: string): number => (left < right ? -1 : left > right ? 1 : 0)
 
 function describeTopic(
   topic: TopicImage,

@@ -1,7 +1,7 @@
 import { ShareGroupHeartbeatApi } from '@gregor/protocol/messages/share-group-heartbeat'
 import { groupClient } from '../groups/group-client.ts'
-import type { GroupPort } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * ShareGroupHeartbeat: v1
@@ -12,10 +12,7 @@ import { serve } from '../requests/api-registry.ts'
  * - A partition is assigned once its share coordinator has initialized its state. The response to a new subscription
  *   waits up to 2 s for that.
  */
-export const shareGroupHeartbeatHandler = serve(
-  ShareGroupHeartbeatApi,
-  ({ groups }: { readonly groups: Pick<GroupPort, 'shareGroups'> }) => ({
-    handle: (request, context) => groups.shareGroups.heartbeat(request, groupClient(context)),
-    failed: (failure) => ({ ...failure, memberEpoch: 0, heartbeatIntervalMs: 0 })
-  })
-)
+export const shareGroupHeartbeatHandler = serve(ShareGroupHeartbeatApi, ({ groups }: PortsOf<'groups'>) => ({
+  handle: (request, context) => groups.shareGroups.heartbeat(request, groupClient(context)),
+  failed: (failure) => ({ ...failure, memberEpoch: 0, heartbeatIntervalMs: 0 })
+}))

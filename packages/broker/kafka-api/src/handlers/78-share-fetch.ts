@@ -1,26 +1,19 @@
-import { type Clock, PartitionIndex, type Scheduler, TopicId } from '@gregor/base'
-import type { BrokerConfigValues } from '@gregor/config'
+import { PartitionIndex, TopicId } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import {
   ShareFetchApi,
   type ShareFetchRequest,
   type ShareFetchResponseInput
 } from '@gregor/protocol/messages/share-fetch'
-import { type PartitionResponse, shareFetch, type SharePartitionManager } from '@gregor/share'
+import { type PartitionResponse, shareFetch } from '@gregor/share'
 import { ResponseMemory } from '../fetch/response-memory.ts'
-import type { ClientQuotas } from '../quotas/client-quotas.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import type { Failure } from '../requests/handler.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 import { readShareRequest, type ShareMessagePorts, shareResponses } from '../share/share-messages.ts'
 
-interface Ports extends ShareMessagePorts {
-  readonly clock: Clock
-  readonly scheduler: Scheduler
-  readonly shares: SharePartitionManager
-  readonly settings: () => Pick<BrokerConfigValues, 'fetch.max.bytes'>
-  readonly quotas: Pick<ClientQuotas, 'fetchBytesMax' | 'chargeAcquired'>
-}
+type Ports = ShareMessagePorts & PortsOf<'clock' | 'scheduler' | 'shares' | 'settings' | 'quotas'>
 
 const AcquireMode = { batchOptimized: 0, recordLimit: 1 } as const
 const NO_RECORDS = Buffer.alloc(0)
@@ -58,14 +51,8 @@ function failed({ errorCode, errorMessage }: Failure): ShareFetchResponseInput {
   return { errorCode, errorMessage, acquisitionLockTimeoutMs: 0, responses: [], nodeEndpoints: [] }
 }
 
-function checkRequest({
-  shareAcquireMode,
-  isRenewAck,
-  maxBytes,
-  minBytes,
-  maxRecords,
-  maxWaitMs
-}: ShareFetchRequest): Failure | undefined {
+function checkRequest(request: ShareFetchRequest): Failure | undefined {
+  const { shareAcquireMode, isRenewAck, maxBytes, minBytes, maxRecords, maxWaitMs } = request
   const errorCode = ErrorCode.INVALID_REQUEST
   if (shareAcquireMode !== AcquireMode.batchOptimized && shareAcquireMode !== AcquireMode.recordLimit) {
     return { errorCode, errorMessage: `ShareAcquireMode is 0 or 1, not ${shareAcquireMode}` }

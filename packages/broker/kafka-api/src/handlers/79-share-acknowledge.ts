@@ -1,13 +1,12 @@
 import { ErrorCode } from '@gregor/protocol'
 import { ShareAcknowledgeApi, type ShareAcknowledgeResponseInput } from '@gregor/protocol/messages/share-acknowledge'
-import { shareAcknowledge, type SharePartitionManager } from '@gregor/share'
+import { shareAcknowledge } from '@gregor/share'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 import type { Failure } from '../requests/handler.ts'
 import { readShareRequest, type ShareMessagePorts, shareResponses } from '../share/share-messages.ts'
 
-interface Ports extends ShareMessagePorts {
-  readonly shares: SharePartitionManager
-}
+type Ports = ShareMessagePorts & PortsOf<'shares'>
 
 /**
  * ShareAcknowledge: v1-2

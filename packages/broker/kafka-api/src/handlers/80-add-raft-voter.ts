@@ -1,17 +1,10 @@
 import { ErrorCode } from '@gregor/protocol'
-import {
-  AddRaftVoterApi,
-  type AddRaftVoterRequest,
-  type AddRaftVoterResponse
-} from '@gregor/protocol/messages/add-raft-voter'
-import type { MetadataSource } from '../ports.ts'
+import { AddRaftVoterApi } from '@gregor/protocol/messages/add-raft-voter'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
 import { serve } from '../requests/api-registry.ts'
-import type { RequestContext } from '../requests/request-context.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports extends ForwardPorts {
-  readonly metadata: MetadataSource
-}
+type Ports = ForwardPorts & PortsOf<'metadata'>
 
 /**
  * AddRaftVoter: v0-1
@@ -19,24 +12,22 @@ interface Ports extends ForwardPorts {
  * Behavior:
  * - The node must already take part in the quorum as an observer, with the given directory id. A node joins as an
  *   observer when it starts. The active controller makes it a voter as soon as it has caught up, and then responds.
- * - The voter itself registers its endpoints. The endpoints in the request are required but not used.
+ * - The voter registers its own endpoints. The endpoints in the request are required but not used.
  * - REQUEST_TIMED_OUT means that the node did not catch up in time. It still becomes a voter once it catches up.
  *
  * Version notes:
  * - v1: the response may come before the change is committed (KIP-1186)
  */
 export const addRaftVoterHandler = serve(AddRaftVoterApi, (ports: Ports) => ({
-  handle: (request, context) => addVoter(ports, request, context),
+  handle: (request, context) => {
+    // The metadata may list the node as a voter while it is still catching up and cannot vote.
+    const wasVoter = ports.metadata.quorumStatus?.confState.voters.includes(request.voterId) === true
+    // If the request is retried after a controller change, the first attempt may have added the voter.
+    return forwardRequest(ports, AddRaftVoterApi, request, context, (response) =>
+      !wasVoter && response.errorCode === ErrorCode.DUPLICATE_VOTER
+        ? { ...response, errorCode: ErrorCode.NONE, errorMessage: null }
+        : response
+    )
+  },
   failed: (failure) => failure
 }))
-
-function addVoter(ports: Ports, request: AddRaftVoterRequest, context: RequestContext): Promise<AddRaftVoterResponse> {
-  // The metadata may list the node as a voter while it is still catching up and cannot vote.
-  const wasVoter = ports.metadata.quorumStatus?.confState.voters.includes(request.voterId) === true
-  // If the request is retried after a controller change, the first attempt may have added the voter.
-  return forwardRequest(ports, AddRaftVoterApi, request, context, (response) =>
-    !wasVoter && response.errorCode === ErrorCode.DUPLICATE_VOTER
-      ? { ...response, errorCode: ErrorCode.NONE, errorMessage: null }
-      : response
-  )
-}

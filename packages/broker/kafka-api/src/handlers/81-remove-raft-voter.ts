@@ -1,18 +1,11 @@
 import { BrokerId } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
-import {
-  RemoveRaftVoterApi,
-  type RemoveRaftVoterRequest,
-  type RemoveRaftVoterResponse
-} from '@gregor/protocol/messages/remove-raft-voter'
-import type { MetadataSource } from '../ports.ts'
+import { RemoveRaftVoterApi } from '@gregor/protocol/messages/remove-raft-voter'
 import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
 import { serve } from '../requests/api-registry.ts'
-import type { RequestContext } from '../requests/request-context.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
-interface Ports extends ForwardPorts {
-  readonly metadata: MetadataSource
-}
+type Ports = ForwardPorts & PortsOf<'metadata'>
 
 /**
  * RemoveRaftVoter: v0
@@ -24,21 +17,15 @@ interface Ports extends ForwardPorts {
  *   attempt to remove the last voter.
  */
 export const removeRaftVoterHandler = serve(RemoveRaftVoterApi, (ports: Ports) => ({
-  handle: (request, context) => removeVoter(ports, request, context),
+  handle: (request, context) => {
+    const member = ports.metadata.image.quorumMembers.get(BrokerId(request.voterId))
+    const wasVoter = member?.voter === true && member.directoryId === request.voterDirectoryId
+    // If the request is retried after a controller change, the first attempt may have removed the voter.
+    return forwardRequest(ports, RemoveRaftVoterApi, request, context, (response) =>
+      wasVoter && response.errorCode === ErrorCode.VOTER_NOT_FOUND
+        ? { ...response, errorCode: ErrorCode.NONE, errorMessage: null }
+        : response
+    )
+  },
   failed: (failure) => failure
 }))
-
-function removeVoter(
-  ports: Ports,
-  request: RemoveRaftVoterRequest,
-  context: RequestContext
-): Promise<RemoveRaftVoterResponse> {
-  const member = ports.metadata.image.quorumMembers.get(BrokerId(request.voterId))
-  const wasVoter = member?.voter === true && member.directoryId === request.voterDirectoryId
-  // If the request is retried after a controller change, the first attempt may have removed the voter.
-  return forwardRequest(ports, RemoveRaftVoterApi, request, context, (response) =>
-    wasVoter && response.errorCode === ErrorCode.VOTER_NOT_FOUND
-      ? { ...response, errorCode: ErrorCode.NONE, errorMessage: null }
-      : response
-  )
-}

@@ -1,6 +1,6 @@
 import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share-group-offsets'
-import type { GroupPort } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * AlterShareGroupOffsets: v0
@@ -10,14 +10,11 @@ import { serve } from '../requests/api-registry.ts'
  *   negative offset, share.auto.offset.reset applies again.
  * - Creates the group if it does not exist.
  */
-export const alterShareGroupOffsetsHandler = serve(
-  AlterShareGroupOffsetsApi,
-  ({ groups }: { readonly groups: Pick<GroupPort, 'shareGroups'> }) => ({
-    handle: (request) => groups.shareGroups.alterOffsets(request),
-    failed: (failure) => ({ ...failure, responses: [] }),
-    errorCodes: ({ errorCode, responses }) => [
-      errorCode,
-      ...responses.flatMap(({ partitions }) => partitions.map((partition) => partition.errorCode))
-    ]
-  })
-)
+export const alterShareGroupOffsetsHandler = serve(AlterShareGroupOffsetsApi, ({ groups }: PortsOf<'groups'>) => ({
+  handle: (request) => groups.shareGroups.alterOffsets(request),
+  failed: (failure) => ({ ...failure, responses: [] }),
+  errorCodes: ({ errorCode, responses }) => [
+    errorCode,
+    ...responses.flatMap(({ partitions }) => partitions.map((partition) => partition.errorCode))
+  ]
+}))

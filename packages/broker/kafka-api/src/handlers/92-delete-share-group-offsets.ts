@@ -1,6 +1,6 @@
 import { DeleteShareGroupOffsetsApi } from '@gregor/protocol/messages/delete-share-group-offsets'
-import type { GroupPort } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
 
 /**
  * DeleteShareGroupOffsets: v0
@@ -10,11 +10,8 @@ import { serve } from '../requests/api-registry.ts'
  *   applies.
  * - A topic in which the group has no state gets UNKNOWN_TOPIC_OR_PARTITION.
  */
-export const deleteShareGroupOffsetsHandler = serve(
-  DeleteShareGroupOffsetsApi,
-  ({ groups }: { readonly groups: Pick<GroupPort, 'shareGroups'> }) => ({
-    handle: (request) => groups.shareGroups.deleteOffsets(request),
-    failed: (failure) => ({ ...failure, responses: [] }),
-    errorCodes: ({ errorCode, responses }) => [errorCode, ...responses.map((topic) => topic.errorCode)]
-  })
-)
+export const deleteShareGroupOffsetsHandler = serve(DeleteShareGroupOffsetsApi, ({ groups }: PortsOf<'groups'>) => ({
+  handle: (request) => groups.shareGroups.deleteOffsets(request),
+  failed: (failure) => ({ ...failure, responses: [] }),
+  errorCodes: ({ errorCode, responses }) => [errorCode, ...responses.map((topic) => topic.errorCode)]
+}))

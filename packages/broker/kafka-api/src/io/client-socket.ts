@@ -52,7 +52,7 @@ export class ClientSocket {
   private readonly options: ClientSocketOptions
   private readonly authenticator: SaslAuthenticator | undefined
   private lastActiveMs: number
-  /** The time since which the socket has had unsent bytes, meaning that the client has not read everything. */
+  /** When the socket last started or finished sending a response. Used to detect a client that has stopped reading. */
   private unsentSinceMs: number
   private firstFrame = true
   private pumping = false
@@ -166,10 +166,7 @@ export class ClientSocket {
     this.pump()
   }
 
-  /**
-   * Feeds frames to the pipeline as long as it accepts them and the client reads its responses. Pauses or resumes the
-   * socket accordingly.
-   */
+  /** Feeds frames to the pipeline while it accepts them and the client reads responses. Otherwise pauses the socket. */
   private readonly pump = (): void => {
     if (this.draining) this.endWhenDrained()
     if (this.pumping || this.draining || this.closing) return

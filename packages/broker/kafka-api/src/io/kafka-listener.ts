@@ -255,10 +255,7 @@ export class KafkaListener implements ClientListener {
     })
   }
 
-  /**
-   * Closes idle connections, and connections that have kept others waiting for memory longer than a client's request
-   * timeout.
-   */
+  /** Closes idle connections, and connections that have held memory needed by others for over `blockingOthersMsMax`. */
   private closeIdle(idleMsMax: number, blockingOthersMsMax: number): void {
     const nowMs = this.options.clock.monotonicMs()
     for (const socket of this.sockets) {

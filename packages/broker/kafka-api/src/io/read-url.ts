@@ -6,8 +6,7 @@ import { defaultBrokerConfig } from '@gregor/config'
 import { loadCertificates, tlsParameters } from '@gregor/tls'
 import type { ReadUrl } from '../authentication/sasl-mechanism.ts'
 
-// The HTTP and HTTPS modules are loaded lazily, but without import(), which fails in a bundle loaded from the compile
-// cache.
+// HTTP and HTTPS are loaded lazily. import() cannot be used: it fails in a bundle loaded from the compile cache.
 
 /** Shorter than the request timeout of clients. */
 const TIMEOUT_MS = 5000

@@ -26,18 +26,13 @@ export interface MemoryPlan {
   readonly indexes: number
   /** Records in flight to followers. */
   readonly replication: number
-  /**
-   * The keys of a log being compacted. This comes on top of the other budgets, because compaction is rare and brief.
-   */
+  /** The keys of a log being compacted. This is in addition to the other budgets, as compaction is rare and brief. */
   readonly compaction: number
-  /** In-flight share group records. This also comes on top, because most brokers have at most a few thousand. */
+  /** In-flight share group records. This is also an additional budget, as most brokers have at most a few thousand. */
   readonly shareWindows: number
 }
 
-/**
- * Sets aside a fixed amount for the process. Of the rest, requests and responses get 1/4 each, logs get 5/12 and
- * replication gets 1/12.
- */
+/** After a fixed reserve for the process, requests and responses get 1/4 each, logs 5/12 and replication 1/12. */
 export function planMemory(bytesMax: number): MemoryPlan {
   const buffers = bytesMax - PROCESS_BYTES
   const part = (twelfths: number): number => Math.floor((buffers * twelfths) / 12)

@@ -71,9 +71,7 @@ export class ConnectionMemory {
     return short ? Math.min(fair, SMALL_RESPONSE_BYTES) : fair
   }
 
-  /**
-   * Calls `granted` with the number of bytes to read when there is memory. Returns a function that cancels the wait.
-   */
+  /** Calls `granted` with the number of bytes to read once memory is available. Returns a cancel function. */
   waitForRead(atLeastBytes: number, wantedBytes: number, granted: (bytes: number) => void): () => void {
     const least = leastOf(atLeastBytes, wantedBytes)
     return this.#waitFor(this.#memory.answers, least, () => {

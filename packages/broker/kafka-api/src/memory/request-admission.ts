@@ -3,7 +3,7 @@ import { ApiKey } from '@gregor/protocol'
 import type { FrameReader } from '../network/frame-reader.ts'
 import type { ConnectionMemory } from './connection-memory.ts'
 
-/** A request without records bypasses the pool if it is at most this size and its connection is otherwise idle. */
+/** A non-Produce request bypasses the pool if it is at most this size and its connection is otherwise idle. */
 const SMALL_BYTES_MAX = 64 * 1024
 
 /**

@@ -45,9 +45,7 @@ export class StartingBrokers {
     })
   }
 
-  /**
-   * Resolves once this broker is serving, and each partition either has a leader or is not expected to get one soon.
-   */
+  /** Resolves once this broker is serving and each partition has a leader or is not expected to get one soon. */
   async awaitLeaders(partitions: () => Iterable<PartitionImage>): Promise<void> {
     // During the wait, more partitions may turn out to have lost their leaders.
     while (await this.#awaitMissing(partitions));

@@ -71,12 +71,12 @@ export class UnreachableBrokers {
     return false
   }
 
-  /** Whether any broker is unreachable. This is a cheap check to make first. */
+  /** Whether any broker may be unreachable. This is cheaper than calling `has` for each broker. */
   get any(): boolean {
     return this.#lost.size > 0
   }
 
-  /** Resolves when none of these brokers is unreachable any more, or after `DECISION_MS_MAX`. */
+  /** Resolves once the controller has decided on all unreachable brokers among these, or after `DECISION_MS_MAX`. */
   async awaitDecision(brokers: ReadonlySet<BrokerId>): Promise<void> {
     const { self, scheduler, noticeMs = 0 } = this.#ports
     const others = Array.from(brokers).filter((broker) => broker !== self && broker !== NO_BROKER)

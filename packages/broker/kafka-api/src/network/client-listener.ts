@@ -33,10 +33,7 @@ export interface ClientListenerOptions {
   readonly metrics: Metrics
   readonly quota: ListenerQuota
   readonly memory: BrokerMemory
-  /**
-   * The node's HTTP endpoint, if any, which misdirected HTTP clients are pointed to. An empty host means all
-   * interfaces.
-   */
+  /** The node's HTTP endpoint, if any, to which stray HTTP clients are referred. An empty host means all interfaces. */
   readonly admin?: HostPort | undefined
   /** Undefined for a plaintext listener. */
   readonly tls?: ListenerTls | undefined

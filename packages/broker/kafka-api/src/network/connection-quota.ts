@@ -56,9 +56,7 @@ export class ConnectionQuota {
     return this.#count >= this.#descriptors
   }
 
-  /**
-   * Admits or refuses a connection. An admitted one counts until `release`. `isExempt` skips the broker-wide limits.
-   */
+  /** Admits or refuses a connection, and counts it until `release` if admitted. `isExempt` skips broker-wide limits. */
   admit(address: string, nowMs: number, isExempt = false): Admission {
     const limits = this.#limits()
     if (!isExempt && this.#count >= limits['max.connections']) return { refusedBy: 'max.connections' }

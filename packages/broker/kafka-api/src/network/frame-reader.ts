@@ -7,9 +7,9 @@ export const REQUEST_BYTES_MIN = 8
 /** The length of a request's size field and API key. */
 const HEAD_BYTES = FRAME_SIZE_BYTES + 2
 
-/** An incomplete frame is never merged early if it has fewer pieces than this. */
+/** The pieces of an incomplete frame are never merged while there are fewer than this many. */
 const PIECES_MIN = 64
-/** An incomplete frame is merged when its pieces are smaller than this on average. */
+/** The pieces of an incomplete frame are merged if their average size is below this. */
 const PIECE_BYTES_MIN = 1024
 
 /** Frames of this size or more are assembled incrementally, because a single copy would block the event loop. */
@@ -17,9 +17,7 @@ const LARGE_BYTES = 4 * 1024 * 1024
 /** A large frame's buffer is allocated once this fraction has arrived, so a claimed size alone uses no memory. */
 const LARGE_PART_MIN = 1 / 16
 
-/**
- * A frame whose size is invalid or too large for the available memory. Framing is lost, so the connection must close.
- */
+/** A frame whose size is invalid or exceeds the available memory. Framing is lost, so the connection must close. */
 export interface FrameRefusal {
   readonly size: number
   /** The four bytes of the size as received. */
@@ -71,10 +69,7 @@ export class FrameReader {
     if (this.pieces.length > PIECES_MIN + this.bytes / PIECE_BYTES_MIN) this.merge()
   }
 
-  /**
-   * Returns the next frame without its size field. Returns a refusal if the frame is rejected, or undefined if it is
-   * incomplete.
-   */
+  /** Returns the next frame without its size field, a refusal if the frame is rejected, or undefined if incomplete. */
   next(): Buffer | FrameRefusal | undefined {
     if (this.large !== undefined) return this.takeLarge(this.large)
     const size = this.claimedSize(FRAME_SIZE_BYTES)
@@ -93,9 +88,7 @@ export class FrameReader {
     return undefined
   }
 
-  /**
-   * Once the first `headBytes` of the next frame have arrived, merges them into one piece and returns the size field.
-   */
+  /** Returns the next frame's size field once its first `headBytes` have arrived, merging them into one piece. */
   private claimedSize(headBytes: number): number | undefined {
     if (this.bytes < headBytes) return undefined
     if (this.pieces[0]!.length < headBytes) this.merge()

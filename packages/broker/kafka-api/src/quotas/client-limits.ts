@@ -111,9 +111,7 @@ export class ClientLimits {
     return account
   }
 
-  /**
-   * Clients can use any number of client ids, so idle accounts are dropped. An idle account is the same as a new one.
-   */
+  /** Drops idle accounts, because clients can use any number of client ids. An idle account equals a new one. */
   #sweep(nowMs: number): void {
     this.#sweptMs = nowMs
     for (const [sharedBy, { used, waits }] of this.#accounts) {

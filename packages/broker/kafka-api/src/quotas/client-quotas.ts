@@ -101,10 +101,7 @@ export class ClientQuotas {
     return Math.max(forBytes, Math.min(this.worked.use(client, percentOf(workMs)), this.#windows.lengthMs))
   }
 
-  /**
-   * Charges for a new connection. Returns 0 if it is allowed, or else how many milliseconds to hold it before closing
-   * it.
-   */
+  /** Charges for a new connection. Returns 0 if it is allowed, otherwise how long to hold it before closing, in ms. */
   chargeConnection(address: string): number {
     if (!this.connected.isSet) return 0
     return Math.min(this.connected.tryUse({ user: normalHost(address), clientId: '' }, 1), this.#windows.lengthMs)

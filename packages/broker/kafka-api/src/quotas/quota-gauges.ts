@@ -6,24 +6,13 @@ import type { ClientQuotas } from './client-quotas.ts'
 type Labels = Readonly<Record<'resource' | 'user' | 'clientId', string>>
 
 export function registerQuotaGauges(metrics: Metrics, { produced, fetched, worked, mutated }: ClientQuotas): void {
-  for (const [resource, limits, rate] of [
-    ['Produce', produced, brokerMetrics.quotaByteRate],
-    ['Fetch', fetched, brokerMetrics.quotaByteRate],
-    ['Request', worked, brokerMetrics.quotaRequestTime],
-    ['ControllerMutation', mutated, undefined]
-  ] as const) {
-    registerGauges(metrics, { resource, limits, rate })
-  }
+  registerGauges(metrics, 'Produce', produced, brokerMetrics.quotaByteRate)
+  registerGauges(metrics, 'Fetch', fetched, brokerMetrics.quotaByteRate)
+  registerGauges(metrics, 'Request', worked, brokerMetrics.quotaRequestTime)
+  registerGauges(metrics, 'ControllerMutation', mutated)
 }
 
-function registerGauges(
-  metrics: Metrics,
-  {
-    resource,
-    limits,
-    rate
-  }: { readonly resource: string; readonly limits: ClientLimits; readonly rate: MetricDefinition | undefined }
-): void {
+function registerGauges(metrics: Metrics, resource: string, limits: ClientLimits, rate?: MetricDefinition): void {
   const shown = new Map<string, Labels>()
   metrics.onScrape(() => {
     const gone = new Map(shown)

@@ -1,7 +1,7 @@
 import { type QuotaWindows, RecentUse } from './recent-use.ts'
 
 export class RecentWaits {
-  /** The total throttle time in milliseconds, and the number of throttles. */
+  /** The total throttle time in milliseconds, and how many times clients were throttled. */
   readonly #waited: RecentUse
   readonly #count: RecentUse
 

@@ -24,10 +24,7 @@ export function serve<Request, RequestInput, Response, ResponseInput, Ports>(
 export interface ApiRow<Ports> {
   readonly handler: ApiHandler<Ports>
   readonly access: Access<unknown, unknown>
-  /**
-   * True if brokers also send this request: coordinators to leaders, leaders to coordinators, or a migrated node to
-   * both.
-   */
+  /** True if brokers also send this request, for example coordinators to leaders, or a migrated node to either. */
   readonly betweenBrokers?: boolean
 }
 

@@ -35,7 +35,7 @@ export function brokerRequestServer(registry: ApiRegistry, brokersOnly: readonly
   }
 }
 
-/** The handlers of these APIs do not use the client connection. */
+/** Requests from brokers have no client connection, so the context has a placeholder. */
 function contextOf(apiVersion: number): RequestContext {
   return {
     connection: brokerConnection,

@@ -3,12 +3,12 @@ import { ApiKey } from '@gregor/protocol'
 import type { Replicas } from '@gregor/replication'
 import { type ClientConnection, CloseConnection } from './request-context.ts'
 
-/** How long a connection to an isolated broker stays open. The time grows like the clients' reconnect backoff. */
+/** How long a connection to an isolated broker stays open. The time grows, like a client's reconnect backoff. */
 const stayMs = { least: 500, most: 30_000 }
 
 /**
  * How long to refuse a client that was looking for a leader. Java clients reconnect after 50 ms, but take up to 1.2 s
- * to retry a Metadata request. If they could reconnect sooner, the retry would come to this broker again.
+ * to retry a Metadata request. Without this delay, the retry would reach this broker again.
  */
 const REFUSAL_MS = 1500
 const REFUSED_CLIENTS_MAX = 10_000

@@ -201,7 +201,7 @@ export class Dispatcher implements RequestServer {
       : encode(call, { ...response!, throttleTimeMs: waitMs })
   }
 
-  /** Logs the broker's own errors. Client errors are passed on to the connection. */
+  /** Logs an internal error. Rethrows CloseConnection, which the connection handles. */
   private report({ served: { api }, header }: Call, error: unknown): void {
     if (error instanceof CloseConnection) throw error
     const { apiVersion: version, clientId } = header

@@ -8,18 +8,13 @@ export interface ForwardPorts {
   readonly timeoutMsMax: number
 }
 
-/**
- * Returns how long a client's request may take at the controller. Defaults to `timeoutMsMax` if there is no timeout.
- */
+/** Returns how long a client's request may take at the controller: `timeoutMsMax` if the request has no timeout. */
 export function forwardTimeoutMs(timeoutMs: number | undefined, timeoutMsMax: number): number {
   return timeoutMs === undefined || timeoutMs <= 0 ? timeoutMsMax : Math.min(timeoutMs, timeoutMsMax)
 }
 
-export function forwardedFrom({
-  connection,
-  clientId
-}: Pick<RequestContext, 'connection' | 'clientId'>): ForwardedFrom {
-  return { principal: connection.principal, clientId }
+export function forwardedFrom(client: Pick<RequestContext, 'connection' | 'clientId'>): ForwardedFrom {
+  return { principal: client.connection.principal, clientId: client.clientId }
 }
 
 /**

@@ -19,9 +19,7 @@ import { createTransactionVerifier } from '../transactions/transaction-verifier.
 import { createTxnMarkerWriter, type OffsetsMarkers } from '../transactions/txn-marker-writer.ts'
 import type { AdvertisedApi } from './api-registry.ts'
 
-/**
- * A coordinator that takes longer than this may be hung. The producer then retries and reaches the next coordinator.
- */
+/** A coordinator that takes longer than this may be hung. The producer then retries and reaches its successor. */
 const VERIFY_MS_MAX = 3_000
 
 export interface HandlerPortOptions {
@@ -35,8 +33,11 @@ export interface HandlerPortOptions {
   readonly advertisedApis: readonly AdvertisedApi[]
 }
 
-/** The process's ports, plus the state shared by a broker's handlers. Each handler declares which of them it needs. */
+/** The process's ports, plus the state shared by a broker's handlers. */
 export type HandlerPorts = ReturnType<typeof createHandlerPorts>
+
+/** The ports that one handler needs. */
+export type PortsOf<Name extends keyof HandlerPorts> = Pick<HandlerPorts, Name>
 
 export function createHandlerPorts(options: HandlerPortOptions) {
   const { nodeId, config, ports, unreachableBrokers, quotas, audit, shares, advertisedApis } = options

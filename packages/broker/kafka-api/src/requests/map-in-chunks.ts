@@ -4,17 +4,15 @@ import { yieldToEventLoop, type Scheduler } from '@gregor/base'
 const CHUNK_ITEMS = 50
 
 /** Like `items.map`, but in chunks, so that a request with thousands of items does not block the event loop. */
-export async function mapInChunks<Item, Answer>(
+export async function mapInChunks<Item, Result>(
   scheduler: Scheduler,
   items: readonly Item[],
-  response: (item: Item) => Answer
-): Promise<Answer[]> {
-  const responses: Answer[] = []
+  transform: (item: Item) => Result
+): Promise<Result[]> {
+  const results: Result[] = []
   for (const item of items) {
-    if (responses.length > 0 && responses.length % CHUNK_ITEMS === 0) {
-      await yieldToEventLoop({ scheduler })
-    }
-    responses.push(response(item))
+    if (results.length > 0 && results.length % CHUNK_ITEMS === 0) await yieldToEventLoop({ scheduler })
+    results.push(transform(item))
   }
-  return responses
+  return results
 }

@@ -17,7 +17,7 @@ interface Slot {
 export interface PipelineEffects {
   /** Sends one complete response, and calls `onSent` once the socket has accepted it. */
   send(response: readonly Buffer[], onSent?: () => void): void
-  /** `why` continues the sentence "The client …", or is undefined if the reason has already been logged. */
+  /** `why` completes the sentence "The client …", or is undefined if the reason has already been logged. */
   close(why: string | undefined): void
   /** Signals that the pipeline can take another frame. */
   ready(): void

@@ -129,14 +129,14 @@ export class ShareStateClient implements ShareStates {
     return this.#ports.metadata.image.topicByName(topic) !== undefined
   }
 
-  #call<Fields extends object, Answer extends StateOutcome>(
-    api: StateApi<Fields, Answer>,
+  #call<Fields extends object, Result extends StateOutcome>(
+    api: StateApi<Fields, Result>,
     key: SharePartitionKey,
     fields: Omit<NoInfer<Fields>, 'partition'>
-  ): Promise<Answer> {
+  ): Promise<Result> {
     const giveUpAtMs = this.#ports.clock.monotonicMs() + GIVE_UP_MS
     return new Promise((resolve) => {
-      this.#enqueue({ api, key, fields, giveUpAtMs, resolve: (response) => resolve(response as Answer) })
+      this.#enqueue({ api, key, fields, giveUpAtMs, resolve: (response) => resolve(response as Result) })
     })
   }
 

@@ -31,15 +31,15 @@ function serve<Request, ResponseInput>(
   return { api, handler: { handle } }
 }
 
-async function callEach<Fields, Answer>(
+async function callEach<Fields, Result>(
   { groupId, topics }: StateRequest<Fields>,
-  ask: (key: SharePartitionKey, fields: Fields) => Promise<Answer>,
-  fit: (response: Answer) => Answer = (response) => response
-): Promise<StateResponse<Answer & { readonly partition: number }>> {
+  call: (key: SharePartitionKey, fields: Fields) => Promise<Result>,
+  fit: (response: Result) => Result = (response) => response
+): Promise<StateResponse<Result & { readonly partition: number }>> {
   const results = topics.map(async ({ topicId, partitions }) => {
     const responses = await Promise.all(
       partitions.map((fields) =>
-        ask({ groupId, topicId: TopicId(topicId), partition: PartitionIndex(fields.partition) }, fields)
+        call({ groupId, topicId: TopicId(topicId), partition: PartitionIndex(fields.partition) }, fields)
       )
     )
     return {

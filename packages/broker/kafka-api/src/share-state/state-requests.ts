@@ -2,10 +2,7 @@ import { groupBy } from '@gregor/base'
 import type { SharePartitionKey, StateChange, StateOutcome } from '@gregor/coordinator'
 import type { Api } from '@gregor/protocol'
 
-/**
- * No more states are added to a message once it has this many batches (10 MB), because inter-broker messages have a
- * size limit.
- */
+/** A message is full once its states have this many batches (10 MB), as inter-broker messages have a size limit. */
 export const MESSAGE_BATCHES_MAX = 500_000
 
 /** The shape shared by API keys 83 to 87: one group, with fields for each partition. */
@@ -18,15 +15,15 @@ export interface StateRequest<Fields> {
 }
 
 /** Responses list the partitions in request order. */
-export interface StateResponse<Answer> {
-  readonly results: readonly { readonly topicId: string; readonly partitions: readonly Answer[] }[]
+export interface StateResponse<Result> {
+  readonly results: readonly { readonly topicId: string; readonly partitions: readonly Result[] }[]
 }
 
 /** One of these APIs, from the sender's point of view. */
-export type StateApi<Fields, Answer extends StateOutcome> = Api<
+export type StateApi<Fields, Result extends StateOutcome> = Api<
   unknown,
   StateRequest<Fields>,
-  StateResponse<Answer>,
+  StateResponse<Result>,
   never
 >
 
@@ -37,7 +34,7 @@ export interface Query {
 }
 
 /** Splits queries into groups that can share a request. */
-export function* perRequest<Asked extends Query>(queries: readonly Asked[]): Generator<readonly Asked[]> {
+export function* perRequest<Item extends Query>(queries: readonly Item[]): Generator<readonly Item[]> {
   for (const alike of groupBy(queries, ({ api, key }) => `${api.key} ${key.groupId}`).values()) {
     let [from, batchCount] = [0, 0]
     for (const [index, { fields }] of alike.entries()) {
@@ -50,12 +47,10 @@ export function* perRequest<Asked extends Query>(queries: readonly Asked[]): Gen
   }
 }
 
-/**
- * Builds the request for queries about one group. Also returns the queries, in the order that the response will use.
- */
-export function stateRequest<Asked extends Query>(
-  queries: readonly Asked[]
-): { readonly request: StateRequest<object>; readonly order: readonly Asked[] } {
+/** Builds the request for queries about one group. Also returns the queries in the order of the response. */
+export function stateRequest<Item extends Query>(
+  queries: readonly Item[]
+): { readonly request: StateRequest<object>; readonly order: readonly Item[] } {
   const byTopic = groupBy(queries, ({ key }) => key.topicId)
   const topics = Array.from(byTopic, ([topicId, ofTopic]) => ({
     topicId,

@@ -45,8 +45,8 @@ export class ClientInstances {
     return this.#instances.size
   }
 
-  /** Returns the metrics that the client must push, or an error code if the request comes too early. */
-  ask(
+  /** Returns the metrics that the client must push, or an error code if the request arrives too early. */
+  subscribe(
     instanceId: string,
     find: () => RequestedMetrics,
     { epoch, nowMs }: { readonly epoch: number; readonly nowMs: number }
@@ -75,7 +75,7 @@ export class ClientInstances {
     return ErrorCode.UNKNOWN_SUBSCRIPTION_ID
   }
 
-  /** Requires the client to request its subscription again before its next push. */
+  /** Records a rejected push, after which the client may request its subscription again immediately. */
   refused(instanceId: string): void {
     const instance = this.#instances.get(instanceId)
     if (instance !== undefined) instance.mustResubscribe = true

@@ -65,10 +65,7 @@ export class ClientSeries {
     return this.#size
   }
 
-  /**
-   * Data points dropped because of the series limit, or because another client uses the same name with a different
-   * type.
-   */
+  /** Data points dropped because of the series limit, or because another client uses the name with another type. */
   get dropped(): number {
     return this.#dropped
   }

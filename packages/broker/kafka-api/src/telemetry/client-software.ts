@@ -12,7 +12,7 @@ const unknown: ClientSoftware = { name: 'unknown', version: 'unknown' }
 export class ClientSoftwareNames {
   readonly #byConnection = new WeakMap<ClientConnection, ClientSoftware>()
 
-  told(connection: ClientConnection, software: ClientSoftware): void {
+  set(connection: ClientConnection, software: ClientSoftware): void {
     this.#byConnection.set(connection, software)
   }
 

@@ -81,7 +81,10 @@ export class ClientTelemetry {
     const { clock, random, settings } = this.#options
     const clientInstanceId = request.clientInstanceId === ZERO_TOPIC_ID ? randomUuid(random) : request.clientInstanceId
     const find = () => requestedMetrics(this.#known(), this.#attributes(clientInstanceId, context))
-    const response = this.#instances.ask(clientInstanceId, find, { epoch: this.#epoch, nowMs: clock.monotonicMs() })
+    const response = this.#instances.subscribe(clientInstanceId, find, {
+      epoch: this.#epoch,
+      nowMs: clock.monotonicMs()
+    })
     if (typeof response === 'number') return noSubscription(response)
     return {
       errorCode: ErrorCode.NONE,

@@ -7,7 +7,7 @@ export class ProducerIdManager {
   private next = 0
   private end = 0
   /** The request for the next block, which all callers share. */
-  private asking: Promise<void> | undefined
+  private allocating: Promise<void> | undefined
 
   constructor(allocator: ProducerIdAllocator) {
     this.allocator = allocator
@@ -16,19 +16,19 @@ export class ProducerIdManager {
   /** Returns the next producer id. Rejects if the controller is unreachable. */
   async take(): Promise<ProducerId> {
     while (this.next === this.end) {
-      this.asking ??= this.ask()
-      await this.asking
+      this.allocating ??= this.allocate()
+      await this.allocating
     }
     return ProducerId(this.next++)
   }
 
-  private async ask(): Promise<void> {
+  private async allocate(): Promise<void> {
     try {
       const { first, count } = await this.allocator.allocateProducerIds()
       this.next = first
       this.end = first + count
     } finally {
-      this.asking = undefined
+      this.allocating = undefined
     }
   }
 }

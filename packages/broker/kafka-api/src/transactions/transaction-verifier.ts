@@ -17,7 +17,7 @@ import {
 import { coordinatorPartition } from '../groups/coordinator-partition.ts'
 import type { BrokerPort, MetadataSource, TransactionVerifier, TransactionWrite } from '../ports.ts'
 
-/** The newest version for requests between brokers. */
+/** The newest AddPartitionsToTxn version, which brokers send to each other. */
 const ADD_PARTITIONS_VERSION = 5
 
 /** The maximum number of transactions per request. */
@@ -46,7 +46,7 @@ export function createTransactionVerifier(ports: TransactionVerifierPorts): Tran
       if (coordinator === NO_BROKER) return partitions.map(() => clientCode(ErrorCode.COORDINATOR_NOT_AVAILABLE, adds))
       let queries = coordinators.get(coordinator)
       if (queries === undefined) coordinators.set(coordinator, (queries = new VerificationQueue(ports, coordinator)))
-      const codeOf = await queries.ask(write)
+      const codeOf = await queries.add(write)
       return partitions.map(({ topic, partition }) => clientCode(codeOf(topic, partition), adds))
     }
   }
@@ -56,7 +56,7 @@ type CodeOf = (topic: string, partition: number) => number
 
 interface Query {
   readonly write: TransactionWrite
-  readonly answer: (codeOf: CodeOf) => void
+  readonly resolve: (codeOf: CodeOf) => void
 }
 
 /**
@@ -75,12 +75,12 @@ class VerificationQueue {
   constructor(ports: TransactionVerifierPorts, coordinator: BrokerId) {
     this.#ports = ports
     this.#coordinator = coordinator
-    this.#responses = new TimeSlicedQueue(ports, (answer) => answer())
+    this.#responses = new TimeSlicedQueue(ports, (resolve) => resolve())
   }
 
-  ask(write: TransactionWrite): Promise<CodeOf> {
+  add(write: TransactionWrite): Promise<CodeOf> {
     return new Promise((resolve) => {
-      this.#waiting.push({ write, answer: resolve })
+      this.#waiting.push({ write, resolve })
       this.#sendLater()
     })
   }
@@ -112,7 +112,7 @@ class VerificationQueue {
     this.#sendLater()
     const responses = await this.#queryCoordinator([...queries.values()].map(({ write }) => write))
     this.#inFlight--
-    for (const [transactionalId, { answer }] of queries) this.#responses.add(() => answer(responses(transactionalId)))
+    for (const [transactionalId, { resolve }] of queries) this.#responses.add(() => resolve(responses(transactionalId)))
     this.#sendLater()
   }
 
@@ -131,7 +131,7 @@ class VerificationQueue {
         request: { transactions },
         deadlineMs: timeoutMs
       })
-      return responded(response)
+      return codesByTransaction(response)
     } catch (error) {
       const fields = { coordinator: this.#coordinator, transactions: writes.length, err: error }
       logger.debug(fields, 'A transaction coordinator did not respond')
@@ -145,10 +145,8 @@ function topicsOf(partitions: TransactionWrite['partitions']): { name: string; p
   return Array.from(topics, ([name, all]) => ({ name, partitions: all.map(({ partition }) => partition) }))
 }
 
-function responded({
-  errorCode,
-  resultsByTransaction
-}: AddPartitionsToTxnResponse): (transactionalId: string) => CodeOf {
+function codesByTransaction(response: AddPartitionsToTxnResponse): (transactionalId: string) => CodeOf {
+  const { errorCode, resultsByTransaction } = response
   const missing = errorCode === ErrorCode.NONE ? ErrorCode.UNKNOWN_SERVER_ERROR : errorCode
   const results = new Map(resultsByTransaction.map((result) => [result.transactionalId, result.topicResults]))
   return (transactionalId) => {

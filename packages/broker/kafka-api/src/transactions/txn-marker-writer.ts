@@ -94,7 +94,7 @@ interface PlacedTopic {
 class MarkerPlan {
   readonly #ports: TxnMarkerPorts
   readonly #codes: number[] = []
-  readonly #reloadedAtMs: Promise<void>[] = []
+  readonly #offsetsWrites: Promise<void>[] = []
   readonly #entries: AppendEntry[] = []
   /** The error code slot of each entry. */
   readonly #slots: number[] = []
@@ -120,9 +120,10 @@ class MarkerPlan {
       const outcomes = await new Promise<readonly AppendOutcome[]>((resolve) => {
         replicas.append({ acks: -1, timeoutMs: timeoutMsMax, origin: 'coordinator', entries }, resolve)
       })
-      for (const [index, { errorCode }] of outcomes.entries()) this.#codes[this.#slots[index]!] = responseFor(errorCode)
+      for (const [index, { errorCode }] of outcomes.entries())
+        this.#codes[this.#slots[index]!] = namedTopicCode(errorCode)
     }
-    await Promise.all(this.#reloadedAtMs)
+    await Promise.all(this.#offsetsWrites)
     return this.#codes
   }
 
@@ -137,7 +138,7 @@ class MarkerPlan {
       const producer = { producerId: ProducerId(producerId), producerEpoch: ProducerEpoch(producerEpoch) }
       const ending = { partition, ...producer, coordinatorEpoch, commits, transactionVersion }
       const slot = this.#codes.push(ErrorCode.NONE) - 1
-      this.#reloadedAtMs.push(offsetsMarkers.complete(ending).then((code) => void (this.#codes[slot] = code)))
+      this.#offsetsWrites.push(offsetsMarkers.complete(ending).then((code) => void (this.#codes[slot] = code)))
     } else {
       const type = commits ? ControlRecordType.COMMIT : ControlRecordType.ABORT
       const timestamp = clock.wallMs()
@@ -150,6 +151,6 @@ class MarkerPlan {
 }
 
 /** The request uses topic names, so a topic deleted in the meantime must not be reported as an unknown id. */
-function responseFor(errorCode: number): number {
+function namedTopicCode(errorCode: number): number {
   return errorCode === ErrorCode.UNKNOWN_TOPIC_ID ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode
 }

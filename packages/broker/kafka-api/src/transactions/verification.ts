@@ -57,31 +57,31 @@ export function verifyTargets(
   writer: TransactionWriter,
   targets: readonly TransactionTarget[]
 ): readonly Verdict[] | Promise<readonly Verdict[]> {
-  const asked: PendingQuery[] = []
+  const pending: PendingQuery[] = []
   const verdicts = targets.map(() => allowed)
   const elsewhere: Verdict[] = [...verdicts]
   for (const [place, target] of targets.entries()) {
     const known = ports.replicas.transactionOf(target.topicId, target.partition, writer)
     if (known.errorCode !== ErrorCode.NONE) elsewhere[place] = { errorCode: known.errorCode, guard: undefined }
-    else if (!known.open) asked.push({ place, target, guard: known.guard })
+    else if (!known.open) pending.push({ place, target, guard: known.guard })
   }
-  return asked.length === 0 ? verdicts : verifyUntilClear(ports, writer, { asked, verdicts: elsewhere })
+  return pending.length === 0 ? verdicts : verifyUntilClear(ports, writer, { pending, verdicts: elsewhere })
 }
 
 async function verifyUntilClear(
   ports: VerificationPorts,
   writer: TransactionWriter,
-  { asked, verdicts }: { asked: readonly PendingQuery[]; readonly verdicts: Verdict[] }
+  { pending, verdicts }: { pending: readonly PendingQuery[]; readonly verdicts: Verdict[] }
 ): Promise<readonly Verdict[]> {
   const { verifier, clock, scheduler, settings } = ports
   const retryMs = settings['add.partitions.to.txn.retry.backoff.ms']
   const deadlineMs = clock.monotonicMs() + settings['add.partitions.to.txn.retry.backoff.max.ms']
-  for (let query = 1; asked.length > 0; query++) {
-    const codes = await verifier.verify({ ...writer, partitions: asked.map(({ target }) => target) })
+  for (let query = 1; pending.length > 0; query++) {
+    const codes = await verifier.verify({ ...writer, partitions: pending.map(({ target }) => target) })
     const ending = writer.adds && codes.includes(ErrorCode.CONCURRENT_TRANSACTIONS) && clock.monotonicMs() < deadlineMs
     const last = query === QUERIES_MAX
     const unclear: PendingQuery[] = []
-    for (const [index, one] of asked.entries()) {
+    for (const [index, one] of pending.entries()) {
       const code = codes[index] ?? ErrorCode.UNKNOWN_SERVER_ERROR
       const again =
         code === ErrorCode.CONCURRENT_TRANSACTIONS ? ending : code === ErrorCode.NONE && isOutdated(ports, writer, one)
@@ -89,8 +89,8 @@ async function verifyUntilClear(
       else verdicts[one.place] = { errorCode: again ? ErrorCode.NOT_ENOUGH_REPLICAS : code, guard: one.guard }
     }
     if (unclear.length > 0 && ending) await new Promise<void>((resolve) => void scheduler.after(retryMs, resolve))
-    asked = unclear
-    for (const one of asked) one.guard = stateOf(ports, writer, one).guard
+    pending = unclear
+    for (const one of pending) one.guard = stateOf(ports, writer, one).guard
   }
   return verdicts
 }

@@ -48,7 +48,7 @@ describe('topics that the client may not describe', () => {
     expect(brokers).toHaveLength(3)
   })
 
-  test('are omitted from a Metadata v0 response even if no other topic was requested', async () => {
+  test('are omitted from a Metadata v0 response even if all requested topics are unauthorized', async () => {
     const harness = await withOrders(topic.read)
     const { topics, brokers } = await harness.call(MetadataApi, 0, {
       topics: [{ name: 'salaries', topicId: ZERO_TOPIC_ID }]
@@ -121,7 +121,7 @@ test('a client sees only the groups that it may describe, or all groups if it ha
   expect((await list()).toSorted()).toEqual(['mine', 'theirs'])
 })
 
-test('a subscription pattern matches only authorized topics, and members that use unauthorized topics are hidden', async () => {
+test('a subscription pattern matches only authorized topics, and groups that use unauthorized topics are hidden', async () => {
   const harness = await withOrders(topic.read)
   allow(harness, group.read)
   const member = { groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 1000, topicPartitions: [] }

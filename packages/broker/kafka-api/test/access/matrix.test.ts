@@ -82,14 +82,14 @@ describe.each(served.map((api) => ({ api, name: api.name })))('$name', ({ api, n
   })
 
   test.each(cases)(
-    'v$version is allowed with the required permissions, and has no effect if one is missing or denied',
+    'v$version succeeds with the required permissions, and has no effect if any permission is missing or denied',
     async ({ version, one }) => {
       for (const permissions of waysOf(one)) {
         const allowed = await ask(api, { version, one, prepare: (harness) => allow(harness, ...permissions) })
         expect(refusalsIn(allowed.answer)).toEqual([])
         for (const missing of permissions) {
           const others = permissions.filter((permission) => permission !== missing)
-          // If any one of several permissions would do, the error refers to the last of them.
+          // If any one of several permissions is sufficient, the error refers to the last alternative.
           const alternatives = one.needs.flatMap((need) => ('name' in need || !need.includes(missing) ? [] : need))
           const expected = [(alternatives.at(-1) ?? missing).errorCode]
           const lacking = await ask(api, { version, one, prepare: (harness) => allow(harness, ...others) })

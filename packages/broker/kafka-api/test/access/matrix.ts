@@ -199,7 +199,7 @@ export function* waysOf({ needs }: Case): Generator<readonly Permission[]> {
   }
 }
 
-/** Returns each case of an API for its oldest and newest version. A version range, if given, limits both. */
+/** Returns each case of an API for its oldest and newest version, within the case's version range if it has one. */
 export function casesOf(
   api: Pick<Api<unknown, unknown, unknown, unknown>, 'key' | 'name' | 'versions'>,
   versions = api.versions

@@ -18,7 +18,7 @@ test('remembers the last use of each permission for an hour', () => {
   expect(uses.list(hourMs + 25)).toEqual({ sinceMs: 25, uses: [use('a', 30)] })
 })
 
-test('shortens the history to stay within its memory limit when there are many long names', () => {
+test('shortens the history to stay within the memory limit when many resources have long names', () => {
   const recent = new RecentUses(0)
   for (let atMs = 1; atMs <= 200; atMs++) recent.note(use(String(atMs).padEnd(30_000), atMs))
   const { sinceMs, uses } = recent.list(200)

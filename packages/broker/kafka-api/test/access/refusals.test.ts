@@ -92,7 +92,7 @@ describe('a denial', () => {
     expect(harness.replicas.appends).toEqual([])
   })
 
-  test('is logged once, along with the ACL that caused it or the command that would allow the operation', async () => {
+  test('is logged once, with the denying ACL or with the command that would allow the operation', async () => {
     const harness = setUp()
     await codesOf(harness, ['orders'])
     await codesOf(harness, ['orders'])

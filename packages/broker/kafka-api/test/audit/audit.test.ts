@@ -125,7 +125,7 @@ describe('a cluster change', () => {
   })
 })
 
-test('a client that is denied repeatedly produces one line per second, and other clients are still logged', async () => {
+test('repeated denials of one client are logged once per second, and do not suppress the denials of other clients', async () => {
   const { harness, lines, createTopics } = start({ 'authorizer.class.name': authorizer })
   const refused = { logger: 'gregor.audit', ...client, operation: 'Create', outcome: 'refused' }
   for (let count = 0; count < 10; count++) await createTopics(['orders'])

@@ -90,7 +90,7 @@ describe('a delegation token', () => {
   test.each([
     ['is removed', removeTokenRecord(id)],
     ['gets an earlier expiry', tokenRecord(token({ expiryMs: Date.now() + hourMs / 2 }))]
-  ])('keeps its connections when it is renewed, but loses them when it %s', async (_, record) => {
+  ])('keeps its connections open when it is renewed, but closes them when it %s', async (_, record) => {
     const { harness, connect } = await start()
     harness.cluster.replay([tokenRecord(token())])
     const client = await connect()

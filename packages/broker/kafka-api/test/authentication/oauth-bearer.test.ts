@@ -221,14 +221,14 @@ describe("the identity provider's keys", () => {
     }
   })
 
-  test('are tried in turn if the token has no key id', async () => {
+  test('are tried one by one if the token has no key id', async () => {
     await provider.addKey('another')
     const { logIn } = await start()
     expect((await logIn(await provider.token({}, { kid: undefined }))).errorMessage).toBeNull()
     expect((await logIn(await stranger.token({}, { kid: undefined }))).errorMessage).toContain('signature')
   })
 
-  test('are not needed at startup, so the broker starts and logs that the provider is down', async () => {
+  test('are not required at startup, and the broker logs that the provider is down', async () => {
     const gone = await TokenProvider.start()
     const { url } = gone
     await gone.stop()

@@ -183,7 +183,7 @@ describe('a request that does not match its session', () => {
     expect(client.fetch({ sessionId: 100, sessionEpoch: 1 })).toEqual({ error: ErrorCode.INVALID_FETCH_SESSION_EPOCH })
   })
 
-  test('is rejected if a later request has overtaken it', () => {
+  test('is rejected if a later request in the session was processed first', () => {
     const client = started()
     const slow = client.begin({ sessionId: 100, sessionEpoch: 1 })
     client.fetch({ sessionId: 100, sessionEpoch: 2 })

@@ -29,7 +29,7 @@ test('takes memory that becomes available in time, and cancels the timer', () =>
   expect(shares.answers.usedBytes).toBe(300)
 })
 
-test('a fetch proceeds without memory after its wait time, which is at least 100 ms', () => {
+test('a fetch stops waiting for memory after its maximum wait time, which is at least 100 ms', () => {
   const { time, shares, granted, waiting } = fullMemory()
   waiting(500)
   time.advance(500)

@@ -81,7 +81,7 @@ describe('OffsetCommit', () => {
     ])
   })
 
-  test('waits briefly for a topic that was created through another broker', async () => {
+  test('waits briefly for the metadata of a topic that was created through another broker', async () => {
     const { harness } = await withFlights()
     const topics = [{ name: 'new', topicId: ZERO, partitions: [partition(0, 3)] }]
     const answer = harness.call(OffsetCommitApi, 9, { groupId: 'g', memberId: '', topics })

@@ -83,7 +83,7 @@ describe('a leader that this broker can no longer reach', () => {
     expect(leader(await ask(harness, 'u'))).toEqual([0, 3])
   })
 
-  test('counts as reachable after two seconds without a decision, and can become unreachable again', async () => {
+  test('is considered reachable after two seconds without a decision, and can become unreachable again', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(BrokerId(2), never)
     harness.time.advance(2_000)
@@ -119,7 +119,7 @@ describe('a fenced broker', () => {
     ['4.4.0', [1, 3]],
     ['5.0.0', [1, 3]]
   ])(
-    'is not listed for a Java client whose share consumer would keep fetching from it: %s',
+    'is not listed for a Java client whose share consumer would keep fetching from that broker: %s',
     async (version, brokers) => {
       const harness = cluster()
       await harness.call(ApiVersionsApi, 3, { clientSoftwareName: 'apache-kafka-java', clientSoftwareVersion: version })

@@ -55,7 +55,7 @@ describe('canceling a reassignment that is no longer in progress', () => {
     expect(await cancel(moving(), 1)).toBe(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS)
   })
 
-  test('succeeds if the request was retried and the first controller had canceled it', async () => {
+  test('succeeds on a retry if the previous controller had already canceled the reassignment', async () => {
     const harness = moving()
     harness.controller.moves = true
     expect(await cancel(harness, 1)).toBe(ErrorCode.NONE)

@@ -117,7 +117,7 @@ describe('a request', () => {
     expect(await queries.Metadata(harness, 'of-3')).toBe(NO_BROKER)
   })
 
-  test("does not wait when the broker with a partition's only replica dies", async () => {
+  test("does not wait when the broker that hosts a partition's only replica dies", async () => {
     const harness = restarted()
     unfence(harness, 1)
     broker2Serves(harness)

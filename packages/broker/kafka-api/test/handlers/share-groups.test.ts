@@ -82,7 +82,7 @@ test('with share.version 0, the error explains how to enable share groups', asyn
 })
 
 describe('a topic that the client is not authorized to access', () => {
-  test('is hidden and its offset is left unchanged, while other topics are served', async () => {
+  test('is hidden and keeps its offset, while other topics are served', async () => {
     const { harness } = await start()
     await alter(harness, 5)
     harness.cluster.replay([{ type: 'removeAcl', acl: readSalaries }])
@@ -97,7 +97,7 @@ describe('a topic that the client is not authorized to access', () => {
     expect(await offsets(harness)).toEqual([['salaries', 5, 0]])
   })
 
-  test('causes the members of a group that uses it to be hidden', async () => {
+  test('hides the members of any group that uses the topic', async () => {
     const { harness } = await start()
     expect((await join(harness)).assignment?.topicPartitions).toHaveLength(2)
     const operations = [group.read, group.delete, group.describe].reduce(

@@ -55,7 +55,7 @@ test('confluent.key.schema.validation, confluent.key.subject.name.strategy, conf
   expect(checkSchemas.mock.calls[0]![1]).toEqual(rules)
 })
 
-test('a batch with a slow schema check is not overtaken by later batches', async () => {
+test('a batch with a slow schema check is still appended before later batches', async () => {
   const { checkSchemas, guarded, set, produce } = setUp()
   set('confluent.value.schema.validation')
   checkSchemas.mockImplementationOnce(() => new Promise((resolve) => setImmediate(() => resolve(undefined))))

@@ -84,7 +84,7 @@ class Transactions {
 }
 
 describe('the coordinator of a transactional id', () => {
-  test('can be found, and its topic is created according to the config', async () => {
+  test('is returned by FindCoordinator, which creates __transaction_state with the configured settings', async () => {
     const { harness } = new Transactions({ 'transaction.state.log.min.isr': '1' })
     const { coordinators } = await harness.call(FindCoordinatorApi, 6, { keyType: 1, coordinatorKeys: ['tx'] })
     expect(coordinators).toMatchObject([{ key: 'tx', nodeId: 1, errorCode: 0 }])
@@ -103,7 +103,7 @@ describe('the coordinator of a transactional id', () => {
   })
 })
 
-describe('a transaction whose client adds partitions itself', () => {
+describe('a transaction whose client sends AddPartitionsToTxn', () => {
   test('can be started, produced to and committed', async () => {
     const transactions = new Transactions()
     const producer = await transactions.init()

@@ -76,7 +76,7 @@ describe('the connection of a client that has exceeded its quota', () => {
   })
 })
 
-test('the next connection is closed once an address has opened too many', async () => {
+test('a new connection is closed if its address has exceeded connection_creation_rate', async () => {
   const { harness, broker: running, connect } = await start('ip', 'connection_creation_rate', 1)
   const first = await Promise.all(Array.from({ length: 10 }, connect))
   for (const client of first) await client.call(MetadataApi, 13, anyTopics)

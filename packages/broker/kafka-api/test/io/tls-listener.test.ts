@@ -120,7 +120,7 @@ describe('a TLS listener', () => {
     await reported(lines, /sent a plaintext request.*security\.protocol/)
   })
 
-  test('does not report a failure for a health check that only opens a connection', async () => {
+  test('does not report a failure for a health check that connects and sends nothing', async () => {
     const { port, lines } = await start()
     const probe = connectPlain(port, '127.0.0.1')
     await once(probe, 'connect')

@@ -82,7 +82,7 @@ test('a closed connection holds no memory, stops waiting, and ignores later call
   expect([granted, shares.requests.usedBytes, shares.answers.usedBytes, shares.requests.waiting]).toEqual([[], 0, 0, 0])
 })
 
-test('a connection counts as blocking while others wait for memory that it holds', () => {
+test('a connection is reported as blocking while other connections wait for memory that it holds', () => {
   const { one, other } = connections()
   one.tryRequest(80)
   expect(one.isBlockingOthers).toBe(false)

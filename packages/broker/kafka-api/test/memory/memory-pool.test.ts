@@ -43,7 +43,7 @@ describe('MemoryPool', () => {
     expect([granted, share.usedBytes]).toEqual([true, 200])
   })
 
-  test('lets callers that cannot wait exceed the limit, and makes other callers wait', () => {
+  test('lets take() exceed the limit, and makes later callers wait', () => {
     const share = new MemoryPool({ bytesMax: 100 })
     share.take(150)
     expect([share.freeBytes, share.tryTake(1)]).toEqual([0, false])

@@ -59,7 +59,7 @@ describe('a small request without records', () => {
     expect([one.taken(), shares.requests.usedBytes]).toEqual([0, 1000])
   })
 
-  test('waits behind other requests on its connection, and is admitted when they complete', () => {
+  test('waits for earlier requests on its connection, and is admitted when they complete', () => {
     const { one, other, shares } = twoConnections()
     other.admits(produce(1000), true)
     expect(one.admits(heartbeat, false)).toBe(false)

@@ -105,7 +105,7 @@ describe('memory', () => {
     }
   })
 
-  test('a large frame that trickles in is assembled without retaining each piece', () => {
+  test('a large frame that arrives in tiny chunks is assembled without retaining the chunks', () => {
     const body = Buffer.alloc(50_000, 'abcdefg')
     const reader = new FrameReader(100_000)
     for (const byte of frameOf(body)) reader.push(Buffer.of(byte))

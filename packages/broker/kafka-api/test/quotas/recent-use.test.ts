@@ -21,7 +21,7 @@ describe('RecentUse', () => {
     expect(step(0, 0)).toBe(0)
   })
 
-  test("allows a burst of ten seconds' worth, and throttles in proportion to any excess", () => {
+  test("allows a burst of ten seconds' worth of quota, and throttles in proportion to any excess", () => {
     const use = new RecentUse(windows)
     use.add(5000, 0)
     expect(use.waitMs(500, 0)).toBe(0)

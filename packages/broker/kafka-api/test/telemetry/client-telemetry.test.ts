@@ -79,7 +79,7 @@ function start(settings: Partial<BrokerConfigValues> = {}): void {
   metrics = new SeriesMetrics()
   cluster = new FakeCluster()
   const software = new ClientSoftwareNames()
-  software.told(connection, { name: 'apache-kafka-java', version: '4.3.1' })
+  software.set(connection, { name: 'apache-kafka-java', version: '4.3.1' })
   const random = { int: () => 0, bytes: (count: number) => Buffer.alloc(count, ++clients) }
   const ports = { metadata: cluster, metrics: metrics.port, clock: time, random, logger: new RecordingLogger() }
   telemetry = new ClientTelemetry({ ...ports, software, settings: { ...defaultBrokerConfig, ...settings } })

@@ -43,11 +43,11 @@ function guardGroup(call: Call): Answer<OffsetFetchResponseInput> {
 function guardGroups(call: Call): Answer<OffsetFetchResponseInput> {
   const { client } = call
   const refusedTopics = new Map<string, OffsetFetchResponseGroup['topics']>()
-  const groups = call.request.groups.map((asked) => {
-    if (asked.topics === null || !client.has(group.describe, asked.groupId)) return asked
-    const { allowed, refused } = splitTopics(call, asked)
-    if (refused.length > 0) refusedTopics.set(asked.groupId, refused)
-    return { ...asked, topics: allowed }
+  const groups = call.request.groups.map((requested) => {
+    if (requested.topics === null || !client.has(group.describe, requested.groupId)) return requested
+    const { allowed, refused } = splitTopics(call, requested)
+    if (refused.length > 0) refusedTopics.set(requested.groupId, refused)
+    return { ...requested, topics: allowed }
   })
   const answer = splitItems(
     { ...call, request: { ...call.request, groups } },
@@ -67,14 +67,14 @@ function guardGroups(call: Call): Answer<OffsetFetchResponseInput> {
 
 function splitTopics(call: Call, { topics }: OffsetFetchRequestGroup) {
   const byId = call.context.apiVersion >= TOPIC_IDS_VERSION
-  const judged = (topics ?? []).map((asked) => ({
-    asked,
-    failure: topicRefusal(call, topic.describe, byId ? { id: asked.topicId } : { name: asked.name })
+  const judged = (topics ?? []).map((requested) => ({
+    requested,
+    failure: topicRefusal(call, topic.describe, byId ? { id: requested.topicId } : { name: requested.name })
   }))
   return {
-    allowed: judged.filter(({ failure }) => failure === undefined).map(({ asked }) => asked),
-    refused: judged.flatMap(({ asked, failure }) =>
-      failure === undefined ? [] : [failedTopic(asked, failure.errorCode)]
+    allowed: judged.filter(({ failure }) => failure === undefined).map(({ requested }) => requested),
+    refused: judged.flatMap(({ requested, failure }) =>
+      failure === undefined ? [] : [failedTopic(requested, failure.errorCode)]
     )
   }
 }

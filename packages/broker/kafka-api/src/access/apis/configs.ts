@@ -1,10 +1,7 @@
 import { ConfigResourceType } from '@gregor/config'
 import type { AlterConfigsRequest, AlterConfigsResponseInput } from '@gregor/protocol/messages/alter-configs'
 import type { DescribeConfigsRequest, DescribeConfigsResponseInput } from '@gregor/protocol/messages/describe-configs'
-import type {
-  IncrementalAlterConfigsRequest,
-  IncrementalAlterConfigsResponseInput
-} from '@gregor/protocol/messages/incremental-alter-configs'
+import type { IncrementalAlterConfigsRequest } from '@gregor/protocol/messages/incremental-alter-configs'
 import type { Failure } from '../../requests/handler.ts'
 import { type Access, type Need, splitItems } from '../access.ts'
 import type { ClientPermissions } from '../client-permissions.ts'
@@ -19,23 +16,17 @@ interface Resource {
 
 export const describeConfigsAccess: Access<DescribeConfigsRequest, DescribeConfigsResponseInput> = {
   needs: needsOf('describeConfigs'),
-  guard: (call) =>
-    splitItems(call, { items: 'resources', answers: 'results' }, refusalsOf(call.client, 'describeConfigs'))
+  guard: (call) => splitItems(call, { items: 'resources', answers: 'results' }, checker(call.client, 'describeConfigs'))
 }
 
 export const alterConfigsAccess: Access<AlterConfigsRequest, AlterConfigsResponseInput> = {
   needs: needsOf('alterConfigs'),
-  guard: (call) =>
-    splitItems(call, { items: 'resources', answers: 'responses' }, refusalsOf(call.client, 'alterConfigs'))
+  guard: (call) => splitItems(call, { items: 'resources', answers: 'responses' }, checker(call.client, 'alterConfigs'))
 }
 
-export const incrementalAlterConfigsAccess: Access<
-  IncrementalAlterConfigsRequest,
-  IncrementalAlterConfigsResponseInput
-> = {
+export const incrementalAlterConfigsAccess: Access<IncrementalAlterConfigsRequest, AlterConfigsResponseInput> = {
   needs: needsOf('alterConfigs'),
-  guard: (call) =>
-    splitItems(call, { items: 'resources', answers: 'responses' }, refusalsOf(call.client, 'alterConfigs'))
+  guard: (call) => splitItems(call, { items: 'resources', answers: 'responses' }, checker(call.client, 'alterConfigs'))
 }
 
 function needsOf(operation: Operation): readonly Need[] {
@@ -46,9 +37,9 @@ function needsOf(operation: Operation): readonly Need[] {
   ]
 }
 
-function refusalsOf(client: ClientPermissions, operation: Operation): (resource: Resource) => Failure | undefined {
+function checker(client: ClientPermissions, operation: Operation): (resource: Resource) => Failure | undefined {
   return ({ resourceType, resourceName }) => {
-    const ofName = { [ConfigResourceType.topic]: topic, [ConfigResourceType.group]: group }[resourceType]
-    return ofName === undefined ? client.check(cluster[operation]) : client.check(ofName[operation], resourceName)
+    const named = { [ConfigResourceType.topic]: topic, [ConfigResourceType.group]: group }[resourceType]
+    return named === undefined ? client.check(cluster[operation]) : client.check(named[operation], resourceName)
   }
 }

@@ -79,7 +79,7 @@ const hiddenTopics = {
   errorMessage: 'The group has described topic(s) that the client is not authorized to describe.'
 }
 
-/** Means that authorized operations were not requested. It is the only valid value in versions without the field. */
+/** Indicates that authorized operations were not requested. Versions without the field allow no other value. */
 const NOT_REQUESTED = -2147483648
 
 /** If authorized operations were requested, removes those that the client may not perform (KIP-430). */

@@ -69,9 +69,7 @@ export const describeShareGroupOffsetsAccess = allOf(
   describedTopicsAccess
 )
 
-/**
- * The coordinator is called even if every topic is rejected. As in Kafka, a group-level error replaces topic errors.
- */
+/** The coordinator is called even if all topics are rejected. As in Kafka, a group error replaces topic errors. */
 const changedTopics = { items: 'topics', answers: 'responses', always: true } as const
 
 const groupErrorAlone = <Response extends { readonly errorCode: number }>(response: Response): Response =>
