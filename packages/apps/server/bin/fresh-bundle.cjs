@@ -4,8 +4,8 @@ const { readdirSync, statSync } = require('node:fs')
 const path = require('node:path')
 
 /**
- * Whether scripts/bundle.mjs has run since the most recent package compilation and the most recent npm install. `root`
- * is the root directory of the clone.
+ * Returns whether the bundle is newer than the last compilation and the last npm install. `root` is the root directory
+ * of the clone.
  */
 exports.isBundleFresh = function isBundleFresh(root = path.join(__dirname, '..', '..', '..', '..')) {
   const merged = modifiedMs(path.join(root, 'dist', 'cli.cjs'))

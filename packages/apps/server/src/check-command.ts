@@ -26,7 +26,7 @@ export async function checkConfig(file: string, print: (text: string) => void): 
 export function describeHost({ file, processes, warnings }: HostConfig): string {
   const [first, ...others] = processes.map(({ config }) => config)
   const rows = [
-    ...placeInCluster(first!),
+    ...clusterRows(first!),
     ...addresses(first!),
     ...directories(first!),
     ...bucket(file),
@@ -48,28 +48,28 @@ const sharedByProcesses = ({ values, rack }: NodeConfig): Row[] => [
   ['shared rack', rack!]
 ]
 
-/** The settings that differ between an additional process and the host's first process. */
+/** Returns the settings in which an additional process differs from the host's first process. */
 const additionalProcess = (config: NodeConfig): Row[] => [
   ['', ''],
-  ...placeInCluster(config).slice(0, 1),
+  ...clusterRows(config).slice(0, 1),
   ...addresses(config).filter(([what]) => what !== 'metrics' && what !== 'console'),
   ...directories(config)
 ]
 
-function placeInCluster({ nodeId, roles, voters, bootstrapServers }: NodeConfig): Row[] {
-  const has = [...(roles.broker ? ['broker'] : []), ...(roles.controller ? ['controller'] : [])]
+function clusterRows({ nodeId, roles, voters, bootstrapServers }: NodeConfig): Row[] {
+  const roleNames = [...(roles.broker ? ['broker'] : []), ...(roles.controller ? ['controller'] : [])]
   const quorum =
     voters.length > 0
       ? voters.map((voter) => `${voter.id}@${addressText(voter)}`)
       : bootstrapServers.map((server) => `discovered through ${addressText(server)}`)
   return [
-    ['node', `${nodeId} (${has.join(' and ')})`],
+    ['node', `${nodeId} (${roleNames.join(' and ')})`],
     ['quorum', quorum.join(', ')]
   ]
 }
 
 function addresses({ clientListeners, advertised, rpc, admin, httpListeners, values }: NodeConfig): Row[] {
-  const rules = values['http.enable'] ? httpListeners.map(({ name }) => name).join(', ') : ''
+  const httpNames = values['http.enable'] ? httpListeners.map(({ name }) => name).join(', ') : ''
   const clients = clientListeners.map((listener, index): Row => [
     `clients (${listener.name})`,
     `${addressText(listener)}, advertised as ${addressText(advertised[index]!)}`
@@ -78,7 +78,10 @@ function addresses({ clientListeners, advertised, rpc, admin, httpListeners, val
     ...clients,
     ['other nodes', addressText(rpc)],
     ['metrics', admin ? `http://${addressText(admin)}/metrics` : 'none'],
-    ['console', admin && rules !== '' ? `http://${addressText(admin)}/console/, for clients of ${rules}` : 'none']
+    [
+      'console',
+      admin && httpNames !== '' ? `http://${addressText(admin)}/console/, for clients of ${httpNames}` : 'none'
+    ]
   ]
 }
 
@@ -89,8 +92,8 @@ const directories = ({ logDirs, metadataDir }: NodeConfig): Row[] => [
 
 function bucket({ values }: NodeConfig): Row[] {
   if (!values['remote.log.storage.system.enable']) return []
-  const place = [values['gregor.tier.bucket'], values['gregor.tier.prefix']].filter((part) => part !== '').join('/')
-  return [['old segments', `s3://${place} at ${values['gregor.tier.endpoint']}`]]
+  const location = [values['gregor.tier.bucket'], values['gregor.tier.prefix']].filter((part) => part !== '').join('/')
+  return [['old segments', `s3://${location} at ${values['gregor.tier.endpoint']}`]]
 }
 
 /** Keys that the summary above already covers. */
@@ -100,8 +103,9 @@ const shownAbove =
 function settings({ broker }: NodeConfig): Row[] {
   return [...broker.explicit].flatMap(([name, text]): Row[] => {
     const key = brokerKey(name)
-    const acts = key !== undefined && key.ignored !== true && key.unsupported === undefined
-    if (!acts || shownAbove.test(name) || name.startsWith('controller.quorum.') || isDefaultConfig(key, text)) return []
+    const hasEffect = key !== undefined && key.ignored !== true && key.unsupported === undefined
+    if (!hasEffect || shownAbove.test(name) || name.startsWith('controller.quorum.') || isDefaultConfig(key, text))
+      return []
     return [[name, key.type === 'password' ? '(hidden)' : text.trim()]]
   })
 }

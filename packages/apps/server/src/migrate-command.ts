@@ -21,11 +21,11 @@ export interface MigrateOptions {
 /** `gregor migrate`: migrates the directories of a stopped Apache Kafka node. Returns the exit code. */
 export function runMigrate(options: MigrateOptions): Promise<number> {
   return run(options, async () => {
-    const config = readKafkaConfig(options.from, (problem) => refuse([problem]))
+    const config = readKafkaConfig(options.from, (problem) => abort([problem]))
     sizeThreadPool(config!.logDirs.length)
     return migrateNode(config!, options).catch((error: unknown) => {
-      if (error instanceof MigrationRefused) refuse(error.reasons)
-      if (error instanceof StoreError) refuse([`${options.from}: ${error.message}`])
+      if (error instanceof MigrationRefused) abort(error.reasons)
+      if (error instanceof StoreError) abort([`${options.from}: ${error.message}`])
       throw error
     })
   })
@@ -53,7 +53,7 @@ async function migrateNode(config: NodeConfig, { from, dryRun, json }: MigrateOp
   }
 }
 
-function refuse(reasons: readonly string[]): never {
+function abort(reasons: readonly string[]): never {
   const list =
     reasons.length === 1
       ? reasons[0]!

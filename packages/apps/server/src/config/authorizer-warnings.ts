@@ -8,8 +8,8 @@ export function authorizerWarnings({ values, explicit }: BrokerConfig, peers: Se
   if (name === '') {
     // With TLS between nodes, super.users also identifies the nodes, so it has an effect without an authorizer.
     const names = peers === 'SSL' ? [] : ['super.users']
-    const idle = [...names, 'allow.everyone.if.no.acl.found'].filter((other) => explicit.has(other))
-    return idle.map((other) => `${other} has no effect without ${key}=${standardAuthorizer}`)
+    const ineffective = [...names, 'allow.everyone.if.no.acl.found'].filter((other) => explicit.has(other))
+    return ineffective.map((other) => `${other} has no effect without ${key}=${standardAuthorizer}`)
   }
   return formerAuthorizers.includes(name) ? [`${key}: ${name} is a former name of ${standardAuthorizer}`] : []
 }

@@ -38,6 +38,9 @@ function locationIn(file: string, line: number | undefined): string {
   return line === undefined ? file : `${file}:${line}`
 }
 
+/** Reports an invalid config key. */
+export type Reject = (key: string, message: string) => void
+
 export interface ConfigFile {
   /** Invalid values are replaced by their defaults. */
   readonly config: BrokerConfig
@@ -79,13 +82,13 @@ export function checkProperties(file: string, resolved: ReturnType<typeof resolv
   const { config, problems, unknown } = parseBrokerConfig(entries)
   const valueless = new Set(resolved.problems.map(({ property }) => property.key))
   const lineOf = (key: string) => properties.get(key)?.line
-  const placeOf = (key: string) => locationIn(file, lineOf(key))
+  const locationOf = (key: string) => locationIn(file, lineOf(key))
 
   for (const { key, nearest } of unknown) {
     const suggestion = nearest === undefined ? '' : `; did you mean ${nearest}?`
-    warnings.push(`${placeOf(key)}: unknown key ${key} is ignored${suggestion}`)
+    warnings.push(`${locationOf(key)}: unknown key ${key} is ignored${suggestion}`)
   }
-  warnings.push(...effectWarnings(entries, placeOf))
+  warnings.push(...effectWarnings(entries, locationOf))
   return {
     config,
     problems: [
@@ -117,18 +120,18 @@ function shown(key: string, value: string | undefined): string | undefined {
 }
 
 /** Warns about settings in the file that have no effect, unless they have their default value. */
-function effectWarnings(entries: ReadonlyMap<string, string>, placeOf: (key: string) => string): string[] {
+function effectWarnings(entries: ReadonlyMap<string, string>, locationOf: (key: string) => string): string[] {
   const warnings: string[] = []
-  const idle: string[] = []
+  const ineffective: string[] = []
   for (const [name, text] of entries) {
     const key = brokerKey(name)
     if (key === undefined || isDefaultConfig(key, text)) continue
-    if (key.unsupported !== undefined) warnings.push(`${placeOf(name)}: ${name} is ignored: ${key.unsupported}`)
-    else if (key.ignored === true) idle.push(name)
+    if (key.unsupported !== undefined) warnings.push(`${locationOf(name)}: ${name} is ignored: ${key.unsupported}`)
+    else if (key.ignored === true) ineffective.push(name)
   }
-  if (idle.length > 0) {
+  if (ineffective.length > 0) {
     warnings.push(
-      `accepted for compatibility, but without effect: ${idle.join(', ')} (see docs/reference/config-broker.md)`
+      `accepted for compatibility, but without effect: ${ineffective.join(', ')} (see docs/reference/config-broker.md)`
     )
   }
   return warnings

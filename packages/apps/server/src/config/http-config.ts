@@ -1,4 +1,5 @@
 import type { BrokerConfig, BrokerConfigValues } from '@gregor/config'
+import type { Reject } from './config-file.ts'
 import { listenerTlsValues } from './listener-security.ts'
 import type { ClientListenerAddress } from './listeners.ts'
 
@@ -15,12 +16,12 @@ export function clientPortsOf(values: BrokerConfigValues): ReadonlyMap<number, s
 export function readHttpListeners(
   config: BrokerConfig,
   listeners: readonly ClientListenerAddress[],
-  refuse: (key: string, message: string) => void
+  reject: Reject
 ): readonly ClientListenerAddress[] {
   const { values } = config
   for (const key of portKeys) {
-    if (values[key] === 0) refuse(key, 'must be a port number, or -1 to disable it')
-    else if (values[key] > 0 && !values['http.enable']) refuse(key, 'needs http.enable=true')
+    if (values[key] === 0) reject(key, 'must be a port number, or -1 to disable it')
+    else if (values[key] > 0 && !values['http.enable']) reject(key, 'needs http.enable=true')
   }
   const names = values['http.listener.names']
   if (names.length === 0 || listeners.length === 0) {
@@ -30,7 +31,7 @@ export function readHttpListeners(
   return names.flatMap((name) => {
     const found = listeners.filter((listener) => listener.name === name.toUpperCase())
     const known = listeners.map((listener) => listener.name).join(', ')
-    if (found.length === 0) refuse('http.listener.names', `refers to ${name}, but the client listeners are ${known}`)
+    if (found.length === 0) reject('http.listener.names', `refers to ${name}, but the client listeners are ${known}`)
     return found
   })
 }

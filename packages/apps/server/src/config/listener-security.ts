@@ -1,5 +1,6 @@
 import { allBrokerKeys, type BrokerConfig, isDefaultConfig, listenerValues, scopedName } from '@gregor/config'
 import type { ListenerTlsValues } from '@gregor/tls'
+import type { Reject } from './config-file.ts'
 import type { ClientListenerAddress } from './listeners.ts'
 
 type Listener = Pick<ClientListenerAddress, 'name' | 'securityProtocol'>
@@ -12,35 +13,28 @@ export function listenerTlsValues(
   if (!securityProtocol.endsWith('SSL')) return undefined
   const values = listenerValues(config, { listener: name })
   // As in Kafka, a SASL listener requests client certificates only if its listener-prefixed config says so.
-  const asks = securityProtocol === 'SSL' || config.explicit.has(scopedName({ listener: name }, 'ssl.client.auth'))
-  return asks ? values : { ...values, 'ssl.client.auth': 'none' }
+  const applies = securityProtocol === 'SSL' || config.explicit.has(scopedName({ listener: name }, 'ssl.client.auth'))
+  return applies ? values : { ...values, 'ssl.client.auth': 'none' }
 }
 
 /** Rejects unsupported classes on secured listeners, because ignoring them would weaken security. */
-export function rejectUnsupportedClasses(options: {
-  readonly config: BrokerConfig
-  readonly listeners: readonly Listener[]
-  readonly refuse: (key: string, message: string) => void
-}): void {
-  const { config, listeners, refuse } = options
-  const foreign = [...allBrokerKeys.values()].filter((key) => key.scope === 'listener' && key.unsupported !== undefined)
+export function rejectUnsupportedClasses(config: BrokerConfig, listeners: readonly Listener[], reject: Reject): void {
+  const unsupportedKeys = [...allBrokerKeys.values()].filter(
+    (key) => key.scope === 'listener' && key.unsupported !== undefined
+  )
   const secured = listeners.filter(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT')
   const found = new Map<string, string>()
   for (const { name } of secured) {
-    for (const key of foreign) {
+    for (const key of unsupportedKeys) {
       const set = [scopedName({ listener: name }, key.name), key.name].find((each) => config.explicit.has(each))
       if (set !== undefined && !isDefaultConfig(key, config.explicit.get(set)!)) found.set(set, key.unsupported!)
     }
   }
-  for (const [key, why] of found) refuse(key, `must be removed: ${why}`)
+  for (const [key, why] of found) reject(key, `must be removed: ${why}`)
 }
 
 /** Warns about settings that are less secure than an operator might assume. */
-export function securityWarnings(options: {
-  readonly config: BrokerConfig
-  readonly clientListeners: readonly Listener[]
-}): string[] {
-  const { config, clientListeners } = options
+export function securityWarnings(config: BrokerConfig, clientListeners: readonly Listener[]): string[] {
   const warnings: string[] = []
   for (const { name, securityProtocol } of clientListeners) {
     const own = scopedName({ listener: name }, 'ssl.client.auth')

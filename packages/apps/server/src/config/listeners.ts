@@ -1,11 +1,9 @@
 import { type HostPort, parseAddress } from '@gregor/base'
 import type { SecurityProtocol } from '@gregor/config'
 
-export interface ListenerAddress {
+/** An empty host means all interfaces. */
+export interface ListenerAddress extends HostPort {
   readonly name: string
-  /** An empty host means all interfaces. */
-  readonly host: string
-  readonly port: number
 }
 
 export interface ClientListenerAddress extends ListenerAddress {
@@ -19,10 +17,8 @@ export function parseListener(text: string): ListenerAddress | undefined {
   return address && { name: match![1]!.toUpperCase(), ...address }
 }
 
-export interface VoterAddress {
+export interface VoterAddress extends HostPort {
   readonly id: number
-  readonly host: string
-  readonly port: number
 }
 
 /** Parses `id@host:port`. Returns undefined if the text is malformed. */

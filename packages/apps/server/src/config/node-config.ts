@@ -11,7 +11,8 @@ import {
   ConfigFileError,
   describeProblem,
   type FileProblem,
-  readConfigFile
+  readConfigFile,
+  type Reject
 } from './config-file.ts'
 import { readHttpListeners } from './http-config.ts'
 import {
@@ -36,7 +37,7 @@ export interface NodeConfig {
   readonly roles: { readonly broker: boolean; readonly controller: boolean }
   /** `controller.quorum.voters`; a node that is not in the list joins the quorum as an observer. */
   readonly voters: readonly VoterAddress[]
-  /** `controller.quorum.bootstrap.servers` without this node. These nodes are queried to discover the quorum. */
+  /** The nodes in `controller.quorum.bootstrap.servers`, which are queried to discover the quorum. */
   readonly bootstrapServers: readonly HostPort[]
   /** The address of this node's gRPC server, which is the first listener in `controller.listener.names`. */
   readonly rpc: HostPort
@@ -51,10 +52,7 @@ export interface NodeConfig {
   readonly logDirs: readonly string[]
   readonly metadataDir: string
   readonly rack: string | undefined
-  /**
-   * Undefined if the admin server is disabled. `asked` means that the file sets the port, so the port must be
-   * available.
-   */
+  /** Undefined if the admin server is disabled. If the file sets the port (`asked`), the port must be free. */
   readonly admin: { readonly host: string; readonly port: number; readonly asked: boolean } | undefined
   readonly values: BrokerConfigValues
   readonly broker: BrokerConfig
@@ -75,10 +73,10 @@ export function readNodeConfig(file: string, text: string, sources = noSources):
   return toNodeConfig(readConfigFile(file, text, sources), sources)
 }
 
-/** Builds a node config from settings that are not in a file. Error messages use `place` as the file name. */
-export function nodeConfigFrom(place: string, settings: Iterable<readonly [string, string]>): NodeConfig {
+/** Builds a node config from settings that are not in a file. Error messages use `origin` as the file name. */
+export function nodeConfigFrom(origin: string, settings: Iterable<readonly [string, string]>): NodeConfig {
   const properties = Array.from(settings, ([key, value]) => ({ key, value, line: undefined }))
-  return toNodeConfig(checkProperties(place, { properties, problems: [] }), noSources)
+  return toNodeConfig(checkProperties(origin, { properties, problems: [] }), noSources)
 }
 
 /** Validates the keys against each other. Throws a ConfigFileError that lists all problems. */
@@ -87,18 +85,19 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
   const problems: FileProblem[] = [...found.problems]
   const bad = new Set(problems.map(({ key }) => key))
   // Reports an invalid value only once, without follow-up errors.
-  const refuse = (key: string, message: string) => void (bad.has(key) || problems.push(problem(key, message)))
-  const config = checkTierConfig(found.config, { refuse, warn: (message) => void warnings.push(message) })
+  const reject = (key: string, message: string) => void (bad.has(key) || problems.push(problem(key, message)))
+  const config = checkTierConfig(found.config, { reject, warn: (message) => void warnings.push(message) })
   const { values } = config
 
   const nodeId = values['node.id'] === -1 ? values['broker.id'] : values['node.id']
-  if (nodeId < 0) refuse('node.id', 'is required: a unique integer for each node, as in node.id=1')
-  const roles = readRoles(values['process.roles'])
+  if (nodeId < 0) reject('node.id', 'is required: a unique integer for each node, as in node.id=1')
+  const roleNames = values['process.roles']
+  const roles = { broker: roleNames.includes('broker'), controller: roleNames.includes('controller') }
   if (!roles.broker && !roles.controller) {
-    refuse('process.roles', 'is required: broker, controller, or broker,controller for both roles')
+    reject('process.roles', 'is required: broker, controller, or broker,controller for both roles')
   }
 
-  const listeners = readListeners(values.listeners, (message) => refuse('listeners', message))
+  const listeners = readListeners(values.listeners, (message) => reject('listeners', message))
   const controllerNames = values['controller.listener.names'].map((name) => name.toUpperCase())
   const [peerName] = controllerNames
   // A listener is for clients unless it is listed in controller.listener.names.
@@ -107,7 +106,7 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
     values,
     clients: forClients.map(({ name }) => name),
     peers: peerName,
-    refuse
+    reject
   })
   warnings.push(...strayListenerWarnings(config, [...forClients.map(({ name }) => name), ...controllerNames]))
   const clientListeners = forClients.map((listener) => ({
@@ -115,44 +114,44 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
     securityProtocol: protocols.get(listener.name) ?? 'PLAINTEXT'
   }))
   const peerListener = { name: peerName ?? '', securityProtocol: protocols.get(peerName ?? '') ?? 'PLAINTEXT' }
-  rejectUnsupportedClasses({ config, listeners: [...clientListeners, peerListener], refuse })
-  warnings.push(...securityWarnings({ config, clientListeners }))
+  rejectUnsupportedClasses(config, [...clientListeners, peerListener], reject)
+  warnings.push(...securityWarnings(config, clientListeners))
   const sasl = readSaslConfig({
     config,
     sources,
     listeners: clientListeners,
-    refuse: (key, message) => void problems.push(problem(key, message)),
+    reject: (key, message) => void problems.push(problem(key, message)),
     warn: (message) => void warnings.push(message)
   })
   const named = listeners.find(({ name }) => name === peerName)
   const assumed =
     named === undefined && peerName !== undefined && !roles.controller
-      ? defaultPeerListener({ name: peerName, clientListeners, values })
+      ? defaultPeerListener(peerName, clientListeners, values)
       : undefined
   const rpc = named ?? assumed?.listener
   if (assumed !== undefined) warnings.push(assumed.warning)
   if (peerName === undefined) {
-    refuse(
+    reject(
       'controller.listener.names',
       'is required: the name of the listener that serves the other nodes, as in CONTROLLER'
     )
   } else if (rpc === undefined && listeners.length === values.listeners.length) {
-    refuse(
+    reject(
       'listeners',
       `needs an entry ${peerName} for the other nodes (controller.listener.names), as in ${peerName}://:9093`
     )
   }
   if (roles.broker && rpc !== undefined && clientListeners.length === 0) {
-    refuse('listeners', 'also needs an entry for Kafka clients, as in PLAINTEXT://:9092')
+    reject('listeners', 'also needs an entry for Kafka clients, as in PLAINTEXT://:9092')
   }
   if (roles.controller && !roles.broker && clientListeners.length > 0) {
-    refuse('listeners', `has ${clientListeners[0]!.name}, but a controller-only node does not serve Kafka clients`)
+    reject('listeners', `has ${clientListeners[0]!.name}, but a controller-only node does not serve Kafka clients`)
   }
 
-  const { voters, bootstrapServers } = readQuorum({ values, nodeId, rpc: roles.controller ? rpc : undefined, refuse })
+  const { voters, bootstrapServers } = readQuorum(values, nodeId, roles.controller ? rpc : undefined, reject)
   const isVoter = voters.some(({ id }) => id === nodeId)
   if (isVoter && !roles.controller && roles.broker) {
-    refuse(
+    reject(
       'process.roles',
       `node ${nodeId} is in controller.quorum.voters and therefore also needs the controller role`
     )
@@ -160,13 +159,12 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
   if (!isVoter && roles.controller && voters.length > 0) {
     warnings.push(`node ${nodeId} is not in controller.quorum.voters, so it joins the quorum as an observer`)
   }
-  const advertised = rpc ? readAdvertised({ values, clientListeners, controllerNames, refuse }) : []
-  const misled = loopbackWarning({ advertised, voters, bootstrapServers })
-  if (misled !== undefined) warnings.push(misled)
-  const logDirs = readLogDirs(config, refuse)
+  const advertised = rpc ? readAdvertised(values, clientListeners, controllerNames, reject) : []
+  warnings.push(...loopbackWarnings(advertised, [...voters, ...bootstrapServers]))
+  const logDirs = readLogDirs(config, reject)
   const cordonedProblem = cordonedDirsProblem(absoluteDirs(values['cordoned.log.dirs']), logDirs)
-  if (cordonedProblem !== undefined) refuse('cordoned.log.dirs', cordonedProblem)
-  const httpListeners = readHttpListeners(config, clientListeners, refuse)
+  if (cordonedProblem !== undefined) reject('cordoned.log.dirs', cordonedProblem)
+  const httpListeners = readHttpListeners(config, clientListeners, reject)
   const securesClients = clientListeners.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT')
   const isSecured =
     securesClients || peerListener.securityProtocol !== 'PLAINTEXT' || values['authorizer.class.name'] !== ''
@@ -210,26 +208,26 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
 }
 
 /** Returns absolute paths. As in Kafka, relative paths are resolved against the working directory. */
-function readLogDirs({ values, explicit }: BrokerConfig, refuse: Refuse): string[] {
+function readLogDirs({ values, explicit }: BrokerConfig, reject: Reject): string[] {
   const key = values['log.dirs'] === undefined ? 'log.dir' : 'log.dirs'
   // Use the raw text to detect duplicates, because parsed lists are already deduplicated.
   const texts = explicit.get(key)?.split(',') ?? values[key] ?? []
   const directories = texts.map((text) => resolve(text.trim()))
   if (texts.some((text) => text.trim() === ''))
-    refuse(key, 'has an empty entry: put a directory before and after each comma')
+    reject(key, 'has an empty entry: put a directory before and after each comma')
   const twice = directories.find((directory, index) => directories.indexOf(directory) !== index)
-  if (twice !== undefined) refuse(key, `has ${twice} twice`)
+  if (twice !== undefined) reject(key, `has ${twice} twice`)
   return directories
 }
 
-function readListeners(texts: readonly string[], refuse: (message: string) => void): ListenerAddress[] {
+function readListeners(texts: readonly string[], reject: (message: string) => void): ListenerAddress[] {
   const found: ListenerAddress[] = []
   for (const text of texts) {
     const listener = parseListener(text)
-    if (listener === undefined) refuse(`"${text}" is not of the form NAME://host:port, as in PLAINTEXT://:9092`)
-    else if (found.some(({ name }) => name === listener.name)) refuse(`has two listeners named ${listener.name}`)
+    if (listener === undefined) reject(`"${text}" is not of the form NAME://host:port, as in PLAINTEXT://:9092`)
+    else if (found.some(({ name }) => name === listener.name)) reject(`has two listeners named ${listener.name}`)
     else if (listener.port !== 0 && found.some((other) => other.port === listener.port && sameHost(other, listener))) {
-      refuse(`has port ${listener.port} twice`)
+      reject(`has port ${listener.port} twice`)
     } else found.push(listener)
   }
   return found
@@ -247,24 +245,20 @@ function strayListenerWarnings({ explicit }: BrokerConfig, names: readonly strin
   })
 }
 
-type Refuse = (key: string, message: string) => void
-
-/** Returns the voters of a new quorum, or the nodes to query for an existing one. */
-function readQuorum(options: {
-  readonly values: BrokerConfigValues
-  readonly nodeId: number
-  /** Undefined for a node that cannot be a voter. */
-  readonly rpc: ListenerAddress | undefined
-  readonly refuse: Refuse
-}): Pick<NodeConfig, 'voters' | 'bootstrapServers'> {
-  const { values, nodeId, rpc, refuse } = options
+/** Returns the voters of a new quorum, or the nodes to query for an existing one. Only controllers pass `rpc`. */
+function readQuorum(
+  values: BrokerConfigValues,
+  nodeId: number,
+  rpc: ListenerAddress | undefined,
+  reject: Reject
+): Pick<NodeConfig, 'voters' | 'bootstrapServers'> {
   const texts = values['controller.quorum.voters']
   if (texts.length === 0) {
     const servers = values['controller.quorum.bootstrap.servers']
     const alone = loneVoter(servers, nodeId, rpc)
     if (alone !== undefined) return { voters: [alone], bootstrapServers: [] }
-    if (servers.length > 0) return { voters: [], bootstrapServers: readServers(servers, refuse) }
-    refuse(
+    if (servers.length > 0) return { voters: [], bootstrapServers: readServers(servers, reject) }
+    reject(
       'controller.quorum.voters',
       'is required: every node of the quorum as id@host:port, as in 1@10.0.0.1:9093,2@10.0.0.2:9093,3@10.0.0.3:9093'
     )
@@ -274,26 +268,23 @@ function readQuorum(options: {
   for (const text of texts) {
     const voter = parseVoter(text)
     if (voter === undefined)
-      refuse('controller.quorum.voters', `"${text}" is not of the form id@host:port, as in 1@127.0.0.1:9093`)
-    else if (voters.some(({ id }) => id === voter.id)) refuse('controller.quorum.voters', `has node ${voter.id} twice`)
+      reject('controller.quorum.voters', `"${text}" is not of the form id@host:port, as in 1@127.0.0.1:9093`)
+    else if (voters.some(({ id }) => id === voter.id)) reject('controller.quorum.voters', `has node ${voter.id} twice`)
     else voters.push(voter)
   }
   return { voters, bootstrapServers: [] }
 }
 
-function readServers(texts: readonly string[], refuse: Refuse): HostPort[] {
+function readServers(texts: readonly string[], reject: Reject): HostPort[] {
   return texts.flatMap((text) => {
     const server = parseHostPort(text)
     if (server !== undefined) return [server]
-    refuse('controller.quorum.bootstrap.servers', `"${text}" is not of the form host:port, as in 10.0.0.1:9093`)
+    reject('controller.quorum.bootstrap.servers', `"${text}" is not of the form host:port, as in 10.0.0.1:9093`)
     return []
   })
 }
 
-/**
- * Returns this node's entry in controller.quorum.voters. Falls back to its advertised listener, then its listen
- * address.
- */
+/** Prefers this node's entry in controller.quorum.voters, then its advertised listener, then its listen address. */
 function advertisedRpc(options: {
   readonly values: BrokerConfigValues
   readonly nodeId: number
@@ -308,13 +299,7 @@ function advertisedRpc(options: {
   return { host: isAnyHost(known.host) ? hostname() : known.host, port: known.port }
 }
 
-function readRoles(names: readonly string[]): NodeConfig['roles'] {
-  return { broker: names.includes('broker'), controller: names.includes('controller') }
-}
-
-/**
- * Kafka's sample files list the node's own controller as the only bootstrap server, which implies a single-node quorum.
- */
+/** Kafka's sample files list the node itself as the only bootstrap server, which implies a single-node quorum. */
 function loneVoter(
   servers: readonly string[],
   nodeId: number,
@@ -332,22 +317,21 @@ function isThisHost(host: string, rpc: ListenerAddress): boolean {
   return Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ address }) => address === host))
 }
 
-function readAdvertised(options: {
-  readonly values: BrokerConfigValues
-  readonly clientListeners: readonly ClientListenerAddress[]
-  readonly controllerNames: readonly string[]
-  readonly refuse: Refuse
-}): Endpoint[] {
-  const { values, clientListeners, controllerNames, refuse } = options
+function readAdvertised(
+  values: BrokerConfigValues,
+  clientListeners: readonly ClientListenerAddress[],
+  controllerNames: readonly string[],
+  reject: Reject
+): Endpoint[] {
   const given = new Map<string, ListenerAddress>()
   for (const text of values['advertised.listeners'] ?? []) {
     const listener = parseListener(text)
-    if (listener === undefined) refuse('advertised.listeners', `"${text}" is not of the form NAME://host:port`)
+    if (listener === undefined) reject('advertised.listeners', `"${text}" is not of the form NAME://host:port`)
     else if (controllerNames.includes(listener.name)) continue
     else if (clientListeners.every(({ name }) => name !== listener.name)) {
-      refuse('advertised.listeners', `refers to ${listener.name}, which is not in listeners`)
+      reject('advertised.listeners', `refers to ${listener.name}, which is not in listeners`)
     } else if (isAnyHost(listener.host)) {
-      refuse('advertised.listeners', `"${text}" is not an address that a client could connect to`)
+      reject('advertised.listeners', `"${text}" is not an address that a client could connect to`)
     } else given.set(listener.name, listener)
   }
   return clientListeners.map(({ name, host, port, securityProtocol }) => ({
@@ -359,27 +343,21 @@ function readAdvertised(options: {
 }
 
 /** Warns if a broker in a multi-host cluster advertises a loopback address to clients. */
-function loopbackWarning(options: {
-  readonly advertised: readonly Endpoint[]
-  readonly voters: readonly HostPort[]
-  readonly bootstrapServers: readonly HostPort[]
-}): string | undefined {
-  const { advertised, voters, bootstrapServers } = options
-  const others = [...voters, ...bootstrapServers].filter(({ host }) => !isLoopback(host))
-  if (advertised.length === 0 || others.length === 0 || !advertised.every(({ host }) => isLoopback(host)))
-    return undefined
-  return (
+function loopbackWarnings(advertised: readonly Endpoint[], quorum: readonly HostPort[]): string[] {
+  const allLoopback = (addresses: readonly HostPort[]): boolean => addresses.every(({ host }) => isLoopback(host))
+  if (advertised.length === 0 || allLoopback(quorum) || !allLoopback(advertised)) return []
+  return [
     `clients on other hosts are directed to connect to ${advertised[0]!.host}, which resolves to their own host: ` +
-    'set advertised.listeners to an address at which they can reach this broker'
-  )
+      'set advertised.listeners to an address at which they can reach this broker'
+  ]
 }
 
 function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || host.startsWith('127.')
 }
 
-function adminAddress(values: BrokerConfigValues, place: number): NodeConfig['admin'] {
+function adminAddress(values: BrokerConfigValues, index: number): NodeConfig['admin'] {
   const asked = values['admin.port'] !== undefined
-  const port = values['admin.port'] ?? FIRST_ADMIN_PORT + place
+  const port = values['admin.port'] ?? FIRST_ADMIN_PORT + index
   return port === -1 ? undefined : { host: values['admin.listener'], port, asked }
 }

@@ -2,7 +2,7 @@ import type { BrokerConfigValues } from '@gregor/config'
 import type { ListenerAddress } from './listeners.ts'
 
 /** Large enough to avoid the client ports of other brokers on the same host. */
-const PORTS_APART = 10_000
+const PORT_OFFSET = 10_000
 const PORT_MAX = 65_535
 
 export interface DefaultPeerListener {
@@ -16,14 +16,13 @@ export interface DefaultPeerListener {
  * Kafka brokers communicate over a client port, so Kafka's sample `broker.properties` has no inter-node listener.
  * Gregor brokers need a separate port, which this function chooses.
  */
-export function defaultPeerListener(options: {
-  readonly name: string
-  readonly clientListeners: readonly ListenerAddress[]
-  readonly values: BrokerConfigValues
-}): DefaultPeerListener | undefined {
-  const { name, clientListeners, values } = options
-  const between = values['inter.broker.listener.name']?.toUpperCase()
-  const served = clientListeners.find((listener) => listener.name === between) ?? clientListeners[0]
+export function defaultPeerListener(
+  name: string,
+  clientListeners: readonly ListenerAddress[],
+  values: BrokerConfigValues
+): DefaultPeerListener | undefined {
+  const interBrokerName = values['inter.broker.listener.name']?.toUpperCase()
+  const served = clientListeners.find((listener) => listener.name === interBrokerName) ?? clientListeners[0]
   if (served === undefined) return undefined
   const port = peerPortBeside(served.port)
   return {
@@ -35,5 +34,5 @@ export function defaultPeerListener(options: {
 
 /** Returns the inter-node port for a broker whose client port is `port`. */
 export function peerPortBeside(port: number): number {
-  return port + (port + PORTS_APART > PORT_MAX ? -PORTS_APART : PORTS_APART)
+  return port + (port + PORT_OFFSET > PORT_MAX ? -PORT_OFFSET : PORT_OFFSET)
 }

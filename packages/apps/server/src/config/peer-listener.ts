@@ -49,10 +49,10 @@ export function peerWarnings(options: {
         ]
       : []
   }
-  const idle = config.values[migration] ? [`${migration} has no effect while ${name} is PLAINTEXT`] : []
-  if (!securesClients && config.values['authorizer.class.name'] === '') return idle
+  const ineffective = config.values[migration] ? [`${migration} has no effect while ${name} is PLAINTEXT`] : []
+  if (!securesClients && config.values['authorizer.class.name'] === '') return ineffective
   return [
-    ...idle,
+    ...ineffective,
     `nodes communicate in plaintext: anyone who can reach ${addressText(address)} can read and change everything. Set ${name}:SSL in listener.security.protocol.map, or keep the ports of ${name} in a private network`
   ]
 }

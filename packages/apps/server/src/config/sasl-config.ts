@@ -1,5 +1,6 @@
 import { type BrokerConfig, type JaasModule, parseJaasFile, readSaslSettings, type SaslSettings } from '@gregor/config'
 import { brokerAccounts, type BootstrapUser, parseBootstrapUsers } from './bootstrap-users.ts'
+import type { Reject } from './config-file.ts'
 import type { ClientListenerAddress } from './listeners.ts'
 import type { VariableSources } from './variables.ts'
 
@@ -13,31 +14,29 @@ export function readSaslConfig(options: {
   readonly config: BrokerConfig
   readonly sources: VariableSources
   readonly listeners: readonly ClientListenerAddress[]
-  readonly refuse: (key: string, message: string) => void
+  readonly reject: Reject
   readonly warn: (message: string) => void
 }): SaslConfig {
-  const { config, sources, refuse, warn } = options
+  const { config, sources, reject, warn } = options
   const withLogin = options.listeners.filter(({ securityProtocol }) => securityProtocol.startsWith('SASL_'))
-  const jaasFile = withLogin.length === 0 ? undefined : readJaasFile(sources, refuse)
+  const jaasFile = withLogin.length === 0 ? undefined : readJaasFile(sources, reject)
   const listeners = new Map<string, SaslSettings>()
   for (const { name } of withLogin) {
     const { settings, problems, warnings } = readSaslSettings(config, name, jaasFile)
-    for (const { key, message } of problems) refuse(key, message)
+    for (const { key, message } of problems) reject(key, message)
     for (const warning of warnings) warn(warning)
     listeners.set(name, settings)
   }
   const key = 'gregor.bootstrap.scram'
   const named = parseBootstrapUsers(config.values[key] ?? '')
-  if (!named.ok) refuse(key, named.error)
+  if (!named.ok) reject(key, named.error)
   return { listeners, bootstrapUsers: [...brokerAccounts([...listeners.values()]), ...(named.ok ? named.value : [])] }
 }
 
-/**
- * Reads the JAAS file that `KAFKA_OPTS` passes to Kafka's JVM. Older setups define their login modules in that file.
- */
+/** Reads the JAAS file that `KAFKA_OPTS` passes to Kafka's JVM, where older setups define their login modules. */
 function readJaasFile(
   { environment, readFile }: VariableSources,
-  refuse: (key: string, message: string) => void
+  reject: Reject
 ): ReadonlyMap<string, readonly JaasModule[]> | undefined {
   const path = /-Djava\.security\.auth\.login\.config=(?:"([^"]+)"|(\S+))/.exec(environment['KAFKA_OPTS'] ?? '')
   if (path === null) return undefined
@@ -45,9 +44,9 @@ function readJaasFile(
   try {
     const parsed = parseJaasFile(readFile(file))
     if (parsed.ok) return parsed.value
-    refuse('KAFKA_OPTS', `refers to ${file}, in which ${parsed.error}`)
+    reject('KAFKA_OPTS', `refers to ${file}, in which ${parsed.error}`)
   } catch (error) {
-    refuse('KAFKA_OPTS', `refers to ${file}, which cannot be read: ${(error as Error).message}`)
+    reject('KAFKA_OPTS', `refers to ${file}, which cannot be read: ${(error as Error).message}`)
   }
   return undefined
 }

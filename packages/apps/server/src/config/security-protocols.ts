@@ -10,23 +10,23 @@ export function readSecurityProtocols(options: {
   readonly values: BrokerConfigValues
   readonly clients: readonly string[]
   readonly peers: string | undefined
-  readonly refuse: (key: typeof mapKey, message: string) => void
+  readonly reject: (key: typeof mapKey, message: string) => void
 }): ReadonlyMap<string, SecurityProtocol> {
-  const { values, clients, peers, refuse } = options
+  const { values, clients, peers, reject } = options
   const given = listenerProtocols(values[mapKey])
   const names = [...clients, ...(peers === undefined ? [] : [peers])]
-  const inTheClear = names.every((name) => (given.get(name) ?? 'PLAINTEXT') === 'PLAINTEXT')
+  const allPlaintext = names.every((name) => (given.get(name) ?? 'PLAINTEXT') === 'PLAINTEXT')
   const found = new Map<string, SecurityProtocol>()
   for (const name of names) {
     // Kafka rejects a map without these entries, but Gregor has always accepted such files for plaintext clusters.
-    const mayBeMissing = inTheClear && (name === peers || name === 'PLAINTEXT')
+    const mayBeMissing = allPlaintext && (name === peers || name === 'PLAINTEXT')
     const text = given.get(name) ?? (mayBeMissing ? 'PLAINTEXT' : undefined)
     const protocol = securityProtocols.find((known) => known === text)
-    if (text === undefined) refuse(mapKey, `needs an entry for the listener ${name}, as in ${name}:PLAINTEXT`)
+    if (text === undefined) reject(mapKey, `needs an entry for the listener ${name}, as in ${name}:PLAINTEXT`)
     else if (protocol === undefined)
-      refuse(mapKey, `has ${name}:${text}; valid protocols are ${securityProtocols.join(', ')}`)
+      reject(mapKey, `has ${name}:${text}; valid protocols are ${securityProtocols.join(', ')}`)
     else if (name === peers && protocol.startsWith('SASL_')) {
-      refuse(
+      reject(
         mapKey,
         `has ${name}:${protocol}, but nodes authenticate with certificates: use ${name}:SSL, or ${name}:PLAINTEXT with its port in a private network`
       )

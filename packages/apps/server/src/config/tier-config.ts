@@ -1,4 +1,5 @@
 import type { BrokerConfig } from '@gregor/config'
+import type { Reject } from './config-file.ts'
 
 const ENABLE = 'remote.log.storage.system.enable'
 const BUCKET = 'gregor.tier.bucket'
@@ -8,7 +9,7 @@ const SECRET = 'gregor.tier.secret.access.key'
 const SOURCE = 'gregor.tier.credentials'
 
 interface Findings {
-  readonly refuse: (key: string, message: string) => void
+  readonly reject: Reject
   readonly warn: (message: string) => void
 }
 
@@ -31,21 +32,21 @@ export function checkTierConfig(config: BrokerConfig, findings: Findings): Broke
   return config
 }
 
-function checkLocation({ values }: BrokerConfig, { refuse }: Findings): void {
+function checkLocation({ values }: BrokerConfig, { reject }: Findings): void {
   const endpoint = values[ENDPOINT]
-  if (values[BUCKET] === undefined) refuse(BUCKET, `is required with ${ENABLE}=true: the name of an existing bucket`)
+  if (values[BUCKET] === undefined) reject(BUCKET, `is required with ${ENABLE}=true: the name of an existing bucket`)
   if (endpoint === undefined || !URL.canParse(endpoint)) {
-    refuse(ENDPOINT, 'is required: the URL of the object store, as in https://s3.eu-west-1.amazonaws.com')
+    reject(ENDPOINT, 'is required: the URL of the object store, as in https://s3.eu-west-1.amazonaws.com')
   }
   // Object keys with such segments cannot be expressed as URLs.
   if (/(?:^|\/)\.\.?(?:\/|$)/.test(values['gregor.tier.prefix'])) {
-    refuse('gregor.tier.prefix', 'must not contain . or .. as a path segment')
+    reject('gregor.tier.prefix', 'must not contain . or .. as a path segment')
   }
 }
 
-function checkCredentials({ values }: BrokerConfig, { refuse }: Findings): void {
+function checkCredentials({ values }: BrokerConfig, { reject }: Findings): void {
   const [hasId, hasSecret] = [values[KEY_ID] !== undefined, values[SECRET] !== undefined]
-  if (hasId !== hasSecret) refuse(hasId ? SECRET : KEY_ID, `is required with ${hasId ? KEY_ID : SECRET}`)
+  if (hasId !== hasSecret) reject(hasId ? SECRET : KEY_ID, `is required with ${hasId ? KEY_ID : SECRET}`)
   else if (hasId && values[SOURCE] !== 'keys')
-    refuse(KEY_ID, `has no effect with ${SOURCE}=${values[SOURCE]}: remove one of the two`)
+    reject(KEY_ID, `has no effect with ${SOURCE}=${values[SOURCE]}: remove one of the two`)
 }

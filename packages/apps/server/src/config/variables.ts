@@ -19,9 +19,8 @@ const variable = /\$\{([^}:]*):(?:([^}]*?):)?([^}]*)\}/g
 const prefix = 'config.providers'
 
 /**
- * Resolves the variables in config values, using the providers listed in `config.providers` (KIP-297). The providers'
- * own keys are removed from the result. Text that looks like a variable is left unchanged if its provider is not
- * configured.
+ * Resolves the variables in config values with the providers in `config.providers` (KIP-297), and removes the
+ * providers' own keys. A variable whose provider is not configured stays literal text.
  */
 export function resolveVariables(
   properties: readonly Property[],
@@ -63,7 +62,7 @@ function providersOf(
       const known = Object.keys(makers).join(', ')
       const message = `provider ${name} needs ${prefix}.${name}.class; the supported classes are ${known} in org.apache.kafka.common.config.provider`
       problems.push({ property: className ?? named, message })
-      providers.set(name, () => there(undefined, message))
+      providers.set(name, () => required(undefined, message))
     } else providers.set(name, make(sources, param))
   }
   return providers
@@ -80,7 +79,7 @@ const makers: Readonly<Record<string, Maker>> = {
       if (typeof matches === 'string')
         throw new Error(`allowlist.pattern is not a valid regular expression: ${matches}`)
       if (!matches(key)) throw new Error(`allowlist.pattern does not allow the variable ${key}`)
-      return there(environment[key], `the environment variable ${key} is not set`)
+      return required(environment[key], `the environment variable ${key} is not set`)
     }
   },
   FileConfigProvider: ({ readFile }, param) => {
@@ -88,7 +87,7 @@ const makers: Readonly<Record<string, Maker>> = {
     return (path, key) => {
       check(path)
       const found = parseProperties(readFile(path)).findLast((property) => property.key === key)
-      return there(found?.value, `${path} has no key ${key}`)
+      return required(found?.value, `${path} has no key ${key}`)
     }
   },
   DirectoryConfigProvider: ({ readFile }, param) => {
@@ -101,7 +100,7 @@ const makers: Readonly<Record<string, Maker>> = {
   }
 }
 
-function there(value: string | undefined, problem: string): string {
+function required(value: string | undefined, problem: string): string {
   if (value === undefined) throw new Error(problem)
   return value
 }

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { homedir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
-import { setTimeout as pause } from 'node:timers/promises'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { isatty } from 'node:tty'
 import { addressText, asError } from '@gregor/base'
 import { count } from '@gregor/base/format'
@@ -40,7 +40,7 @@ export async function runDevCluster(options: DevOptions, print: (line: string) =
   const startedMs = performance.now()
   const report = (id: number, line: string): void => print(`${paint(id, `broker ${id} |`)} ${line}`)
   const printLog = async (id: number, line: string): Promise<void> => {
-    // Load this once here, instead of in each broker during its startup.
+    // Log lines are formatted here, so that the brokers do not have to load the formatter during startup.
     const { prettyLine } = await import('../io/pretty-line.ts')
     for (const part of prettyLine(line).trimEnd().split('\n')) report(id, part)
   }
@@ -52,7 +52,7 @@ export async function runDevCluster(options: DevOptions, print: (line: string) =
   }).catch((error: unknown) => print(`The cluster did not start: ${asError(error).message}.`))
   if (cluster === undefined) return 1
   for (const { id } of layout.brokers) {
-    void keepRunning({ cluster, id, stopping, report: (line) => report(id, line) })
+    void keepRunning(cluster, id, stopping, (line) => report(id, line))
   }
   const up = await cluster.ready(60_000).then(
     () => true,
@@ -145,18 +145,17 @@ const RESTART_DELAY_MS = 3000
 const RESTARTS_MAX = 20
 
 /** Restarts a broker after a delay if it exits unexpectedly. The number of restarts is limited. */
-async function keepRunning(options: {
-  readonly cluster: LocalCluster
-  readonly id: number
-  readonly stopping: AbortSignal
-  readonly report: (line: string) => void
-}): Promise<void> {
-  const { cluster, id, stopping, report } = options
+async function keepRunning(
+  cluster: LocalCluster,
+  id: number,
+  stopping: AbortSignal,
+  report: (line: string) => void
+): Promise<void> {
   for (let restarts = 0; restarts < RESTARTS_MAX; restarts++) {
     const { code, signal } = await cluster.process(id).ended
     if (stopping.aborted) return
     report(`exited (${signal ?? `exit code ${code}`}); restarting in ${RESTART_DELAY_MS / 1000} s`)
-    await pause(RESTART_DELAY_MS, undefined, { signal: stopping }).catch(() => {})
+    await sleep(RESTART_DELAY_MS, undefined, { signal: stopping }).catch(() => {})
     if (stopping.aborted) return
     await cluster.start(id)
   }

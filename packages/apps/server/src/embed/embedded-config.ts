@@ -7,11 +7,11 @@ import { peerPortBeside } from '../config/peer-address.ts'
 import { replicationSettings } from '../dev/layout.ts'
 import type { BrokerSettings } from './broker-settings.ts'
 
-const place = 'settings of startBroker'
+const origin = 'settings of startBroker'
 
 /** If the settings mention no other nodes, they describe a single-broker cluster, which needs only `log.dirs`. */
 export function embeddedConfig(settings: BrokerSettings): NodeConfig {
-  refuse(
+  reject(
     Object.keys(settings)
       .filter((key) => brokerKey(key) === undefined)
       .map(unknownKey)
@@ -21,10 +21,10 @@ export function embeddedConfig(settings: BrokerSettings): NodeConfig {
     if (value !== undefined) given.set(key, formatConfigValue(value, brokerKey(key)!.type))
   }
   if (!given.has('log.dirs') && !given.has('log.dir')) {
-    refuse([{ key: 'log.dirs', message: "is required: the data directories, as in ['./data']" }])
+    reject([{ key: 'log.dirs', message: "is required: the data directories, as in ['./data']" }])
   }
   if (Number(given.get('gregor.processes') ?? 1) !== 1) {
-    refuse([
+    reject([
       {
         key: 'gregor.processes',
         message: 'applies only to `gregor server`: startBroker runs a single broker in this process'
@@ -33,7 +33,10 @@ export function embeddedConfig(settings: BrokerSettings): NodeConfig {
   }
   const hasPeers = given.has('controller.quorum.voters') || given.has('controller.quorum.bootstrap.servers')
   // The admin port is disabled unless the application configures it.
-  return nodeConfigFrom(place, new Map([['admin.port', '-1'], ...given, ...(hasPeers ? [] : settingsOfOne(given))]))
+  return nodeConfigFrom(
+    origin,
+    new Map([['admin.port', '-1'], ...given, ...(hasPeers ? [] : singleBrokerSettings(given))])
+  )
 }
 
 interface Problem {
@@ -41,9 +44,11 @@ interface Problem {
   readonly message: string
 }
 
-function refuse(problems: readonly Problem[]): void {
+function reject(problems: readonly Problem[]): void {
   if (problems.length === 0) return
-  throw new ConfigFileError(problems.map((problem) => ({ ...problem, file: place, line: undefined, value: undefined })))
+  throw new ConfigFileError(
+    problems.map((problem) => ({ ...problem, file: origin, line: undefined, value: undefined }))
+  )
 }
 
 function unknownKey(key: string): Problem {
@@ -52,7 +57,7 @@ function unknownKey(key: string): Problem {
 }
 
 /** Fills in the settings for a single-broker cluster, in which the broker is its own quorum. */
-function settingsOfOne(given: ReadonlyMap<string, string>): Map<string, string> {
+function singleBrokerSettings(given: ReadonlyMap<string, string>): Map<string, string> {
   const [name = ''] = (given.get('controller.listener.names') ?? 'CONTROLLER').split(',')
   const texts = (given.get('listeners') ?? 'PLAINTEXT://127.0.0.1:9092').split(',')
   const listeners = texts.map(parseListener)

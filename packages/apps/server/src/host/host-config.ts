@@ -46,9 +46,7 @@ export function readHostConfig(
   return { file: first, processes, warnings: [...warnings] }
 }
 
-/**
- * This is only a warning. Even if a host now has fewer cores, it must start every broker so that all data is served.
- */
+/** Too few cores cause only a warning, because a host must start every broker to serve all of its data. */
 export function warnOfCores({ processes: { length } }: Pick<HostConfig, 'processes'>, cores: number): string[] {
   if (length <= cores) return []
   return [
@@ -83,13 +81,13 @@ function conflicts(first: NodeConfig): [key: string, message: string][] {
     return [['gregor.processes', 'applies only to brokers: a controller-only node runs as one process. Remove the key']]
   }
   const found: [string, string][] = []
-  const refuse = (key: string, message: string): void => void found.push([key, message])
+  const reject = (key: string, message: string): void => void found.push([key, message])
 
   const ids = Array.from({ length: count }, (_, index) => idOfProcess(first, index))
   const taken = voters.find(({ id }) => id !== nodeId && ids.includes(id))
   if (taken !== undefined) {
     const step = 10 ** String(Math.max(...voters.map(({ id }) => id))).length
-    refuse(
+    reject(
       'gregor.processes',
       `gives the processes of this host the ids ${idsText(ids)}, but id ${taken.id} belongs to another node in controller.quorum.voters. ` +
         `Set gregor.processes.id.step=${step} on all hosts: this host then uses the ids ${idsText(ids.map((_, index) => nodeId + index * step))}`
@@ -97,7 +95,7 @@ function conflicts(first: NodeConfig): [key: string, message: string][] {
   }
   const unnamed = [...clientListeners, rpc].find(({ port }) => port === 0)
   if (unnamed !== undefined) {
-    refuse(
+    reject(
       'listeners',
       `has port 0 (any free port), but with gregor.processes=${count} it must specify the first port of a range`
     )
@@ -105,7 +103,7 @@ function conflicts(first: NodeConfig): [key: string, message: string][] {
     const above = portsAbove(first, count - 1)
     const highest = Math.max(...[...clientListeners, rpc, ...advertised].map(({ port }) => port))
     if (highest + above > PORT_MAX) {
-      refuse(
+      reject(
         'listeners',
         `has port ${highest}, so ${count} processes need ports up to ${highest + above}: use a port no higher than ${PORT_MAX - above}`
       )
@@ -113,12 +111,12 @@ function conflicts(first: NodeConfig): [key: string, message: string][] {
   }
   for (const [port, key] of clientPortsOf(values)) {
     const isTaken = ids.some((_, index) => portsOf(first).includes(port - portsAbove(first, index)))
-    if (isTaken) refuse(key, `is already used by one of the ${count} processes: choose another port`)
+    if (isTaken) reject(key, `is already used by one of the ${count} processes: choose another port`)
   }
-  if (admin?.port === 0) refuse('admin.port', `must be a port, or -1, with gregor.processes=${count}`)
+  if (admin?.port === 0) reject('admin.port', `must be a port, or -1, with gregor.processes=${count}`)
   const memoryMin = brokerKeys['gregor.memory.max.bytes'].min! * count
   if (first.broker.explicit.has('gregor.memory.max.bytes') && values['gregor.memory.max.bytes'] < memoryMin) {
-    refuse(
+    reject(
       'gregor.memory.max.bytes',
       `is shared by all ${count} processes of this host, which need at least ${memoryMin}`
     )

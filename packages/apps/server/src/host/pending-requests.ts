@@ -7,7 +7,7 @@ export class PendingRequests {
   readonly #send: (message: AdminMessage) => void
   readonly #answer: (url: string) => Promise<AdminResponse>
   readonly #waiting = new Map<number, (answer: AdminResponse | undefined) => void>()
-  #asked = 0
+  #nextId = 0
 
   constructor(send: (message: AdminMessage) => void, answer: (url: string) => Promise<AdminResponse>) {
     this.#send = send
@@ -17,8 +17,8 @@ export class PendingRequests {
   /** Resolves with undefined if the other side exits first. */
   ask(url: string): Promise<AdminResponse | undefined> {
     return new Promise((resolve) => {
-      this.#waiting.set(this.#asked, resolve)
-      this.#send({ type: 'ask', id: this.#asked++, url })
+      this.#waiting.set(this.#nextId, resolve)
+      this.#send({ type: 'ask', id: this.#nextId++, url })
     })
   }
 
@@ -35,7 +35,7 @@ export class PendingRequests {
   }
 
   end(): void {
-    for (const answered of this.#waiting.values()) answered(undefined)
+    for (const resolve of this.#waiting.values()) resolve(undefined)
     this.#waiting.clear()
   }
 }

@@ -7,9 +7,9 @@ import { PROCESSES_MAX } from '@gregor/config'
  */
 export function portStep(groups: readonly (readonly number[])[]): number {
   const distances = groups.flatMap((ports) => ports.flatMap((port) => ports.map((other) => other - port)))
-  const meets = (step: number): boolean =>
+  const collides = (step: number): boolean =>
     distances.some((distance) => distance > 0 && distance % step === 0 && distance / step < PROCESSES_MAX)
   let step = 1
-  while (meets(step)) step++
+  while (collides(step)) step++
   return step
 }

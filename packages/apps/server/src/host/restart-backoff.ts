@@ -8,9 +8,7 @@ const ATTEMPTS_MAX = 10
 export class RestartBackoff {
   #attempts = 0
 
-  /**
-   * Returns the restart delay for a process that ran for `ranMs`, or undefined if it keeps failing right after startup.
-   */
+  /** Returns the restart delay for a process that ran for `ranMs`, or undefined if it keeps crashing at startup. */
   next(ranMs: number): number | undefined {
     this.#attempts = ranMs < STEADY_MS ? this.#attempts + 1 : 1
     if (this.#attempts > ATTEMPTS_MAX) return undefined

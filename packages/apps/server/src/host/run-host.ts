@@ -11,7 +11,7 @@ import { explained, openLog } from '../io/open-log.ts'
 import { readConfigOr } from '../io/read-config.ts'
 import { startAdmin } from '../io/start-admin.ts'
 import { adviseNode } from '../node-advice.ts'
-import { type AdminResponse, refusal } from '../node/admin-responses.ts'
+import { type AdminResponse, errorResponse } from '../node/admin-responses.ts'
 import { endpointText } from '../node/listen-problem.ts'
 import { httpConnectionsMax } from '../node/plan-descriptors.ts'
 import { hostResponse } from './host-responses.ts'
@@ -93,7 +93,7 @@ function adminServerOf({ processes }: HostConfig, supervisor: Supervisor, log: L
     answer: (url) => hostResponse(supervisor.brokers, url),
     handOver: (socket, first) => supervisor.brokers.some((broker) => broker.handOver(socket, first)),
     serve: async () =>
-      refusal(503, 'No broker on this host is ready yet; /readyz shows why. Try again, or use another host.'),
+      errorResponse(503, 'No broker on this host is ready yet; /readyz shows why. Try again, or use another host.'),
     clientPorts: [],
     connectionsMax: httpConnectionsMax(openFilesLimit()),
     kafkaAddresses: processes.flatMap(({ config }) => config.advertised.map(endpointText)),
@@ -110,12 +110,12 @@ async function change(options: {
   readonly logger: Logger
 }): Promise<void> {
   const { file, host, supervisor, logger } = options
-  const refuse = (problem: string): void => logger.error({}, `SIGHUP: no broker is restarted. ${problem}`)
-  const next = readConfigOr(file, refuse)
+  const reject = (problem: string): void => logger.error({}, `SIGHUP: no broker is restarted. ${problem}`)
+  const next = readConfigOr(file, reject)
   if (next === undefined) return
   const problem = changeProblem({ file: host.file, processes: supervisor.brokers.map(({ config }) => config) }, next)
   if (problem !== undefined) {
-    refuse(`With the changed file, ${problem}: stop and start the whole host to apply this change`)
+    reject(`With the changed file, ${problem}: stop and start the whole host to apply this change`)
     return
   }
   warn(next, logger)

@@ -31,9 +31,8 @@ export class Supervisor {
   }
 
   /**
-   * Stops all brokers. The first broker stops last, because it may be the controller, which has to move leadership away
-   * from the other brokers. The other brokers stop together, so that partitions do not hop from one stopping broker to
-   * the next.
+   * Stops all brokers. The first broker stops last, because it may be the controller that moves leadership away from
+   * the other brokers. They stop together, so that leadership does not hop from one stopping broker to the next.
    */
   async stop(): Promise<void> {
     this.#stopping = true

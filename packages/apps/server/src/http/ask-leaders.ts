@@ -29,34 +29,32 @@ export function leadersIn(node: HttpRequest['node'], scope: Scope): number[] {
   return [...new Set(leaders)].filter((leader) => leader >= 0)
 }
 
-interface Gathered<Reply> {
-  readonly answers: readonly Reply[]
-  /** The reasons why some brokers did not respond. */
-  readonly missing: readonly string[]
-}
-
 /** A report on state that only partition leaders have. */
-interface Report<Question, Part> extends Pick<Route, 'path' | 'doc' | 'permission'> {
+interface Report<Query, Part> extends Pick<Route, 'path' | 'doc' | 'permission'> {
   /** Parses the query, and throws if the caller is not authorized to run it. */
-  readonly parseQuery: (request: HttpRequest) => Question
-  readonly brokersFor: (node: HttpRequest['node'], question: Question) => readonly number[]
-  readonly here: (request: HttpRequest, question: Question) => Part
+  readonly parseQuery: (request: HttpRequest) => Query
+  readonly brokersFor: (node: HttpRequest['node'], query: Query) => readonly number[]
+  readonly here: (request: HttpRequest, query: Query) => Part
   readonly join: (parts: readonly Part[]) => object
 }
 
 /** Returns two routes: a public one that gathers the report, and an internal one that returns one leader's part. */
-export function reportRoutes<Question, Part>({
+export function reportRoutes<Query, Part>({
   parseQuery,
   brokersFor,
   here,
   join,
   ...row
-}: Report<Question, Part>): Route[] {
+}: Report<Query, Part>): Route[] {
   const localPath = `${row.path}/local`
   async function gather(request: HttpRequest): Promise<object> {
     const brokers = brokersFor(request.node, parseQuery(request))
-    const { answers, missing } = await queryBrokers<Part>(request, brokers, `${localPath}?${request.query.toString()}`)
-    return { ...join(answers), missing }
+    const { responses, missing } = await queryBrokers<Part>(
+      request,
+      brokers,
+      `${localPath}?${request.query.toString()}`
+    )
+    return { ...join(responses), missing }
   }
   return [
     { ...row, method: 'GET', handle: async (request) => json(await gather(request)) },
@@ -71,14 +69,14 @@ export function reportRoutes<Question, Part>({
   ]
 }
 
-/** Queries the brokers on behalf of the caller. */
+/** Queries the brokers on behalf of the caller. `missing` explains each failed query. */
 async function queryBrokers<Reply>(
   { caller, signal }: HttpRequest,
   brokers: readonly number[],
   url: string
-): Promise<Gathered<Reply>> {
+): Promise<{ readonly responses: readonly Reply[]; readonly missing: readonly string[] }> {
   const missing: string[] = []
-  const ask = async (broker: number): Promise<Reply[]> => {
+  const query = async (broker: number): Promise<Reply[]> => {
     try {
       const { status, body } = await caller.askBroker(broker, { method: 'GET', url, timeoutMs: TIMEOUT_MS, signal })
       if (status === 200) return [JSON.parse(body.toString()) as Reply]
@@ -89,5 +87,5 @@ async function queryBrokers<Reply>(
     }
     return []
   }
-  return { answers: (await Promise.all(brokers.map(ask))).flat(), missing }
+  return { responses: (await Promise.all(brokers.map(query))).flat(), missing }
 }

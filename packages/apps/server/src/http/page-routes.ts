@@ -40,14 +40,14 @@ export const pageRoutes: readonly Route[] = [
 
 async function file(name: string, request: HttpRequest): Promise<HttpResponse> {
   const type = types[extname(name)]
-  const packed = await readConsoleFile(name)
-  if (type === undefined || packed === undefined) throw unknownPath(`/console/${name}`)
+  const compressed = await readConsoleFile(name)
+  if (type === undefined || compressed === undefined) throw unknownPath(`/console/${name}`)
   // Files other than the index can be cached forever, because a file's name changes whenever its content does.
   const headers = {
     vary: 'accept-encoding',
     'cache-control': name === index ? 'no-cache' : 'max-age=31536000, immutable'
   }
   return /\bgzip\b(?!; *q=0(?![.\d]*[1-9]))/.test(request.headers['accept-encoding'] ?? '')
-    ? content(type, packed, { headers: { ...headers, 'content-encoding': 'gzip' } })
-    : content(type, await promisify(gunzip)(packed), { headers })
+    ? content(type, compressed, { headers: { ...headers, 'content-encoding': 'gzip' } })
+    : content(type, await promisify(gunzip)(compressed), { headers })
 }

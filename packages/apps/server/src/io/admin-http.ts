@@ -4,7 +4,7 @@ import { asError, type HostPort, plainAddress, remoteText, whereToListen } from 
 import type { LogLimiter } from '@gregor/kafka-api'
 import type { Arrival, NodeExchange } from '@gregor/http/server'
 import { type ListenerTls, TlsAcceptor } from '@gregor/tls'
-import { type AdminResponse, isAdminUrl, refusal } from '../node/admin-responses.ts'
+import { type AdminResponse, isAdminUrl, errorResponse } from '../node/admin-responses.ts'
 import { recogniseProtocol } from './recognise-protocol.ts'
 
 export interface AdminHttpOptions {
@@ -36,7 +36,7 @@ const ARRIVAL_MS = 10_000
 /** Longer than the idle timeout of load balancers, so that they never send a request on a closing connection. */
 const KEEP_ALIVE_MS = 65_000
 /** Number of connections reserved for metrics and health checks. */
-const KEPT_FOR_METRICS = 10
+const RESERVED_FOR_METRICS = 10
 
 /** The HTTP server of a node or host. It accepts HTTP and HTTPS on the same ports. */
 export class AdminHttp {
@@ -56,14 +56,12 @@ export class AdminHttp {
     this.#http = createServer({ ...limits, keepAliveTimeout: KEEP_ALIVE_MS }, (request, response) =>
       this.#take(request, response)
     )
-    // Connections come from `accept`, not from a listener, but the server enforces timeouts only after a 'listening'
-    // event.
+    // This server never listens, but Node enforces its timeouts only after a 'listening' event.
     this.#http.emit('listening')
   }
 
   async listen(address: HostPort): Promise<number> {
-    // With a minimal buffer, the socket stops reading after the first bytes. Anything read later would be lost in the
-    // handover.
+    // A minimal buffer stops the socket after the first bytes. Anything read later would be lost in a handover.
     const buffer = this.#options.handOver === undefined ? {} : { highWaterMark: 1 }
     const listener = createTcpServer({ ...buffer, noDelay: true, keepAlive: true }, (socket) => this.accept(socket))
     await new Promise<void>((resolve, reject) => {
@@ -135,7 +133,7 @@ export class AdminHttp {
     }
     if (handOver !== undefined && !isAdminUrl(urlIn(first)) && handOver(socket, first)) return
     if (protocol === 'tls') this.#secure(connection)
-    else this.#speak(connection, socket)
+    else this.#serveHttp(connection, socket)
   }
 
   #secure(connection: Connection): void {
@@ -151,14 +149,14 @@ export class AdminHttp {
     acceptor().secure(socket, {
       secured: (secured, user) => {
         connection.arrival = { ...connection.arrival, tls: { listener, user } }
-        this.#speak(connection, secured)
+        this.#serveHttp(connection, secured)
       },
       refused: ({ reason, what }) =>
         this.#options.log.warn(reason, { client }, `Closed an HTTPS connection: the client ${what}`)
     })
   }
 
-  #speak(connection: Connection, socket: Socket): void {
+  #serveHttp(connection: Connection, socket: Socket): void {
     this.#bySocket.set(socket, connection)
     this.#http.emit('connection', socket)
     socket.resume()
@@ -178,7 +176,7 @@ export class AdminHttp {
     if (this.#options.handOver !== undefined) response.setHeader('connection', 'close')
     this.#answer({ request, response, arrival: connection.arrival }).then(
       (answer) => answer && respond(response, answer),
-      (error: unknown) => respond(response, refusal(500, asError(error).message))
+      (error: unknown) => respond(response, errorResponse(500, asError(error).message))
     )
   }
 
@@ -186,8 +184,8 @@ export class AdminHttp {
     const { answer, serve, connectionsMax } = this.#options
     const url = exchange.request.url!
     if (isAdminUrl(url)) return answer(url)
-    if (this.#served >= connectionsMax - KEPT_FOR_METRICS) {
-      return refusal(
+    if (this.#served >= connectionsMax - RESERVED_FOR_METRICS) {
+      return errorResponse(
         503,
         `This broker has reached its limit of ${this.#served} concurrent HTTP requests. Try again, or use another broker.`
       )

@@ -7,9 +7,8 @@ import { endpointText } from '../node/listen-problem.ts'
 const CONNECT_MS = 5_000
 
 /**
- * Connects to the advertised listeners and warns about unreachable ones. This is only a warning, because an address may
- * be reachable only from outside. For example, a load balancer may not route traffic back to the host that it came
- * from.
+ * Warns about advertised listeners that this broker cannot reach. That is not an error, because an address may work
+ * only from outside. For example, a load balancer may not route traffic back to the host that sent it.
  */
 export async function warnOfUnreachable(endpoints: readonly Endpoint[], logger: Logger): Promise<void> {
   await Promise.all(
@@ -24,7 +23,7 @@ export async function warnOfUnreachable(endpoints: readonly Endpoint[], logger: 
   )
 }
 
-function connectFailure({ host, port }: { readonly host: string; readonly port: number }): Promise<string | undefined> {
+function connectFailure({ host, port }: Endpoint): Promise<string | undefined> {
   return new Promise((resolve) => {
     const socket = connect({ host, port })
     const done = (why?: string): void => {

@@ -10,26 +10,20 @@ export interface PreparationTask {
 }
 export type PreparedBatch = Result<Uint8Array<ArrayBuffer>, RecordsFault>
 
-interface Job {
+interface Job extends Omit<PreparationTask, 'batch'> {
   readonly batch: Buffer
-  readonly rules: BatchRules
-  readonly unpackedBytesMax: number
   readonly resolve: (prepared: Result<Buffer, RecordsFault>) => void
   readonly reject: (error: Error) => void
 }
 
-/**
- * Maximum bytes copied to the worker at a time, which is enough to keep the worker busy. At least one batch is always
- * sent.
- */
+/** Maximum bytes in flight, which is enough to keep the worker busy. A larger batch is sent on its own. */
 const WINDOW_BYTES = 4 * 1024 * 1024
 /** An idle worker exits after this time to free its memory. Starting a new one takes about 100 ms. */
 const IDLE_MS = 300_000
 
 /**
- * Runs the protocol package's `prepareBatch` in a worker thread. If the worker dies, its current batch is rejected and
- * the next batch gets a new worker. If a worker cannot start because file descriptors or memory have run out, the
- * batches wait.
+ * Runs `prepareBatch` in a worker thread. If the worker dies, its batches are rejected and the next batch gets a new
+ * worker. If a worker cannot start because file descriptors or memory have run out, the batches wait.
  */
 export class BatchPreparer {
   readonly #thread: WorkerThread<PreparationTask, PreparedBatch>
@@ -67,12 +61,12 @@ export class BatchPreparer {
 
   async #start({ batch, rules, unpackedBytesMax, resolve, reject }: Job): Promise<void> {
     this.#startedBytes += batch.length
-    const ask = (): Promise<PreparedBatch> => {
+    const attempt = (): Promise<PreparedBatch> => {
       const task: PreparationTask = { batch: new Uint8Array(batch), rules, unpackedBytesMax }
       return this.#thread.ask(task, [task.batch.buffer])
     }
     try {
-      const prepared = await this.#retry.run('thread', ask)
+      const prepared = await this.#retry.run('thread', attempt)
       resolve(prepared.ok ? { ok: true, value: Buffer.from(prepared.value.buffer) } : prepared)
     } catch (error) {
       reject(asError(error))

@@ -2,15 +2,11 @@ import { readFileSync } from 'node:fs'
 
 /** Returns Infinity if there is no limit. Node raises the soft limit to the hard limit at startup. */
 export function openFilesLimit(): number {
-  const soft = fromProc() ?? fromReport()
-  const limit = Number(soft)
+  const limit = Number(fromProc() ?? fromReport())
   return limit > 0 ? limit : Infinity
 }
 
-/**
- * Parses "Max open files  1024  4096  files" from /proc on Linux. This is 100 times faster than Node's diagnostic
- * report.
- */
+/** Parses "Max open files  1024  4096  files" on Linux, which is 100 times faster than a diagnostic report. */
 function fromProc(): string | undefined {
   try {
     return /^Max open files\s+(\S+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1]

@@ -1,3 +1,4 @@
+import { isatty } from 'node:tty'
 import {
   asError,
   InvariantError,
@@ -7,8 +8,8 @@ import {
   transientErrorCode,
   shortageAdvice
 } from '@gregor/base'
+import { type DestinationStream, pino, stdTimeFunctions } from 'pino'
 import { type LogOutput, openLogOutput } from './log-output.ts'
-import { createLogger, type LogFormat } from './logger.ts'
 
 export interface ProcessLog {
   readonly loggers: LoggerTree
@@ -20,14 +21,20 @@ export interface ProcessLog {
 export async function openLog(options: { readonly fields: object; readonly prefix?: string }): Promise<ProcessLog> {
   const output = openLogOutput(1)
   const known = logLevels.find((name) => name === level().toUpperCase())
-  const sink = await createLogger({
-    ...options,
-    output,
-    level: known === undefined ? level() : 'trace',
-    format: (process.env['GREGOR_LOG_FORMAT'] ?? 'auto') as LogFormat
-  })
+  const format = process.env['GREGOR_LOG_FORMAT'] ?? 'auto'
+  const pretty = format === 'pretty' || (format === 'auto' && isatty(1))
+  const sink: Logger = pino(
+    { level: known === undefined ? level() : 'trace', base: options.fields, timestamp: stdTimeFunctions.isoTime },
+    pretty ? await prettyStream(output, options.prefix) : output
+  )
   const loggers = new LoggerTree(sink, known ?? 'TRACE')
   return { loggers, logger: loggers.root, output }
+}
+
+/** The code for colored text is loaded only if needed. */
+async function prettyStream(output: LogOutput, prefix = ''): Promise<DestinationStream> {
+  const { prettyLine } = await import('./pretty-line.ts')
+  return { write: (line) => output.write(prettyLine(line).replaceAll(/^(?=.)/gm, prefix)) }
 }
 
 /** Returns the error message, with advice if the cause is a resource shortage. */
@@ -42,8 +49,8 @@ export function explained(error: unknown): string {
  * error, the trace would obscure the advice, so it is included only with GREGOR_LOG_LEVEL=debug.
  */
 export function traceOf(error: unknown): object {
-  const unforeseen = [TypeError, RangeError, ReferenceError, InvariantError].some((kind) => error instanceof kind)
-  return unforeseen || level() === 'debug' || level() === 'trace' ? { err: error } : {}
+  const unexpected = [TypeError, RangeError, ReferenceError, InvariantError].some((kind) => error instanceof kind)
+  return unexpected || level() === 'debug' || level() === 'trace' ? { err: error } : {}
 }
 
 function level(): string {

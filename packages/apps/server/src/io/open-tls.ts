@@ -68,7 +68,7 @@ function open(
   })
 }
 
-interface Seen {
+interface HostCheck {
   readonly tls: ListenerTls
   readonly name: string
   readonly who: string
@@ -76,7 +76,7 @@ interface Seen {
   readonly logger: Logger
 }
 
-function warnUnlessFor(host: string, { tls, name, who, setBy, logger }: Seen): void {
+function warnUnlessFor(host: string, { tls, name, who, setBy, logger }: HostCheck): void {
   if (isForHost(tls.certificate, host)) return
   const names = tls.certificate.subjectAltName ?? 'no subject alternative name'
   logger.warn(

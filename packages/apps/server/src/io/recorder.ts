@@ -34,9 +34,7 @@ export class Recorder {
   #timer: Timer
   #before: { readonly atMs: number; readonly totals: Record<RateName, number> }
   #watchedUntilMs = 0
-  /**
-   * Undefined while the disks are being queried, so that a hung disk does not block sampling and is not queried again.
-   */
+  /** Undefined while a disk query is in progress, so that a hung disk is not queried again. Sampling continues. */
   #freeBytes: Record<string, number> | undefined = {}
 
   constructor(node: RunningNode, metrics: PrometheusMetrics) {
@@ -94,8 +92,7 @@ export class Recorder {
     try {
       this.metrics.collect(freshMs)
     } catch {
-      // Some gauges read files, which fails if no file descriptor is free. Those gauges keep their old values, and the
-      // console reports the shortage.
+      // Some gauges read files, and keep their old values if no descriptor is free. The console reports the shortage.
     }
   }
 

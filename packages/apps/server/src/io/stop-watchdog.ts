@@ -10,14 +10,14 @@ const POLL_INTERVAL_SECONDS = 0.2
  * waiting for disk I/O.
  */
 const script = `
-broker=$1 looks=$2 node=$3 message=$4 stopped=0
+broker=$1 polls=$2 node=$3 message=$4 stopped=0
 while :; do
   read -r -t ${POLL_INTERVAL_SECONDS}
   [ $? -le 128 ] && exit 0
   read -r stat < /proc/$broker/stat || exit 0
   after=\${stat##*) }
   if [ "\${after%% *}" = T ]; then stopped=$((stopped + 1)); else stopped=0; fi
-  if [ $stopped -ge $looks ]; then
+  if [ $stopped -ge $polls ]; then
     printf '{"level":50,"time":"%(%FT%T)T.000Z","node":%d,"msg":"%s"}\\n' -1 "$node" "$message" >&2
     kill -KILL $broker
     exit 0
@@ -38,16 +38,15 @@ export interface StopWatchdogOptions {
  * react to slowness, such as a busy machine or a slow disk. It does not react to Ctrl-Z in a terminal either, because
  * Ctrl-Z stops the watchdog too. The watchdog requires Linux and bash, and logs a message if it cannot run.
  */
-export function startStopWatchdog(options: StopWatchdogOptions): void {
-  const { stoppedMs, nodeId, logger } = options
+export function startStopWatchdog({ stoppedMs, nodeId, logger }: StopWatchdogOptions): void {
   if (stoppedMs === 0) return
   const unwatched = (reason: string): void => {
     logger.info({}, `cannot start the watchdog that kills this process when it is stopped (SIGSTOP): ${reason}`)
   }
   if (process.platform !== 'linux') return unwatched('it requires Linux')
   const message = `process ${process.pid} was stopped (SIGSTOP) for ${stoppedMs} ms and has been killed, so that its clients connect to the new leaders (stopped.process.kill.ms)`
-  const looks = Math.max(1, Math.round(stoppedMs / 1_000 / POLL_INTERVAL_SECONDS))
-  const parameters = [process.pid, looks, nodeId, message].map(String)
+  const polls = Math.max(1, Math.round(stoppedMs / 1_000 / POLL_INTERVAL_SECONDS))
+  const parameters = [process.pid, polls, nodeId, message].map(String)
   const watchdog = spawn('bash', ['-c', script, 'gregor-watchdog', ...parameters], {
     stdio: ['pipe', 'ignore', 'inherit'],
     env: { ...process.env, TZ: 'UTC', LC_ALL: 'C' }

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import type { DirectorySurvey, SurveyedFile, SurveyedDirectory } from '@gregor/log'
+import type { DirectorySurvey, SurveyedDirectory } from '@gregor/log'
 import { workerFile, WorkerThread } from './worker-thread.ts'
 
 /** Each file's name, size, modification time, and the number of leading bytes that were read. */
@@ -7,7 +7,7 @@ export type SurveyedNames = readonly (readonly [string, number, number, number])
 
 /** `heads` contains the leading bytes of all files, concatenated. */
 export interface SurveyReply {
-  readonly folders: readonly (SurveyedNames | undefined)[]
+  readonly found: readonly (SurveyedNames | undefined)[]
   readonly heads: Uint8Array
 }
 
@@ -24,7 +24,7 @@ export class SurveyThreads implements DirectorySurvey {
   }
 
   readonly read: DirectorySurvey['read'] = async (directories) => {
-    const { folders: found, heads } = await this.#threadOf(dirname(directories[0]!)).ask(directories, [])
+    const { found, heads } = await this.#threadOf(dirname(directories[0]!)).ask(directories, [])
     let at = 0
     const take = (length: number): Uint8Array => heads.subarray(at, (at += length))
     return found.map((names) => names && directoryOf(names, take))
@@ -42,10 +42,5 @@ export class SurveyThreads implements DirectorySurvey {
 }
 
 function directoryOf(names: SurveyedNames, take: (length: number) => Uint8Array): SurveyedDirectory {
-  return new Map(
-    names.map(([name, size, modifiedMs, length]): [string, SurveyedFile] => [
-      name,
-      { size, modifiedMs, head: take(length) }
-    ])
-  )
+  return new Map(names.map(([name, size, modifiedMs, length]) => [name, { size, modifiedMs, head: take(length) }]))
 }

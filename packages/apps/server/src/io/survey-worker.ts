@@ -8,9 +8,7 @@ const HEAD_BYTES_MAX = 4096
 /** In a directory with thousands of files, only the newest files are read. Their names sort last. */
 const HEADS_PER_DIRECTORY = 16
 
-/**
- * The worker of `SurveyThreads`. Synchronous I/O blocks nothing here, and costs a tenth as much as a thread pool call.
- */
+/** The worker of `SurveyThreads`. Synchronous I/O is harmless here, and costs a tenth of a thread pool call. */
 const port = parentPort!
 const buffer = Buffer.alloc(HEAD_BYTES_MAX)
 
@@ -18,7 +16,7 @@ port.on('message', (directories: readonly string[]) => {
   const heads: Buffer[] = []
   const found = directories.map((directory) => survey(directory, heads))
   const bytes = new Uint8Array(Buffer.concat(heads))
-  port.postMessage({ folders: found, heads: bytes } satisfies SurveyReply, [bytes.buffer])
+  port.postMessage({ found, heads: bytes } satisfies SurveyReply, [bytes.buffer])
 })
 
 /** Returns undefined if an entry is unreadable or not a regular file. The caller then reads the directory itself. */

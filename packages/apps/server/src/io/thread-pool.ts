@@ -1,21 +1,20 @@
 /** Threads for file operations, per log directory. */
-const THREADS_OF_DIR = 8
+const THREADS_PER_DIR = 8
 /** Threads for the metadata log, DNS lookups and compression. */
-const THREADS_BESIDE = 8
-const THREADS_BY_DEFAULT = 4
+const RESERVED_THREADS = 8
+const DEFAULT_THREADS = 4
 
 /**
- * All file operations share one thread pool, which has four threads by default. A hung disk would soon occupy every
- * thread, blocking the other disks and the metadata log. libuv reads the pool size on first use, so later changes have
- * no effect.
+ * All file operations share one pool, which has four threads by default. A hung disk would soon occupy them all and
+ * block the other disks and the metadata log. Call this early, because libuv reads the size only on first use.
  */
 export function sizeThreadPool(logDirs: number): void {
-  process.env['UV_THREADPOOL_SIZE'] ??= String(THREADS_BESIDE + logDirs * THREADS_OF_DIR)
+  process.env['UV_THREADPOOL_SIZE'] ??= String(RESERVED_THREADS + logDirs * THREADS_PER_DIR)
 }
 
 /** Limits the in-flight file operations per log directory, so that some threads remain free for other work. */
 export function fileOperationsMax(logDirs: number): number {
-  const threads = Number(process.env['UV_THREADPOOL_SIZE'] ?? THREADS_BY_DEFAULT)
-  const beside = Math.min(THREADS_BESIDE, Math.ceil(threads / 4))
-  return Math.max(1, Math.min(THREADS_OF_DIR, Math.floor((threads - beside) / logDirs)))
+  const threads = Number(process.env['UV_THREADPOOL_SIZE'] ?? DEFAULT_THREADS)
+  const reserved = Math.min(RESERVED_THREADS, Math.ceil(threads / 4))
+  return Math.max(1, Math.min(THREADS_PER_DIR, Math.floor((threads - reserved) / logDirs)))
 }

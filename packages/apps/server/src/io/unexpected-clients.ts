@@ -12,7 +12,7 @@ export interface UnexpectedClientsOptions {
   readonly log: LogLimiter
 }
 
-const placeOf = (port: number): string =>
+const portText = (port: number): string =>
   `port ${port}, which carries gRPC traffic between the nodes of the cluster (controller.listener.names)`
 
 /** Logs which kind of client connected to the inter-node port by mistake, and which address it should use. */
@@ -22,33 +22,18 @@ export function warnOfUnexpectedClients({
   kafkaAddresses,
   log
 }: UnexpectedClientsOptions): (unexpected: UnexpectedClient) => void {
-  const here = placeOf(port)
+  const here = portText(port)
   const inMap = `${listener.name}:${listener.securityProtocol} in listener.security.protocol.map`
+  const where = kafkaAddresses.length === 0 ? 'a broker' : kafkaAddresses.join(', ')
+  const messages = {
+    kafka: `a Kafka client connected to ${here}. Kafka clients must use ${where}`,
+    tls: `a client used TLS on ${here}, but the port is plaintext. If the client is a node, it also needs ${inMap}`,
+    http2: `a client used plaintext on ${here}, but the port requires TLS. If the client is a node, it also needs ${inMap}`,
+    other: `a client that does not speak HTTP/2 connected to ${here}. Metrics and health checks are on admin.port`
+  }
   return ({ client, bytes }) => {
-    const what = recogniseProtocol(bytes)
-    const kind = `${what} between nodes`
-    if (what === 'kafka') {
-      const where = kafkaAddresses.length === 0 ? 'a broker' : kafkaAddresses.join(', ')
-      log.warn(kind, { client }, `a Kafka client connected to ${here}. Kafka clients must use ${where}`)
-    } else if (what === 'tls') {
-      log.warn(
-        kind,
-        { client },
-        `a client used TLS on ${here}, but the port is plaintext. If the client is a node, it also needs ${inMap}`
-      )
-    } else if (what === 'http2') {
-      log.warn(
-        kind,
-        { client },
-        `a client used plaintext on ${here}, but the port requires TLS. If the client is a node, it also needs ${inMap}`
-      )
-    } else {
-      log.warn(
-        kind,
-        { client },
-        `a client that does not speak HTTP/2 connected to ${here}. Metrics and health checks are on admin.port`
-      )
-    }
+    const protocol = recogniseProtocol(bytes)
+    log.warn(`${protocol} between nodes`, { client }, messages[protocol])
   }
 }
 
@@ -62,7 +47,7 @@ export function warnOfRefusedClients(options: {
   readonly clock: Clock
 }): (refused: RefusedClient) => void {
   const log = new LogLimiter(options.logger, options.clock, { intervalMs: REJECTION_LOG_INTERVAL_MS })
-  const here = placeOf(options.port)
+  const here = portText(options.port)
   return ({ client, what }) => {
     const host = client.replace(/:\d+$/, '')
     log.warn(`${host} ${what}`, { client }, `rejected a connection to ${here}: the client ${what}`)

@@ -5,10 +5,7 @@ interface Call<Reply> {
   readonly reject: (error: Error) => void
 }
 
-/**
- * An on-demand worker thread that handles one message at a time. If it dies, its current message is rejected, and the
- * next message starts a new thread.
- */
+/** A worker thread that starts on demand. If it dies, pending calls are rejected and the next call restarts it. */
 export class WorkerThread<Task, Reply> {
   readonly #entry: URL
   readonly #idleMs: number
@@ -59,7 +56,7 @@ export class WorkerThread<Task, Reply> {
     this.#idle = setTimeout(() => this.#end(), this.#idleMs).unref()
   }
 
-  /** A message that arrives while the thread is exiting needs a new thread. */
+  /** Forgets the worker immediately, so that a message sent while it is exiting starts a new thread. */
   #end(): void {
     void this.#worker?.terminate()
     this.#worker = undefined

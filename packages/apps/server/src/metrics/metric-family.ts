@@ -131,53 +131,43 @@ function escaped(value: string): string {
   return value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
 }
 
-/** The prefix of a single-line series. It is formatted lazily, because new topics can add thousands of series. */
-class LineHead {
+/** A series with one line. Its prefix is formatted lazily, because new topics can add thousands of series. */
+class SingleLineSeries {
   readonly #name: string
   readonly #labels: Labels
-  #text: string | undefined
+  #head: string | undefined
 
   constructor(name: string, labels: Labels) {
     this.#name = name
     this.#labels = labels
   }
 
-  get text(): string {
-    return (this.#text ??= lineHead(this.#name, this.#labels))
+  protected line(value: number): string {
+    return `${(this.#head ??= lineHead(this.#name, this.#labels))}${value}\n`
   }
 }
 
-class CounterSeries implements Series, Counter {
-  readonly #head: LineHead
+class CounterSeries extends SingleLineSeries implements Series, Counter {
   value = 0
-
-  constructor(name: string, labels: Labels) {
-    this.#head = new LineHead(name, labels)
-  }
 
   inc(by = 1): void {
     this.value += by
   }
 
   lines(): readonly string[] {
-    return [`${this.#head.text}${this.value}\n`]
+    return [this.line(this.value)]
   }
 }
 
-class GaugeSeries implements Series, Gauge {
-  readonly #head: LineHead
+class GaugeSeries extends SingleLineSeries implements Series, Gauge {
   value = 0
-
-  constructor(name: string, labels: Labels) {
-    this.#head = new LineHead(name, labels)
-  }
 
   set(value: number): void {
     this.value = value
   }
 
   lines(): readonly string[] {
-    return [`${this.#head.text}${Number.isFinite(this.value) ? this.value : 'NaN'}\n`]
+    return [this.line(Number.isFinite(this.value) ? this.value : Number.NaN)]
   }
 }
 

@@ -1,14 +1,14 @@
 /** Smaller values (under a hundredth of a millisecond, or under a byte) are treated as 0. */
-const LEAST = 0.01
+const SMALLEST = 0.01
 /** The ratio between adjacent buckets, which makes quantiles accurate to 5%. */
 const GROWTH = 1.1
 const LOG_GROWTH = Math.log(GROWTH)
-const LOG_LEAST = Math.log(LEAST)
+const LOG_SMALLEST = Math.log(SMALLEST)
 /** Enough buckets for values up to about ten billion. */
-const BUCKETS = 1 + Math.ceil((Math.log(1e10) - LOG_LEAST) / LOG_GROWTH)
+const BUCKETS = 1 + Math.ceil((Math.log(1e10) - LOG_SMALLEST) / LOG_GROWTH)
 /** The representative value of each bucket, to four significant digits. */
 const MIDDLES = Array.from({ length: BUCKETS }, (_, index) =>
-  index === 0 ? 0 : Number((LEAST * GROWTH ** (index - 0.5)).toPrecision(4))
+  index === 0 ? 0 : Number((SMALLEST * GROWTH ** (index - 0.5)).toPrecision(4))
 )
 /** The half-life of a value's weight. This gives a window of about five minutes, as in Kafka's histograms. */
 const HALF_LIFE_MS = 60_000
@@ -21,7 +21,7 @@ const NEGLIGIBLE = 0.001
  */
 export class RecentQuantiles {
   readonly #weights = new Float64Array(BUCKETS)
-  #fadedMs: number | undefined
+  #decayedMs: number | undefined
 
   observe(value: number): void {
     this.#weights[bucketOf(value)]!++
@@ -29,7 +29,7 @@ export class RecentQuantiles {
 
   /** Returns the requested quantiles (0 to 1, ascending), or zeros if there are no recent observations. */
   read(parts: readonly number[], nowMs: number): number[] {
-    this.#fade(nowMs)
+    this.#decay(nowMs)
     const total = this.#weights.reduce((sum, weight) => sum + weight, 0)
     let index = 0
     let below = this.#weights[0]!
@@ -40,9 +40,9 @@ export class RecentQuantiles {
     })
   }
 
-  #fade(nowMs: number): void {
-    const elapsedMs = nowMs - (this.#fadedMs ?? nowMs)
-    this.#fadedMs = nowMs
+  #decay(nowMs: number): void {
+    const elapsedMs = nowMs - (this.#decayedMs ?? nowMs)
+    this.#decayedMs = nowMs
     if (elapsedMs <= 0) return
     const rest = 2 ** (-elapsedMs / HALF_LIFE_MS)
     for (let index = 0; index < BUCKETS; index++) {
@@ -53,6 +53,6 @@ export class RecentQuantiles {
 }
 
 function bucketOf(value: number): number {
-  if (!(value > LEAST)) return 0
-  return Math.min(BUCKETS - 1, 1 + Math.floor((Math.log(value) - LOG_LEAST) / LOG_GROWTH))
+  if (!(value > SMALLEST)) return 0
+  return Math.min(BUCKETS - 1, 1 + Math.floor((Math.log(value) - LOG_SMALLEST) / LOG_GROWTH))
 }

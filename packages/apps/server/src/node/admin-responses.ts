@@ -70,12 +70,12 @@ export async function adminResponse(sources: AdminSources, url: string): Promise
 }
 
 /** Formats an error so that schema registry clients can parse it. */
-export function refusal(status: number, message: string): AdminResponse {
+export function errorResponse(status: number, message: string): AdminResponse {
   return json(status, { error_code: status, message })
 }
 
 export function onlyAdminPaths(why: string): AdminResponse {
-  return refusal(404, `${why}. It serves ${adminPaths.join(', ')}.`)
+  return errorResponse(404, `${why}. It serves ${adminPaths.join(', ')}.`)
 }
 
 async function balanceResponse({ balance }: AdminSources): Promise<AdminResponse> {

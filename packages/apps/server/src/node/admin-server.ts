@@ -6,7 +6,7 @@ import type { NodeConfig } from '../config/node-config.ts'
 import { AdminHttp } from '../io/admin-http.ts'
 import { openFilesLimit } from '../io/open-files-limit.ts'
 import type { NodeTls } from '../io/open-tls.ts'
-import { type AdminResponse, onlyAdminPaths, refusal } from './admin-responses.ts'
+import { type AdminResponse, onlyAdminPaths, errorResponse } from './admin-responses.ts'
 import { endpointText } from './listen-problem.ts'
 import type { RunningNode } from './node.ts'
 import { httpConnectionsMax } from './plan-descriptors.ts'
@@ -25,8 +25,9 @@ export function createAdminServer(options: {
     if (!roles.broker)
       return onlyAdminPaths('This node is a controller: use a broker for the console, records and schemas')
     const node = options.node()
-    if (node === undefined) return refusal(503, 'This broker is opening its logs. Try again, or use another broker.')
-    return node.serveHttp(exchange).catch((error: unknown) => refusal(503, asError(error).message))
+    if (node === undefined)
+      return errorResponse(503, 'This broker is opening its logs. Try again, or use another broker.')
+    return node.serveHttp(exchange).catch((error: unknown) => errorResponse(503, asError(error).message))
   }
   return new AdminHttp({
     ...options,

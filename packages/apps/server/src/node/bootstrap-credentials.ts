@@ -3,14 +3,7 @@ import { type MetadataRecord, scramCredentialRecord } from '@gregor/metadata'
 import { SALT_RANDOM_BYTES, saltPassword, scramKeys, scramSalt } from '@gregor/protocol'
 import type { BootstrapUser } from '../config/bootstrap-users.ts'
 
-export async function bootstrapCredentials(
-  users: readonly BootstrapUser[],
-  random: Random
-): Promise<readonly MetadataRecord[]> {
-  return Promise.all(users.map((user) => credentialRecord(user, random)))
-}
-
-async function credentialRecord(
+export async function bootstrapCredential(
   { user, mechanism, iterations, secret }: BootstrapUser,
   random: Random
 ): Promise<MetadataRecord> {

@@ -20,9 +20,10 @@ export interface BrokerRequestsOptions {
   readonly serveMisplacedState: (request: MisplacedStateRequest) => Promise<MisplacedStateResponse>
 }
 
-/**
- * Sends Kafka protocol requests to other brokers and handles theirs. Requests to the local broker bypass the network.
- */
+const rejection = (broker: BrokerId, { errorCode, errorMessage }: { errorCode: number; errorMessage: string }): Error =>
+  new Error(`broker ${broker} rejected the request: ${errorInfo(errorCode).name}: ${errorMessage}`)
+
+/** Exchanges Kafka protocol requests with other brokers. Requests to the local broker bypass the network. */
 export class BrokerRequests {
   readonly #options: BrokerRequestsOptions
 
@@ -39,10 +40,10 @@ export class BrokerRequests {
     const { version, request, deadlineMs } = call
     const writer = new Writer()
     api.encodeRequest(writer, request, version)
-    const question = { apiKey: api.key, apiVersion: version, body: writer.toBuffer() }
+    const encoded = { apiKey: api.key, apiVersion: version, body: writer.toBuffer() }
     const to = BrokerId(broker)
     const body =
-      to === this.#options.nodeId ? await this.#askSelf(question) : await this.#askPeer(to, question, deadlineMs)
+      to === this.#options.nodeId ? await this.#askSelf(encoded) : await this.#askPeer(to, encoded, deadlineMs)
     return api.decodeResponse(new Reader(Buffer.from(body)), version)
   }
 
@@ -64,9 +65,7 @@ export class BrokerRequests {
     if (broker === this.#options.nodeId) return this.#options.serveMisplacedState(request)
     const response = await this.#connectionTo(broker).call({ misplacedState: request }, { deadlineMs })
     if (response.misplacedState !== undefined) return response.misplacedState
-    throw new Error(
-      `broker ${broker} rejected the request: ${errorInfo(response.errorCode).name}: ${response.errorMessage}`
-    )
+    throw rejection(broker, response)
   }
 
   async handleMisplacedState(request: MisplacedStateRequest): Promise<CallResponseInput> {
@@ -80,10 +79,9 @@ export class BrokerRequests {
   }
 
   async #askPeer(broker: BrokerId, brokerRequest: BrokerRequest, deadlineMs: number): Promise<Uint8Array> {
-    const answer = await this.#connectionTo(broker).call({ brokerRequest }, { deadlineMs })
-    if (answer.brokerResponse !== undefined) return answer.brokerResponse.body
-    const { errorCode, errorMessage } = answer
-    throw new Error(`broker ${broker} rejected the request: ${errorInfo(errorCode).name}: ${errorMessage}`)
+    const response = await this.#connectionTo(broker).call({ brokerRequest }, { deadlineMs })
+    if (response.brokerResponse !== undefined) return response.brokerResponse.body
+    throw rejection(broker, response)
   }
 
   #connectionTo(broker: BrokerId): PeerConnection {

@@ -8,18 +8,15 @@ type Controller = Pick<ControllerNode, 'image' | 'onDelta' | 'quorumStatus'>
 const keyOf = ({ topicId, partition }: PartitionImage): string => `${topicId}-${partition}`
 
 /**
- * Tracks whether a node has caught up since it started or was fenced, which tells when it is safe to stop the next
- * node. Readiness probes use the result, and they also determine where clients bootstrap. The check therefore ignores
- * conditions that could make all nodes unready at once: replicas that fall behind later, replicas that are being added,
- * and leaderless partitions. A leaderless partition may be waiting for a node that has not started yet.
+ * Tracks whether a node has caught up since it started or was fenced, so that it is safe to stop the next node.
+ * Readiness probes use the result, and clients bootstrap only from ready nodes. The check therefore ignores conditions
+ * that could make all nodes unready together: replicas that fall behind later, replicas that are being added, and
+ * leaderless partitions, which may be waiting for a node that has not started yet.
  */
 export class CaughtUp {
   readonly #controller: Controller
   readonly #nodeId: BrokerId
-  /**
-   * The replicas that have not been in sync since this broker's registration last changed. Undefined means all
-   * replicas.
-   */
+  /** The replicas that have not been in sync since the broker's registration changed. Undefined means all. */
   #pending: ReadonlySet<string> | undefined
 
   constructor(controller: Controller, nodeId: BrokerId) {

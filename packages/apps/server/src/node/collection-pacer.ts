@@ -1,10 +1,7 @@
 /** Garbage is collected only when buffers use this fraction of their memory limit. */
 const FULL = 3 / 4
 
-/**
- * The fraction of the limit that must be allocated between collections. This prevents constant collections if all
- * buffers are live.
- */
+/** The fraction of the limit to allocate between collections, so that live buffers do not cause constant GC. */
 const GROWTH = 1 / 8
 
 /**

@@ -5,13 +5,12 @@ import { ErrorCode } from '@gregor/protocol'
 import { OffsetSpec, type Replicas } from '@gregor/replication'
 
 /** Uses an internal topic, such as `__consumer_offsets`, as a coordinator's log. Appends use acks=all. */
-export function coordinatorLog(options: {
-  readonly topic: string
-  readonly image: MetadataImage
-  readonly replicas: Replicas
-  readonly timeoutMs: number
-}): PrunableLog {
-  const { topic, image, replicas, timeoutMs } = options
+export function coordinatorLog(
+  topic: string,
+  image: MetadataImage,
+  replicas: Replicas,
+  timeoutMs: number
+): PrunableLog {
   const topicId = () => image.topicByName(topic)?.id
   return {
     append(partition, records, done, { guard, transactionVersion } = {}) {

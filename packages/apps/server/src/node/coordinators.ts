@@ -36,7 +36,7 @@ export function createCoordinators(options: {
   const storedIn = (topic: string, timeoutMs: number) => ({
     ...platformFor(platform, 'coordinator'),
     ...topicLayout(image, topic),
-    log: coordinatorLog({ topic, image, replicas, timeoutMs }),
+    log: coordinatorLog(topic, image, replicas, timeoutMs),
     relocation: relocationPorts({ topic, image, brokers, controller: client, wasMigrated })
   })
   const shareCoordinator = new ShareCoordinator({
@@ -55,7 +55,7 @@ export function createCoordinators(options: {
     ...storedIn(internalTopics.consumerOffsets, values['offsets.commit.timeout.ms']),
     settings: groupSettings(values),
     cluster: clusterView(image),
-    lag: lagPorts({ image, brokers, settingsOf }),
+    lag: lagPorts(image, brokers, settingsOf),
     shareStates
   })
   const producerIds = new ProducerIdManager(client)
@@ -63,7 +63,7 @@ export function createCoordinators(options: {
     ...storedIn(internalTopics.transactionState, values['request.timeout.ms']),
     settings: values,
     takeProducerId: () => producerIds.take(),
-    markers: markerPorts({ image, brokers })
+    markers: markerPorts(image, brokers)
   })
   const byTopic = new Map<string, GroupCoordinator | TransactionCoordinator | ShareCoordinator>([
     [internalTopics.consumerOffsets, groups],

@@ -1,21 +1,17 @@
 import { type BrokerConfig, ConfigResourceType } from '@gregor/config'
-import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
+import type { ControllerNode } from '@gregor/controller'
+import type { MetadataImage } from '@gregor/metadata'
 import { asError, type Logger } from '@gregor/base'
 import { listenerTlsValues } from '../config/listener-security.ts'
 import type { NodeConfig } from '../config/node-config.ts'
 import { peerTlsValues } from '../config/peer-listener.ts'
 import type { NodeTls } from '../io/open-tls.ts'
 
-interface Metadata {
-  readonly image: MetadataImage
-  onDelta(listener: (delta: MetadataDelta, image: MetadataImage) => void): () => void
-}
-
 /** Applies dynamic changes to key stores and trust stores, as Kafka does (KIP-226). */
 export function followStores(options: {
   readonly config: Pick<NodeConfig, 'nodeId' | 'broker' | 'clientListeners' | 'peerListener'>
   readonly tls: NodeTls
-  readonly metadata: Metadata
+  readonly metadata: Pick<ControllerNode, 'image' | 'onDelta'>
   readonly logger: Logger
 }): void {
   const { config, tls, metadata, logger } = options

@@ -15,15 +15,11 @@ const READ_UNCOMMITTED = 0
 const READ_COMMITTED = 1
 const DEADLINE_MS = 5_000
 
-export function lagPorts({
-  image,
-  brokers,
-  settingsOf
-}: {
-  readonly image: MetadataImage
-  readonly brokers: BrokerRequests
-  readonly settingsOf: (topic: string) => LogConfig
-}): LagPorts {
+export function lagPorts(
+  image: MetadataImage,
+  brokers: BrokerRequests,
+  settingsOf: (topic: string) => LogConfig
+): LagPorts {
   const offsetsAt =
     (timestamp: number, isolationLevel: number): LagPorts['ends'] =>
     (broker, partitions) =>

@@ -1,4 +1,4 @@
-import { addressText } from '@gregor/base'
+import { addressText, type HostPort } from '@gregor/base'
 import type { Endpoint } from '@gregor/metadata'
 
 /** Returns a sentence fragment that explains why an address cannot be listened on and how to fix it. */
@@ -28,7 +28,7 @@ export function clientListenFailure(cause: ListenError): Error {
   return new Error(`cannot listen ${where}: ${listenProblem(cause)} (listeners)`, { cause })
 }
 
-export function peerListenFailure(address: { readonly host: string; readonly port: number }, cause: Error): Error {
+export function peerListenFailure(address: HostPort, cause: Error): Error {
   const message = `cannot listen for other nodes on ${addressText(address)}: ${listenProblem(cause)} (the listener in controller.listener.names)`
   return new Error(message, { cause })
 }

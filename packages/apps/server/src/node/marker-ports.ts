@@ -9,13 +9,7 @@ const MARKERS_VERSION = 2
 /** If there is no response within this time, the marker is resent to the same leader or its successor. */
 const DEADLINE_MS = 5_000
 
-export function markerPorts({
-  image,
-  brokers
-}: {
-  readonly image: MetadataImage
-  readonly brokers: BrokerRequests
-}): MarkerPorts {
+export function markerPorts(image: MetadataImage, brokers: BrokerRequests): MarkerPorts {
   return {
     leaderOf(name, index) {
       const partition = image.topicByName(name)?.partitions[index]

@@ -18,10 +18,7 @@ export interface DirectoryIdentity {
    * got a new id when the metadata log was recreated.
    */
   readonly storageId?: string | undefined
-  /**
-   * `gregor.metadata.sealed`: true if the metadata log has been written only by versions that seal it since this key
-   * was set.
-   */
+  /** `gregor.metadata.sealed`: since this key was set, only versions that seal the metadata log have written it. */
   readonly sealed: boolean
 }
 
@@ -92,8 +89,8 @@ export function storageIdOf(
   folders: { readonly logDirs: readonly string[]; readonly metadataDir: string }
 ): string {
   const first = identities.find(({ folder }) => folder === folders.logDirs[0])
-  const keeper = identities.find(({ folder }) => folder === folders.metadataDir)!
-  if (first === undefined || first === keeper) return keeper.storageId ?? keeper.directoryId
+  const ofMetadata = identities.find(({ folder }) => folder === folders.metadataDir)!
+  if (first === undefined || first === ofMetadata) return ofMetadata.storageId ?? ofMetadata.directoryId
   return first.directoryId
 }
 
@@ -156,13 +153,9 @@ async function readIdentity(
   const values = new Map(parseProperties(text).map(({ key, value }) => [key, value]))
   const nodeId = Number(values.get('node.id') ?? values.get('broker.id') ?? Number.NaN)
   const directoryId = values.get('directory.id')
-  if (!Number.isInteger(nodeId)) {
-    throw new DirectoryIdentityError(`${path} has no node.id: restore the file, or remove the directory if it is empty`)
-  }
-  if (directoryId === undefined) {
-    throw new DirectoryIdentityError(
-      `${path} has no directory.id: restore the file, or remove the directory if it is empty`
-    )
+  if (!Number.isInteger(nodeId) || directoryId === undefined) {
+    const key = Number.isInteger(nodeId) ? 'directory.id' : 'node.id'
+    throw new DirectoryIdentityError(`${path} has no ${key}: restore the file, or remove the directory if it is empty`)
   }
   return {
     folder,

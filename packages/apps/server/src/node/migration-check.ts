@@ -13,9 +13,7 @@ interface MigrationCheck {
   readonly start: (node: RunningNode) => { stop(): Promise<void> } | undefined
 }
 
-/**
- * On a node migrated from Apache Kafka, sets up a check that the cluster serves the same data as Kafka's files contain.
- */
+/** On a node migrated from Apache Kafka, sets up a check that the cluster serves the data in Kafka's files. */
 export async function openMigrationCheck(
   { run, metadata }: MigratedNode,
   { config, logger }: { readonly config: NodeConfig; readonly logger: Logger }

@@ -17,10 +17,7 @@ export function missingBucketError(image: MetadataImage, { values }: NodeConfig)
   )
 }
 
-/**
- * Runs the same check on a controller-only node. Such a node does not register, so it cannot tell when its metadata is
- * current.
- */
+/** Runs the same check on a controller-only node, which does not register and so has to wait for its metadata. */
 export function checkBucketOfController(
   controller: Pick<ControllerNode, 'image' | 'leaderId'>,
   options: { readonly config: NodeConfig; readonly scheduler: Scheduler; readonly onFailure: (error: Error) => void }

@@ -47,8 +47,8 @@ type WholeBucket = Bucket & { close?(): void }
 
 /** The same directory name as in Kafka. */
 const CACHE_DIRECTORY = 'remote-log-index-cache'
-const CLAIM_PAUSE_MS_MIN = 1000
-const CLAIM_PAUSE_MS_MAX = 60_000
+const CLAIM_BACKOFF_MS_MIN = 1000
+const CLAIM_BACKOFF_MS_MAX = 60_000
 
 /** Tiered storage on a node that has a bucket. Other nodes do not load this file. */
 export class NodeTier {
@@ -112,7 +112,7 @@ export class NodeTier {
     this.#keeper.apply(delta)
     const { config, image } = this.#parts
     if (configs.length > 0) this.#manager?.configure(brokerValues(image, config.nodeId, config.broker))
-    if (clusterIdSet) void this.#claim(CLAIM_PAUSE_MS_MIN)
+    if (clusterIdSet) void this.#claim(CLAIM_BACKOFF_MS_MIN)
   }
 
   close(): void {
@@ -135,7 +135,7 @@ export class NodeTier {
   }
 
   /** Runs in the background, so that a misconfiguration is reported at startup rather than at the first upload. */
-  async #claim(pauseMs: number): Promise<void> {
+  async #claim(backoffMs: number): Promise<void> {
     const { logger, scheduler } = this.#parts.platform
     try {
       const root = await this.prefix.claim()
@@ -154,7 +154,10 @@ export class NodeTier {
       if (message !== this.#claimProblem) logger.warn({}, `tiered storage cannot use the bucket: ${message}`)
       this.#claimProblem = message
       this.#claimTimer?.cancel()
-      this.#claimTimer = scheduler.after(pauseMs, () => void this.#claim(Math.min(2 * pauseMs, CLAIM_PAUSE_MS_MAX)))
+      this.#claimTimer = scheduler.after(
+        backoffMs,
+        () => void this.#claim(Math.min(2 * backoffMs, CLAIM_BACKOFF_MS_MAX))
+      )
     }
   }
 }

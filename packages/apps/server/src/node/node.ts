@@ -9,7 +9,7 @@ import { cleanerSettings } from './cleaner-settings.ts'
 import { composeNode, type NodeParts, type NodeResources } from './compose.ts'
 import type { Coordinators } from './coordinators.ts'
 import { DirectoryIdentities, readIdentities } from './directory-identities.ts'
-import { bootstrapCredentials } from './bootstrap-credentials.ts'
+import { bootstrapCredential } from './bootstrap-credentials.ts'
 import type { LazyHttp } from './lazy-http.ts'
 import { clientListenFailure } from './listen-problem.ts'
 import { logDirSettings } from './log-dir-settings.ts'
@@ -117,7 +117,7 @@ async function readFirstUsers(
   identities: readonly DirectoryIdentity[]
 ): Promise<readonly MetadataRecord[]> {
   if (identities.every(({ clusterId }) => clusterId === undefined)) {
-    return bootstrapCredentials(config.sasl.bootstrapUsers, platform.random)
+    return Promise.all(config.sasl.bootstrapUsers.map((user) => bootstrapCredential(user, platform.random)))
   }
   if (config.values['gregor.bootstrap.scram'] !== undefined) {
     platform.logger.info(
@@ -202,11 +202,8 @@ class Node {
   }
 
   async start(): Promise<void> {
-    const {
-      config,
-      platform: { logger },
-      onFailure
-    } = this.#resources
+    const { config, platform, onFailure } = this.#resources
+    const { logger } = platform
     const { controller, replicas, server } = this.parts
     if (config.roles.broker) replicas.start()
     // Nodes query each other to find the quorum, so the server must listen first.
@@ -221,10 +218,8 @@ class Node {
   }
 
   async stop(): Promise<void> {
-    const {
-      config,
-      platform: { logger }
-    } = this.#resources
+    const { config, platform } = this.#resources
+    const { logger } = platform
     const { controller, broker, http, components, server } = this.parts
     if (this.#serving && config.values['controlled.shutdown.enable']) {
       logger.info({}, 'shutdown: transferring leadership of partitions')
@@ -260,10 +255,7 @@ class Node {
     this.#serveOnceCaughtUp()
   }
 
-  /**
-   * Opens the listeners once the metadata contains this broker's registration, which implies that it contains all
-   * earlier changes.
-   */
+  /** Opens the listeners once the metadata contains this broker's registration, and therefore all earlier changes. */
   #serveOnceCaughtUp(): void {
     const { config, onFailure } = this.#resources
     const { controller, broker } = this.parts

@@ -19,10 +19,10 @@ export const descriptorUses = ({ logDirs, values }: NodeConfig): DescriptorUses 
 /** Keeping more files open than this does not improve performance. */
 const LOG_FILES_MAX = 1024
 /** Reserved for the runtime, metadata log, peers and admin port, and for each directory's journal and checkpoints. */
-const KEPT_ASIDE = 100
-const KEPT_FOR_DIR = 16
+const RESERVED = 100
+const RESERVED_PER_DIR = 16
 /** Reserved for connections to the bucket and the open files of its cache. */
-const KEPT_FOR_TIER = 64
+const RESERVED_FOR_TIER = 64
 /** The minimum number of HTTP connections is already included in the reserve. */
 const httpConnections = { min: 50, max: 1000, share: 1 / 64 }
 
@@ -37,7 +37,10 @@ export function httpConnectionsMax(limit: number): number {
  */
 export function planDescriptors(limit: number, uses: DescriptorUses): DescriptorPlan {
   // With very few descriptors, even the reserve has to be reduced.
-  const free = Math.max(limit - kept(uses) - (httpConnectionsMax(limit) - httpConnections.min), Math.floor(limit / 4))
+  const free = Math.max(
+    limit - reserved(uses) - (httpConnectionsMax(limit) - httpConnections.min),
+    Math.floor(limit / 4)
+  )
   const logFiles = Math.min(LOG_FILES_MAX, Math.floor(free / 2))
   return { limit, logFiles, connections: free - logFiles }
 }
@@ -45,18 +48,18 @@ export function planDescriptors(limit: number, uses: DescriptorUses): Descriptor
 /** Returns a startup warning if the partitions need more descriptors, or undefined if there are enough. */
 export function descriptorWarning(
   { limit, logFiles, connections }: DescriptorPlan,
-  there: DescriptorUses & { readonly partitions: number }
+  uses: DescriptorUses & { readonly partitions: number }
 ): string | undefined {
-  const wanted = Math.min(LOG_FILES_MAX, there.partitions)
+  const wanted = Math.min(LOG_FILES_MAX, uses.partitions)
   if (logFiles >= wanted) return undefined
-  const enough = kept(there) + 2 * wanted
+  const enough = reserved(uses) + 2 * wanted
   return (
-    `the limit of ${limit} open files and connections is low for ${there.partitions} partitions: ` +
+    `the limit of ${limit} open files and connections is low for ${uses.partitions} partitions: ` +
     `their files have to be reopened constantly, and only ${connections} client connections are accepted. ` +
     `Allow at least ${enough}, preferably 100000 (LimitNOFILE in systemd, ulimit -n, or --ulimit nofile in Docker)`
   )
 }
 
-function kept({ logDirs, hasTier }: DescriptorUses): number {
-  return KEPT_ASIDE + KEPT_FOR_DIR * logDirs + (hasTier === true ? KEPT_FOR_TIER : 0)
+function reserved({ logDirs, hasTier }: DescriptorUses): number {
+  return RESERVED + RESERVED_PER_DIR * logDirs + (hasTier === true ? RESERVED_FOR_TIER : 0)
 }

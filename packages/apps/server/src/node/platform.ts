@@ -1,4 +1,4 @@
-import type { Clock, FileSystem, Logger, LoggerTree, Metrics, Random, Scheduler } from '@gregor/base'
+import type { Clock, FileSystem, HostPort, Logger, LoggerTree, Metrics, Random, Scheduler } from '@gregor/base'
 import type { CheckSchemas, CreateClientListener, InterceptRequests, PrepareBatchInWorker } from '@gregor/kafka-api'
 import type { LevelRaftStorageOptions, RaftStorage } from '@gregor/controller'
 import type { HttpNode } from '@gregor/http'
@@ -24,11 +24,7 @@ export interface Platform {
   readonly openFilesLimit?: number
   readonly locks: DirectoryLocks
   readonly createPeers: (identity: LocalIdentity) => Peers
-  readonly createPeerServer: (options: {
-    readonly identity: LocalIdentity
-    readonly host: string
-    readonly port: number
-  }) => PeerServer
+  readonly createPeerServer: (options: HostPort & { readonly identity: LocalIdentity }) => PeerServer
   readonly createRaftStorage: (options: LevelRaftStorageOptions) => RaftStorage
   /** Validates and recompresses client batches without blocking the event loop. */
   readonly prepareBatch: PrepareBatchInWorker

@@ -4,7 +4,7 @@ import { type BatchRules, CompressionCodec } from '@gregor/protocol'
 import type { RecordChecker } from '@gregor/registry'
 import type { PrepareBatch } from '@gregor/replication'
 
-const onlyUnpack: BatchRules = {
+const decompressOnly: BatchRules = {
   needsKeys: false,
   timestamps: undefined,
   compression: { codec: CompressionCodec.NONE, level: undefined }
@@ -12,7 +12,7 @@ const onlyUnpack: BatchRules = {
 
 /** Connects Produce to the schema registry, which is loaded when a topic first requires registered schemas. */
 export function schemaChecks(http: () => Promise<HttpNode>, prepareBatch: PrepareBatch): CheckSchemas {
-  const unpack = (batch: Buffer): ReturnType<PrepareBatch> => prepareBatch(batch, onlyUnpack)
+  const unpack = (batch: Buffer): ReturnType<PrepareBatch> => prepareBatch(batch, decompressOnly)
   let checker: RecordChecker | undefined
   return async (batch, rules) => {
     if (checker === undefined) {

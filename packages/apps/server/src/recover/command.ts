@@ -21,16 +21,16 @@ export interface RecoverOptions {
 /** `gregor recover-quorum FILE`: makes a stopped controller the only voter of its quorum. Returns the exit code. */
 export function runRecoverQuorum(file: string, options: RecoverOptions): Promise<number> {
   return run(options, async () => {
-    const config = readConfigOr(file, refuse)!.file
+    const config = readConfigOr(file, abort)!.file
     if (!config.roles.controller) {
-      refuse(
+      abort(
         `node ${config.nodeId} has no controller role. Run this command on a controller, and leave this node running: its copy of the metadata is used if it is the newest`
       )
     }
     const onCopy = options.dryRun === true
     return withMetadataLog(config, { onCopy }, (storage) => recover(config, storage, options)).catch(
       (error: unknown) => {
-        if (error instanceof RaftStorageError) refuse(error.message)
+        if (error instanceof RaftStorageError) abort(error.message)
         throw error
       }
     )
@@ -54,16 +54,16 @@ async function recover(config: NodeConfig, storage: RaftStorage, options: Recove
     wallMs: nodeClock.wallMs(),
     logger: silentLogger
   })
-  if (!planned.ok) refuse(planned.error)
+  if (!planned.ok) abort(planned.error)
   const { write, ...plan } = planned.value
   if (options.dryRun === true) {
     return { json: { recovered: false, ...plan }, text: `${planText(plan)}\n\n${dryRunText(nodeId, plan)}` }
   }
-  if (plan.mayBeNeedless && options.acceptLoss !== true) refuse(mayBeNeedlessText(nodeId, plan))
+  if (plan.mayBeNeedless && options.acceptLoss !== true) abort(mayBeNeedlessText(nodeId, plan))
   await storage.write(write)
   return { json: { recovered: true, ...plan }, text: `${planText(plan)}\n\n${recoveredText(nodeId)}` }
 }
 
-function refuse(reason: string): never {
+function abort(reason: string): never {
   throw new CommandError(`${reason.replace(/\.$/, '')}.\nNothing was changed.`)
 }

@@ -1,3 +1,4 @@
+import { sentence } from '@gregor/base/format'
 import { defaultCommand } from '@gregor/cli'
 import type { Argument, Command, Option } from 'commander'
 
@@ -45,5 +46,3 @@ function withDetails(it: Argument | Option): string {
   if (it.description === '') return details
   return details === '' ? it.description : `${it.description} (${details})`
 }
-
-const sentence = (text: string): string => `${text.slice(0, 1).toUpperCase()}${text.slice(1)}.`

@@ -23,11 +23,11 @@ export interface ReferencePage {
 const commandIntroduction = `\`gregor\` runs brokers, inspects clusters and changes them. In a clone it is \`node_modules/.bin/gregor\`.
 
 - \`-b, --bootstrap <host:port,..>\` (or \`--bootstrap-server\`) names the brokers to connect to first. \`GREGOR_BOOTSTRAP\` sets it for all commands; the default is 127.0.0.1:9092.
-- \`--timeout <seconds>\` limits the time for a connection and for each response; 10 by default.
-- \`--command-config <file>\` names a file with the settings of Kafka clients for TLS, such as \`security.protocol\` and \`ssl.truststore.location\`. \`GREGOR_COMMAND_CONFIG\` sets it for all commands. [Security](../operate/security.md) has an example.
-- \`--json\` prints one JSON document with stable field names. \`gregor consume\` prints one on each line.
-- The exit code is 0 for success, 1 for a failure, and 2 for an invalid command line. \`why\`, \`doctor\` and \`log dump\` also exit with 1 when they find a problem, and \`brokers drain\` when it ends before the broker is empty.
-- An error is one line on stderr, with what happened and the next step.`
+- \`--timeout <seconds>\` sets the timeout for connecting and for each response; the default is 10.
+- \`--command-config <file>\` names a file with Kafka client settings for TLS, such as \`security.protocol\` and \`ssl.truststore.location\`. \`GREGOR_COMMAND_CONFIG\` sets it for all commands. [Security](../operate/security.md) has an example.
+- \`--json\` prints one JSON document with stable field names. \`gregor consume\` prints one document per line.
+- The exit code is 0 for success, 1 for a failure, and 2 for an invalid command line. \`why\`, \`doctor\` and \`log dump\` also exit with 1 when they find a problem, and \`brokers drain\` when it stops before the broker is empty.
+- An error is printed as one line on stderr that says what happened and what to do next.`
 
 export async function referencePages(): Promise<ReferencePage[]> {
   const program = gregorProgram()
@@ -36,25 +36,25 @@ export async function referencePages(): Promise<ReferencePage[]> {
     page(
       'config-broker.md',
       'Broker configuration',
-      "The keys of `server.properties`. Names, units and defaults are Kafka's. Kafka does not have the keys marked (own). Those marked (dynamic) can change without a restart, with `gregor configs set broker`, and those marked (dynamic for a listener) only for one listener of one broker. Keys that begin with `ssl.` can be set for one listener: `listener.name.external.ssl.client.auth`.",
+      "The keys of `server.properties`. Names, units and defaults are Kafka's. Keys marked (own) exist only in Gregor. Keys marked (dynamic) can be changed without a restart, with `gregor configs set broker`. Keys marked (dynamic for a listener) can be changed this way only for one listener of one broker. Keys that start with `ssl.` can be set for one listener: `listener.name.external.ssl.client.auth`.",
       configReference(allBrokerKeys)
     ),
     page(
       'config-topic.md',
       'Topic configuration',
-      'Set when a topic is created, or later with `gregor configs set topic` or `kafka-configs`. Kafka does not have the keys marked (own).',
+      'Set these keys when you create a topic, or later with `gregor configs set topic` or `kafka-configs`. Keys marked (own) exist only in Gregor.',
       configReference(allTopicKeys)
     ),
     page(
       'config-group.md',
       'Group configuration',
-      'Set for one group with `kafka-configs --entity-type groups`, even before the group exists.',
+      'Set these keys for a group with `kafka-configs --entity-type groups`, even before the group exists.',
       configReference(allGroupKeys)
     ),
     page(
       'config-client-metrics.md',
       'Client metrics configuration',
-      'A subscription to the metrics of clients (KIP-714). `kafka-client-metrics` sets it, under a name of your choice.',
+      'These keys define a client metrics subscription (KIP-714). Create a subscription with `kafka-client-metrics`, under a name of your choice.',
       configReference(allClientMetricsKeys)
     ),
     page(
@@ -90,7 +90,7 @@ export async function referencePages(): Promise<ReferencePage[]> {
     page(
       'errors.md',
       'Errors',
-      'The error codes of the Kafka protocol. A retriable request may succeed later, unchanged.',
+      'The error codes of the Kafka protocol. After a retriable error, the same request may succeed later.',
       table(
         ['code', 'name', 'retriable', 'meaning'],
         ERRORS.map(({ code, name, retriable, message }) => [String(code), name, retriable ? 'yes' : '', message])
@@ -99,11 +99,11 @@ export async function referencePages(): Promise<ReferencePage[]> {
   ]
 }
 
-const healthIntroduction = `\`gregor doctor\`, \`GET /admin/v1/health\` and the console's overview report these conditions. The alerts in \`deploy/prometheus/alerts.yml\` use the same thresholds, but wait for their own \`for\` period.
+const healthIntroduction = `\`gregor doctor\`, \`GET /admin/v1/health\` and the console's overview report these conditions. The alerts in \`deploy/prometheus/alerts.yml\` use the same thresholds, but have their own \`for\` durations.
 
 - Only a finding with the level \`problem\` makes \`gregor doctor\` exit with 1. Conditions that are based on load or on past events have the level \`remark\`.
 - A finding is pending until it is known to have lasted for the time in the table. The console lists pending findings and those with the severity \`info\` as remarks.
-- A check whose facts cannot be collected reports \`not-checked\`. For the checks \`brokers\`, \`quorum\` and \`partitions\`, that is a problem.`
+- A check whose data cannot be collected reports \`not-checked\`. For the checks \`brokers\`, \`quorum\` and \`partitions\`, that is a problem.`
 
 function healthTable(): string {
   const rows = (Object.keys(conditions) as ConditionId[]).map((id) => {

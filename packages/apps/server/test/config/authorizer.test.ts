@@ -13,7 +13,7 @@ const standard = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 const warningsOf = (...lines: readonly string[]) => readNodeConfig('f', node + lines.join('\n')).warnings
 
 describe('the authorizer in a config file', () => {
-  test("resolves to Gregor's authorizer, even if it names one of Kafka's older authorizer classes", () => {
+  test("resolves to Gregor's authorizer, even if the file names one of Kafka's older authorizer classes", () => {
     const open = expect.stringContaining('anyone who can reach 127.0.0.1:19092 can read and change everything')
     expect(warningsOf(`authorizer.class.name=${standard}`)).toEqual([open])
     const older = 'kafka.security.authorizer.AclAuthorizer'

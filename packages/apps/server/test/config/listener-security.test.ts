@@ -14,7 +14,7 @@ test('ssl.client.auth: on a SASL listener, only the listener-prefixed key applie
   expect([clientAuth(settings, 'SASL_SSL'), clientAuth(own, 'SASL_SSL')]).toEqual(['none', 'requested'])
   expect(clientAuth(own, 'PLAINTEXT')).toBeUndefined()
   const clientListeners = [{ name: 'OUTSIDE', securityProtocol: 'SASL_SSL' }] as const
-  expect(securityWarnings({ config: config(settings), clientListeners })).toContainEqual(
+  expect(securityWarnings(config(settings), clientListeners)).toContainEqual(
     expect.stringContaining('set listener.name.outside.ssl.client.auth')
   )
 })
@@ -27,7 +27,7 @@ test('a secured listener does not start if it requires an unsupported class', ()
   const refused = (securityProtocol: 'SSL' | 'PLAINTEXT'): string[] => {
     const keys: string[] = []
     const listeners = [{ name: 'OUTSIDE', securityProtocol }]
-    rejectUnsupportedClasses({ config: given, listeners, refuse: (key) => keys.push(key) })
+    rejectUnsupportedClasses(given, listeners, (key) => keys.push(key))
     return keys.toSorted()
   }
   expect(refused('SSL')).toEqual(['listener.name.outside.principal.builder.class', 'ssl.engine.factory.class'])

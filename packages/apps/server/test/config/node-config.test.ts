@@ -47,7 +47,7 @@ describe('node config', () => {
     ['127.0.0.1', '10.0.0.7', true],
     ['broker-two', '10.0.0.7', false],
     ['localhost', '127.0.0.1', false]
-  ])('a broker advertises %s and has a peer at %s (loopback warning: %s)', (advertised, other, warns) => {
+  ])('a broker that advertises %s and has a peer at %s gets a loopback warning: %s', (advertised, other, warns) => {
     const text = combined.replace('broker-two.example', advertised).replace('1@127.0.0.1', `1@${other}`)
     const found = readNodeConfig('server.properties', text).warnings.filter((line) =>
       line.includes('advertised.listeners')
@@ -218,7 +218,7 @@ log.retention.check.interval.ms=300000
     })
   })
 
-  test('the quorum is discovered through the bootstrap servers, and this node is reached at its advertised listener', () => {
+  test('a node with bootstrap servers discovers the quorum through them, and uses its advertised listener as its own address', () => {
     const joiner = combined
       .replace(/controller\.quorum\.voters=.*/, 'controller.quorum.bootstrap.servers=10.0.0.1:9093,10.0.0.2:9093')
       .replace('broker-two.example:9093', 'broker-two.example:9093,CONTROLLER://broker-two.example:19093')

@@ -47,7 +47,7 @@ describe('the bucket settings', () => {
       ],
       'remove one'
     ]
-  ])('are rejected if they are %j', (lines, message) => {
+  ])('are rejected for %j', (lines, message) => {
     expect(() => read(on, ...lines)).toThrow(message)
   })
 })

@@ -209,7 +209,7 @@ test.each([
   [{ 'gregor.processes.id.step': '100' }, 'the process ids change'],
   [{ 'admin.port': '9000' }, 'the admin port changes'],
   [{ listeners: 'PLAINTEXT://:9093,CONTROLLER://:19092' }, "broker 1 would get another broker's port"]
-])('checking a rolling restart to %j returns: %s', (settings, problem) => {
+])('the problem with a rolling restart to %j is: %s', (settings, problem) => {
   const now = { 'gregor.processes': '2' }
   expect(changeProblem(read(now), read({ ...now, ...settings }))).toBe(problem)
 })

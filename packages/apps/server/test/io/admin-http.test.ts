@@ -6,7 +6,7 @@ import { LogLimiter } from '@gregor/kafka-api'
 import { http, openHttp } from '../../../../../test/support/http.ts'
 import { AdminHttp } from '../../src/io/admin-http.ts'
 import { nodeClock } from '../../src/io/node-ports.ts'
-import { type AdminSources, adminResponse, refusal } from '../../src/node/admin-responses.ts'
+import { type AdminSources, adminResponse, errorResponse } from '../../src/node/admin-responses.ts'
 import { createPrometheusMetrics } from '../../src/io/prometheus.ts'
 
 const table = defineMetrics({
@@ -38,7 +38,7 @@ async function start(options: { readonly ready?: () => boolean } = {}) {
   const logger: Logger = { ...silentLogger, warn: (_fields, message) => void warnings.push(message) }
   admin = new AdminHttp({
     serve: async ({ request, response }) => {
-      if (request.url !== '/stream') return refusal(404, 'Nothing.')
+      if (request.url !== '/stream') return errorResponse(404, 'Nothing.')
       response.flushHeaders()
       await once(response, 'close')
       return undefined

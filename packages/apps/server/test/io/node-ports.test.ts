@@ -4,7 +4,7 @@ import { nodeScheduler } from '../../src/io/node-ports.ts'
 
 const dayMs = 86_400_000
 
-/** Maps each distinct maximum of the duration configs to one config key with that maximum. */
+/** Maps each distinct upper limit among the duration configs to one key with that limit. */
 const largestTimes = new Map(
   [...allBrokerKeys.values(), ...Object.values<ConfigKey>(topicKeys)]
     .filter(({ name, type }) => name.endsWith('.ms') && type !== 'string')
@@ -16,7 +16,7 @@ beforeEach(() => void jest.useFakeTimers())
 afterEach(() => void jest.useRealTimers())
 
 describe("delays beyond the maximum of Node's timers", () => {
-  test('last their full duration', () => {
+  test('do not fire early', () => {
     const task = jest.fn()
     nodeScheduler.after(60 * dayMs + 0.5, task)
     jest.advanceTimersByTime(60 * dayMs)
@@ -34,7 +34,7 @@ describe("delays beyond the maximum of Node's timers", () => {
     expect(jest.getTimerCount()).toBe(0)
   })
 
-  test.each([...largestTimes, [Infinity, 'no key']])('last the full %d ms that %s allows', (largestMs) => {
+  test.each([...largestTimes, [Infinity, 'no key']])('do not fire before the %d ms that %s allows', (largestMs) => {
     const task = jest.fn()
     const timer = nodeScheduler.after(largestMs, task)
     jest.advanceTimersByTime(Math.min(largestMs - 1, 100 * dayMs))

@@ -2,8 +2,8 @@ import { describe, expect, test } from '@jest/globals'
 import { metricTables } from '../../src/metric-tables.ts'
 
 /**
- * Applies the standard JMX exporter rules (kafka-2_0_0, kafka-kraft-3_0_0) to a Kafka MBean: its type and name are
- * lowercased, its other properties become labels, rates become totals, and sensors are named by their attribute.
+ * Applies the standard JMX exporter rules (kafka-2_0_0, kafka-kraft-3_0_0) to a Kafka MBean. The type and name are
+ * lowercased, other properties become labels, rates become totals, and sensors are named after their attribute.
  */
 function exporterName({ domain, type, name, attribute }: Bean): string {
   const parts = ['kafka', domain, type, name?.replace(/PerSec$/, ''), attribute]

@@ -31,7 +31,7 @@ describe('quantiles', () => {
     expect(quantiles.read(parts, 0)).toEqual([0, 0])
   })
 
-  test('no longer reflect a slow minute after ten minutes', () => {
+  test('no longer reflect a minute of high values after ten minutes', () => {
     const quantiles = new RecentQuantiles()
     quantiles.read(parts, 0)
     for (let index = 0; index < 1000; index++) quantiles.observe(500)

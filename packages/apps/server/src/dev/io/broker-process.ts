@@ -18,37 +18,33 @@ export interface BrokerProcess {
 const toPackage = import.meta.url.endsWith('.cjs') ? '..' : '../../..'
 const bin = fileURLToPath(new URL(`${toPackage}/bin/gregor.cjs`, import.meta.url))
 
-export function spawnBroker(options: {
-  readonly propertiesFile: string
-  readonly onLine: (line: string) => void
-  readonly environment?: Readonly<Record<string, string | undefined>>
+interface SpawnSettings {
+  readonly environment?: Readonly<Record<string, string | undefined>> | undefined
   /** The `gregor` command of another version. Defaults to this version's command. */
-  readonly command?: string
-}): BrokerProcess {
-  const child = spawnGregor(['server', options.propertiesFile], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-    environment: options.environment,
-    command: options.command
-  })
+  readonly command?: string | undefined
+}
+
+export function spawnBroker(
+  propertiesFile: string,
+  onLine: (line: string) => void,
+  settings: SpawnSettings
+): BrokerProcess {
+  const child = spawnGregor(['server', propertiesFile], { ...settings, stdio: ['ignore', 'pipe', 'pipe'] })
   if (child.pid === undefined) {
     child.on('error', () => {})
     throw new Error(`${child.spawnfile} cannot run the brokers: set GREGOR_NODE to the path of a Node.js executable`)
   }
-  for (const stream of [child.stdout!, child.stderr!]) createInterface({ input: stream }).on('line', options.onLine)
+  for (const stream of [child.stdout!, child.stderr!]) createInterface({ input: stream }).on('line', onLine)
   return asBrokerProcess(child)
 }
 
 /**
- * Starts `gregor`, or `command`, in its own process group. Ctrl-C therefore reaches only the parent, which shuts the
- * brokers down cleanly. The GREGOR_NODE environment variable selects the Node executable; the default is the current
- * one.
+ * Starts `gregor` in its own process group, so that Ctrl-C reaches only the parent, which shuts the brokers down
+ * cleanly. The GREGOR_NODE environment variable selects a Node executable other than the current one.
  */
 export function spawnGregor(
   args: readonly string[],
-  options: Pick<SpawnOptions, 'stdio' | 'serialization'> & {
-    readonly environment?: Readonly<Record<string, string | undefined>> | undefined
-    readonly command?: string | undefined
-  }
+  options: Pick<SpawnOptions, 'stdio' | 'serialization'> & SpawnSettings
 ): ChildProcess {
   const { environment, command = bin, ...others } = options
   const env = { ...process.env, ...environment }

@@ -1,6 +1,6 @@
 import { get, type IncomingMessage } from 'node:http'
 import { text } from 'node:stream/consumers'
-import { setTimeout as pause } from 'node:timers/promises'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { addressText } from '@gregor/base'
 import type { LocalBrokerLayout } from '../layout.ts'
 
@@ -9,10 +9,7 @@ const RESPONSE_TIMEOUT_MS = 2_000
 /** Polling more often would take CPU time that the brokers need to start. */
 const POLL_INTERVAL_MS = 100
 
-/**
- * Polls a broker until it is ready. Rejects if the process exits, or with the last response once `timeoutMs` has
- * passed.
- */
+/** Polls a broker until it is ready. Rejects if the process exits, or with the last response on timeout. */
 export async function brokerReady(
   { id, adminPort }: Pick<LocalBrokerLayout, 'id' | 'adminPort'>,
   options: { readonly host: string; readonly timeoutMs: number; readonly isRunning: () => boolean }
@@ -22,24 +19,21 @@ export async function brokerReady(
   let detail = 'no response yet'
   while (performance.now() < deadline) {
     if (!isRunning()) throw new Error(`broker ${id} exited during startup`)
-    const answer = await ask(`http://${addressText({ host, port: adminPort })}/readyz`)
-    if (answer?.ok === true) return
-    if (answer !== undefined) detail = answer.text
-    await pause(POLL_INTERVAL_MS)
+    const response = await probe(`http://${addressText({ host, port: adminPort })}/readyz`)
+    if (response?.ok === true) return
+    if (response !== undefined) detail = response.text
+    await sleep(POLL_INTERVAL_MS)
   }
   throw new Error(`broker ${id} is not ready after ${timeoutMs} ms: ${detail}`)
 }
 
-/**
- * Returns undefined if there is no response. Avoids `fetch`, which costs 0.1 s of CPU time while the brokers are
- * starting.
- */
-function ask(url: string): Promise<{ readonly ok: boolean; readonly text: string } | undefined> {
+/** Returns undefined if there is no response. Avoids `fetch`, which costs 0.1 s of CPU time during startup. */
+function probe(url: string): Promise<{ readonly ok: boolean; readonly text: string } | undefined> {
   return new Promise((resolve) => {
     const none = (): void => resolve(undefined)
-    const answered = (response: IncomingMessage): void => {
+    const onResponse = (response: IncomingMessage): void => {
       text(response).then((output) => resolve({ ok: response.statusCode === 200, text: output.trim() }), none)
     }
-    get(url, { agent: false, signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) }, answered).on('error', none)
+    get(url, { agent: false, signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) }, onResponse).on('error', none)
   })
 }

@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { setTimeout as pause } from 'node:timers/promises'
-import { addressText } from '@gregor/base'
+import { addressText, within } from '@gregor/base'
+import { nodeScheduler } from '../../io/node-ports.ts'
 import { type LocalBrokerLayout, type LocalClusterLayout, brokerProperties } from '../layout.ts'
 import { type BrokerProcess, spawnBroker } from './broker-process.ts'
 import { brokerReady } from './broker-ready.ts'
@@ -51,18 +51,12 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
       return found
     },
     async start(id) {
-      const { settings } = options
+      const { settings, environment, commandOf, onLine } = options
       const { propertiesFile } = broker(id)
       const extra = typeof settings === 'function' ? settings(broker(id)) : settings
       await mkdir(dirname(propertiesFile), { recursive: true })
       await writeFile(propertiesFile, brokerProperties(layout, broker(id), extra))
-      const command = options.commandOf?.(id)
-      const started = spawnBroker({
-        propertiesFile,
-        ...(command === undefined ? {} : { command }),
-        onLine: (line) => options.onLine(id, line),
-        ...(options.environment === undefined ? {} : { environment: options.environment })
-      })
+      const started = spawnBroker(propertiesFile, (line) => onLine(id, line), { environment, command: commandOf?.(id) })
       processes.set(id, started)
       await writeFile(join(dirname(propertiesFile), 'pid'), String(started.pid))
       return started
@@ -81,22 +75,16 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
     }
   }
   const first = layout.brokers.filter(({ id }) => !later.includes(id))
-  const failed = (await Promise.allSettled(first.map(({ id }) => cluster.start(id)))).find(isRejected)
+  const results = await Promise.allSettled(first.map(({ id }) => cluster.start(id)))
+  const failed = results.find((result) => result.status === 'rejected')
   if (failed === undefined) return cluster
   await cluster.stop(0)
   throw failed.reason
 }
 
-const isRejected = (result: PromiseSettledResult<unknown>): result is PromiseRejectedResult =>
-  result.status === 'rejected'
-
 async function stopProcess(process: BrokerProcess, graceMs: number): Promise<void> {
   if (!process.running) return
   process.signal('SIGTERM')
-  const timeout = new AbortController()
-  const late = pause(graceMs, 'late', { signal: timeout.signal }).catch(() => 'ended')
-  const first = await Promise.race([process.ended.then(() => 'ended'), late])
-  timeout.abort()
-  if (first === 'late') process.signal('SIGKILL')
+  if ((await within(nodeScheduler, graceMs, process.ended)) === undefined) process.signal('SIGKILL')
   await process.ended
 }

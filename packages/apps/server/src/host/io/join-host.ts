@@ -20,20 +20,19 @@ export interface Host {
 /** Receives this process's config from its parent. Returns undefined if the parent is not a `gregor server`. */
 export async function joinHost(): Promise<Host | undefined> {
   if (process.send === undefined) return undefined
-  const tell = (message: FromProcess): void => void process.send?.(message)
-  // After a kill -9, the host may restart immediately, so this process must release its ports and directories right
-  // away.
-  const abandoned = (): void => void process.kill(process.pid, 'SIGKILL')
-  process.on('disconnect', abandoned)
+  const send = (message: FromProcess): void => void process.send?.(message)
+  // The host may restart immediately after a kill -9, so this process must release its ports and directories.
+  const onOrphaned = (): void => void process.kill(process.pid, 'SIGKILL')
+  process.on('disconnect', onOrphaned)
   const { file, properties } = await new Promise<Extract<ToProcess, { type: 'start' }>>((resolve) => {
     process.once('message', (message: ToProcess) => message.type === 'start' && resolve(message))
   })
   let requests: PendingRequests
   return {
     config: readProcessConfig(file, properties, configSources),
-    ready: () => tell({ type: 'ready' }),
+    ready: () => send({ type: 'ready' }),
     serve: (node) => {
-      requests = new PendingRequests(tell, (url) => node.answer(url))
+      requests = new PendingRequests(send, (url) => node.answer(url))
       process.on('message', (message: ToProcess, socket) => {
         if (message.type === 'ask' || message.type === 'answer') requests.take(message)
         else if (message.type === 'connection' && socket) node.accept(socket as Socket, Buffer.from(message.first))
@@ -42,7 +41,7 @@ export async function joinHost(): Promise<Host | undefined> {
     // This process does not outlive the host.
     ask: async (url) => (await requests.ask(url))!,
     leave: () => {
-      process.off('disconnect', abandoned)
+      process.off('disconnect', onOrphaned)
       if (process.connected) process.disconnect()
     }
   }

@@ -14,10 +14,7 @@ export interface HostProcess extends BrokerProcess {
   handOver(socket: Socket, first: Buffer): boolean
 }
 
-/**
- * The child process shares its parent's log output, and exits when the parent does. `respond` handles host-wide
- * requests.
- */
+/** The child shares its parent's log output, and exits when the parent does. `respond` serves host-wide requests. */
 export function startProcess(
   file: string,
   { config, properties }: ProcessConfig,
@@ -33,10 +30,10 @@ export function startProcess(
   })
   // A message to an exiting process is dropped.
   child.on('error', () => {})
-  const tell = (message: ToProcess): void => void child.send(message, () => {})
-  tell({ type: 'start', file, properties })
+  const send = (message: ToProcess): void => void child.send(message, () => {})
+  send({ type: 'start', file, properties })
   const process = asBrokerProcess(child)
-  const requests = new PendingRequests(tell, respond)
+  const requests = new PendingRequests(send, respond)
   void process.ended.then(() => requests.end())
   let isReady = false
   const ready = new Promise<void>((resolve) => {
