@@ -8,7 +8,7 @@
 # then `docker-compose up -d secured-1 secured-2 secured-3`. Its console is at https://127.0.0.1:9654.
 x-broker: &broker
   image: gregor:local
-  # The broker must not be PID 1, because its watchdog could not kill it from inside the container.
+  # The broker must not be PID 1, because the watchdog cannot kill PID 1 from inside the container.
   init: true
   restart: unless-stopped
   read_only: true

@@ -1,5 +1,5 @@
-// Builds another commit from this clone's history, caches the build, and prints the path of its `gregor` command. It
-// uses the libraries installed here, so only Gregor's own code differs.
+// Builds another commit from this clone's history, caches the build, and prints the path of that build's `gregor`
+// command. The build uses this clone's libraries, so only Gregor's own code differs.
 //   node scripts/build-commit.mjs COMMIT
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs'
@@ -37,7 +37,7 @@ function build() {
     if (existsSync(join(staging, 'scripts/bundle.mjs'))) run(staging, 'scripts/bundle.mjs')
     renameSync(staging, folder)
   } catch (error) {
-    // Another process may have built it in the meantime.
+    // Another process may have built the same commit in the meantime.
     if (!existsSync(folder)) throw error
   } finally {
     rmSync(staging, { recursive: true, force: true })
@@ -49,7 +49,10 @@ function run(cwd, ...args) {
   if (status !== 0) throw new Error(`cannot build ${commit}: ${args.join(' ')} failed:\n${stdout}${stderr}`)
 }
 
-/** Maps package names to directories. Every commit's lock file has this mapping, whatever the directory layout. */
+/**
+ * Maps package names to directories. The mapping comes from the lock file, so it works for the directory layout of any
+ * commit.
+ */
 function packagesOf(checkout) {
   const { packages } = JSON.parse(readFileSync(join(checkout, 'package-lock.json'), 'utf8'))
   const links = Object.entries(packages).filter(([, { link }]) => link)

@@ -1,7 +1,7 @@
 // Bundles the compiled packages and their dependencies into dist, for the published package `gregor`.
-// scripts/bundle/groups.mjs defines the chunks. Node spends about a millisecond per loaded file, and npm about as much
-// per installed file. Functions and classes keep their names, and source maps point to the TypeScript (`node
-// --enable-source-maps`). packages/apps/server/bin/gregor.cjs also uses the bundle.
+// scripts/bundle/groups.mjs defines the chunks. Bundling saves time because each file takes about a millisecond for
+// Node to load, and about as long for npm to install. Functions and classes keep their names, and source maps point to
+// the TypeScript sources (`node --enable-source-maps`). packages/apps/server/bin/gregor.cjs also uses the bundle.
 import { cpSync, readFileSync, renameSync, rmSync, utimesSync } from 'node:fs'
 import { createRequire, isBuiltin } from 'node:module'
 import { dirname, join } from 'node:path'
@@ -42,9 +42,10 @@ await merge({
 })
 copyBinaries()
 await bundleConsole(join(staging, 'console'))
-// Set the bundle's timestamp to the start of bundling, so that the bundle counts as stale if a build ran since then.
+// Date the bundle to the time when bundling started. If a build ran in the meantime, the bundle is then considered
+// stale.
 utimesSync(join(staging, 'cli.cjs'), startedAt, startedAt)
-// Brokers may be starting right now, so the new bundle replaces the old one by renaming.
+// Brokers may be starting right now, so swap in the new bundle with a rename.
 const old = `${staging}-old`
 let isThere = false
 while (!isThere) {
@@ -88,11 +89,13 @@ async function merge(input) {
     format: 'cjs',
     strict: true,
     sourcemap: true,
-    // Comments remain in the sources, and licenses are collected in licenses.txt.
+    // Strip comments from the bundle. The license texts are collected in licenses.txt instead.
     comments: false,
-    // Mangling variable names saves a seventh of the compressed size. Lines and stack traces stay readable.
+    // Mangling variable names reduces the compressed size by a seventh. Line breaks are kept, so stack traces stay
+    // readable.
     minify: { mangle: { keepNames: true }, compress: false, codegen: { removeWhitespace: false } },
-    // V8 keeps each file's source in memory, at two bytes per character if it contains any non-Latin-1 character.
+    // V8 keeps each file's source in memory. A single non-Latin-1 character makes V8 store the whole file with two
+    // bytes per character.
     charset: 'ascii',
     entryFileNames: '[name].cjs',
     chunkFileNames: '[name].cjs',
@@ -121,8 +124,8 @@ function withMap(id) {
 }
 
 /**
- * Copies the binaries that bundled libraries load at run time: LevelDB for each platform that Node supports, and zstd
- * for Node versions that lack it.
+ * Copies the binaries that bundled libraries load at run time. These are LevelDB for each platform that Node supports,
+ * and zstd for Node versions without built-in zstd.
  */
 function copyBinaries() {
   const level = dirname(resolveFrom(resolveFrom(compiled('broker/log/package.json'), 'level'), 'classic-level'))

@@ -1,6 +1,6 @@
-// `npm run demo`: streams flight and weather data (npm package vega-datasets) through a cluster to a consumer group,
-// kills one broker midway, and checks that every record arrived once and in order per key. It uses the cluster of `npm
-// start` if that is running (with the same GREGOR_PORT and GREGOR_DATA), and otherwise starts its own.
+// `npm run demo`: streams flight and weather data (npm package vega-datasets) through a cluster to a consumer group. It
+// kills one broker midway, and checks that every record arrived once and in order per key. The demo uses the `npm
+// start` cluster if one is running with the same GREGOR_PORT and GREGOR_DATA. Otherwise it starts its own cluster.
 import { createHash } from 'node:crypto'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -59,7 +59,10 @@ async function loadData() {
   ]
 }
 
-/** Connects to the running cluster or starts one. Returns its address and functions to kill and restart a broker. */
+/**
+ * Connects to the running cluster or starts a new cluster. Returns the bootstrap address, and functions that kill and
+ * restart a broker.
+ */
 async function connect() {
   if ((await portProblem(host, ports.kafka)) !== undefined) {
     const folder = resolve(process.env.GREGOR_DATA ?? './data')
@@ -241,7 +244,7 @@ async function isrFull(admin, timeoutMs) {
   return false
 }
 
-/** Shows a progress bar on a terminal, and an occasional line on other outputs. */
+/** Shows a progress bar. If the output is not a terminal, prints a progress line occasionally instead. */
 function progress(sent, received, total) {
   if (!process.stdout.isTTY && (sent % 4000 !== 0 || sent === total) && received < total) return
   const bar = (count) => `${'█'.repeat(Math.round((count / total) * 24)).padEnd(24, '░')} ${String(count).padStart(6)}`

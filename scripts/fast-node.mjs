@@ -1,7 +1,7 @@
 // Chooses the Node executable for this clone's brokers. GREGOR_NODE takes precedence. Otherwise the running Node is
-// used, unless it is a version that needs more CPU time per record (docs/reference/performance.md). In that case a
-// newer Node is installed once from the npm registry into scripts/node/node_modules, and verified against the lock file
-// in scripts/node. If the installation fails, the running Node is used.
+// used, unless its version is known to be slower (docs/reference/performance.md). In that case, a newer Node is
+// installed once from the npm registry into scripts/node/node_modules, and verified against the lock file in
+// scripts/node. If the installation fails, the running Node is used.
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,7 +10,7 @@ import { isFastNode } from '../packages/apps/server/dist/node-advice.js'
 
 const directory = fileURLToPath(new URL('node', import.meta.url))
 const modules = join(directory, 'node_modules')
-/** Records which lock file was installed. */
+/** This file records the lock file from which Node was installed. */
 const stamp = join(modules, '.installed')
 
 /** Returns the value to use for GREGOR_NODE. */
@@ -22,7 +22,9 @@ export function fastNode() {
   return installed() ?? process.execPath
 }
 
-/** The installation is attempted only once, so that offline users wait only on the first start. */
+/**
+ * The installation is attempted only once, so that it does not delay every start on a machine without network access.
+ */
 function install(lock) {
   console.error('Installing a faster Node for the brokers (one time, 60 MB; set GREGOR_NODE=node to skip) …')
   const options = ['--ignore-scripts', '--no-bin-links', '--no-audit', '--no-fund', '--fetch-retries=0']

@@ -7,11 +7,11 @@ import { parseArgs } from 'node:util'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const generators = {
-  /** Codecs of Kafka's messages, from packages/shared/protocol/src/schema. */
+  /** Generates the codecs for Kafka's messages from packages/shared/protocol/src/schema. */
   protocol: ['npm', 'run', '--silent', '-w', '@gregor/protocol', 'generate', '--'],
-  /** Codecs of the messages between brokers, from proto. */
+  /** Generates the codecs for inter-broker messages from the .proto files. */
   rpc: ['npm', 'run', '--silent', '-w', '@gregor/rpc', 'generate', '--'],
-  /** The pages of docs/reference, from tables in code. */
+  /** Generates the pages in docs/reference from the tables in the code. */
   docs: ['node', 'scripts/generate/docs.mjs'],
   dashboards: ['node', 'scripts/generate/dashboards.mjs']
 }

@@ -1,5 +1,6 @@
-// `npm run image`: installs the published package outside Docker, and builds the image gregor:local (or the tag in the
-// first argument) from it. GREGOR_BASE_IMAGE selects another base image. With --stage it stops before running Docker.
+// `npm run image`: installs the published package outside Docker, and builds an image from that installation. The first
+// argument sets the tag, which defaults to gregor:local. GREGOR_BASE_IMAGE selects another base image. With --stage,
+// the script stops before running Docker.
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,5 +1,5 @@
-// `npm run NAME [-- PART] [options]`: prepares the clone, then runs scripts/NAME/PART/main.mjs if it exists, and otherwise
-// scripts/NAME.mjs.
+// `npm run NAME [-- PART] [options]`: prepares the clone, and then runs scripts/NAME/PART/main.mjs. If that file does
+// not exist, it runs scripts/NAME.mjs.
 import { existsSync } from 'node:fs'
 import './setup.mjs'
 

@@ -1,5 +1,6 @@
-// Prepares a fresh clone: installs dependencies if node_modules does not match package-lock.json, then builds. It is
-// fast when there is nothing to do. It is plain JavaScript because it runs before anything is installed.
+// Prepares a fresh clone. The script installs dependencies if node_modules does not match package-lock.json, and then
+// builds the project. It finishes quickly if everything is up to date. It is plain JavaScript because it runs before
+// anything is installed.
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createHash } from 'node:crypto'
@@ -11,7 +12,7 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 // The build tools need a newer Node 22 release than the brokers do.
 checkNode(12)
 
-/** Runs a command silently. If it fails, prints its output and exits. */
+/** Runs a command silently. If the command fails, prints its output and exits. */
 function run(what, command, args) {
   console.error(`${what} …`)
   const result = spawnSync(command, args, { cwd: root, encoding: 'utf8', maxBuffer: 64 << 20 })

@@ -36,13 +36,16 @@ const suites = {
   },
   /** Clusters of real processes, and the files in deploy/. */
   cluster: { config: { testMatch: ['<rootDir>/test/{cluster,deploy}/**/*.test.ts'] } },
-  /** Random searches and power cuts, at full length. */
+  /** Randomized tests and power-cut tests, at full length. */
   search: { config: { testMatch: searches() } },
-  /** Brokers killed under load. */
+  /** Kills brokers under load. */
   chaos: { config: { ...oneByOne, testTimeout: 180_000 } },
-  /** Client-visible consistency of three brokers under faults. CONSISTENCY_MINUTES sets the duration. */
+  /**
+   * Checks the consistency that clients observe while faults are injected into three brokers. CONSISTENCY_MINUTES sets
+   * the duration.
+   */
   consistency: { config: oneByOne },
-  /** The cluster from docker-compose.yml under faults. COMPOSE_MINUTES sets the duration. */
+  /** Injects faults into the cluster from docker-compose.yml. COMPOSE_MINUTES sets the duration. */
   compose: { config: oneByOne, before: [['node', 'scripts/image.mjs']] },
   /** deploy/kubernetes in a real single-node Kubernetes cluster. It needs root, Docker and micromamba. */
   kubernetes: {
@@ -91,7 +94,7 @@ const jest = [
 ]
 run('node', ...(suite.command ?? jest), ...options)
 
-/** Runs a command, and exits with its code if it fails. */
+/** Runs a command. If the command fails, exits with the command's exit code. */
 function run(command, ...args) {
   const env = { ...suite.environment, ...process.env }
   const { status, error } = spawnSync(command, args, { cwd: root, stdio: 'inherit', env })

@@ -34,8 +34,8 @@ data:
       echo "advertised.listeners=PLAINTEXT://$HOSTNAME.gregor-headless.$POD_NAMESPACE.svc:9092"
       echo "console.hosts=gregor,gregor.$POD_NAMESPACE,gregor.$POD_NAMESPACE.svc,gregor.$POD_NAMESPACE.svc.cluster.local"
     } > "$file"
-    # A pod cannot be stopped to run `gregor recover-quorum`. If this file exists, the command runs once before the next
-    # start, with the flags in the file.
+    # A pod cannot be stopped to run `gregor recover-quorum`. Instead, if this file exists, the command runs once before
+    # the broker starts. The file contains the command's flags.
     request=${GREGOR_VOLUME:-/var/lib/gregor}/recover-quorum
     if [ -e "$request" ]; then
       flags=$(cat "$request")

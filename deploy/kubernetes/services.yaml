@@ -19,8 +19,8 @@ spec:
       port: 19092
       targetPort: peers
 ---
-# The bootstrap address for clients. It leads to any ready broker, which returns the advertised addresses of all
-# brokers.
+# The bootstrap address for clients. Connections are routed to any ready broker, which returns the advertised addresses
+# of all brokers.
 apiVersion: v1
 kind: Service
 metadata:

@@ -28,7 +28,7 @@ spec:
     spec:
       # Allows enough time for a graceful shutdown, which transfers leadership and then flushes every log.
       terminationGracePeriodSeconds: 60
-      # The broker must not be PID 1, because its watchdog could not kill it from inside the container.
+      # The broker must not be PID 1, because the watchdog cannot kill PID 1 from inside the container.
       shareProcessNamespace: true
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -88,7 +88,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # Rollouts and the disruption budget stop the next pod when this one is ready, so it must have caught up by then.
+          # The next pod can be stopped as soon as this pod is ready, so readiness must wait for the broker to catch up.
           readinessProbe:
             httpGet:
               path: /caught-up

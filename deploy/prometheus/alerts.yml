@@ -1,6 +1,6 @@
 # Alerts on Gregor's metrics (docs/reference/metrics.md). Each alert links to its runbook (docs/runbooks).
 # Names, thresholds and severities match docs/reference/health.md. Each rule ends with a comparison to a number,
-# because the tests also evaluate the expression without it.
+# because the tests also evaluate each expression without that final comparison.
 groups:
   - name: availability
     rules:

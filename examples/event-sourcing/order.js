@@ -13,8 +13,8 @@ export const canHappen = (event, order) => statesBefore[event]?.includes(order?.
 export const nextNumber = (order) => (order?.history.length ?? 0) + 1
 
 /**
- * Returns the order after an event. It returns the same object if the event has no effect, because it was already
- * applied or because a concurrent event took its number.
+ * Returns the order with the event applied. Returns the same object if the event has no effect, either because it was
+ * already applied or because a concurrent event has the same sequence number.
  */
 export function apply(order, { number, state, at, ...details }) {
   if (number !== nextNumber(order) || !canHappen(state, order)) return order

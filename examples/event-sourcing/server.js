@@ -1,5 +1,5 @@
-// The order system. The topic `order-events` has the full history. The compacted topic `orders` is a table derived from
-// it, with the current state of each order.
+// The order system. The topic `order-events` has the full history. The compacted topic `orders` is derived from those
+// events, and holds the current state of each order.
 import { readFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { json } from 'node:stream/consumers'
@@ -21,14 +21,14 @@ if (!(await admin.listTopics()).includes('orders')) {
     topics: [
       // The events are the source of truth, so they are kept forever.
       { topic: 'order-events', numPartitions: 3, configEntries: [{ name: 'retention.ms', value: '-1' }] },
-      // A table needs only the last value of each key, and compaction removes the older ones.
+      // A table needs only the last value of each key, so compaction can remove the older values.
       { topic: 'orders', numPartitions: 3, configEntries: [{ name: 'cleanup.policy', value: 'compact' }] }
     ]
   })
 }
 await admin.disconnect()
 
-/** The table is kept in memory. On startup, this reads one record per order instead of all events. */
+/** The table is kept in memory. Loading it at startup takes one record per order instead of all events. */
 const orders = await readTable(kafka, 'orders')
 const openPages = new Set()
 
@@ -43,8 +43,8 @@ await consumer.subscribe({ topic: 'order-events', fromBeginning: true })
 // shows stale data.
 consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1))
 await consumer.run({
-  // kafkajs commits a batch's offset after this function returns, when the table has been updated. If the process dies
-  // in between, it reads the batch again and skips known events by their sequence numbers.
+  // kafkajs commits a batch's offset after this function has updated the table and returned. If the process dies before
+  // the commit, the batch is redelivered, and events that were already applied are skipped.
   eachBatch: async ({ batch }) => {
     const changed = new Map()
     for (const { key, value } of batch.messages) {

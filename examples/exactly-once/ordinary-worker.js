@@ -1,5 +1,5 @@
-// `node ordinary-worker.js STEP`: the same worker without transactions, as it is often written. If it dies between
-// writing a result and committing the offset, the next worker processes that order again.
+// `node ordinary-worker.js STEP`: a typical worker that does not use transactions. If the worker dies after writing a
+// result but before committing the offset, the next worker processes that order again.
 import { Kafka, logLevel } from 'kafkajs'
 import { steps } from './steps.js'
 

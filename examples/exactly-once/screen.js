@@ -5,14 +5,14 @@ const barWidth = 40
 let bars = []
 let linesDrawn = 0
 
-/** Prints a line above the bars. */
+/** Prints a line above the progress bars. */
 export function say(line) {
   clear()
   console.log(`  ${line}`)
   draw()
 }
 
-/** Shows progress bars at the bottom of a terminal. Other outputs, such as files, get only the lines. */
+/** Shows progress bars at the bottom of the terminal. The bars are omitted if the output is not a terminal. */
 export function showBars(newBars) {
   clear()
   bars = newBars

@@ -30,7 +30,7 @@ if (!(await admin.listTopics()).includes('new-orders')) {
 }
 await admin.disconnect()
 
-/** For each topic, how many times each order of this run appears in it. */
+/** The number of times that each order of this run appears in each topic. */
 let found
 let centsOrdered = 0
 let centsCharged
@@ -69,7 +69,7 @@ const drawing = setInterval(() => {
 try {
   await Promise.all([placeOrders(), killWorkers()])
   for (let tries = 0; found.shipments.size < ordersPlaced && tries < 60; tries++) await forSeconds(1)
-  // This leaves time for any duplicates to arrive.
+  // Wait for any duplicates to arrive.
   await forSeconds(2)
   report()
 } catch (error) {
@@ -86,7 +86,7 @@ async function placeOrders() {
       id: `${run}-${number + index}`,
       cents: 500 + Math.floor(9500 * Math.random())
     }))
-    // The order id is the key, so its payment and shipment land in the same partition number.
+    // The order id is the key, so an order's payment and shipment have the same partition number.
     await producer.send({
       topic: 'new-orders',
       messages: orders.map((order) => ({ key: order.id, value: JSON.stringify(order) }))

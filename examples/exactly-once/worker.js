@@ -1,5 +1,5 @@
 // `node worker.js STEP`: performs one step for every order, exactly once. Results and offsets are written in one
-// transaction, so a crash leaves either both or neither.
+// transaction, so they are committed atomically.
 import { Kafka, logLevel } from 'kafkajs'
 import { steps } from './steps.js'
 
@@ -15,8 +15,8 @@ const admin = kafka.admin()
 const consumer = kafka.consumer({ groupId: step, sessionTimeout: 6000, heartbeatInterval: 1000, maxWaitTimeInMs: 500 })
 
 /**
- * There is one producer per input partition, with a transactional id derived from the partition. Using that id fences
- * the partition's previous worker and aborts any transaction that it left open.
+ * There is one producer per input partition, with a transactional id derived from the partition. Initializing the
+ * producer fences the partition's previous worker, and aborts that worker's open transaction.
  */
 const producers = new Map()
 
@@ -47,7 +47,8 @@ async function eachBatch({ batch }) {
   try {
     const producer = await producerFor(partition)
     const transaction = await producer.transaction()
-    // The offset is read only after fencing, because the previous worker may have committed more since this one joined.
+    // Read the offset only after fencing, because the previous worker may have committed more transactions since the
+    // rebalance.
     const first = await firstNotDone(partition)
     const orders = messages.filter(({ offset }) => Number(offset) >= first)
     const results = orders.map(({ key, value }) => ({ key, value: JSON.stringify(work(JSON.parse(value))) }))
@@ -69,8 +70,8 @@ await consumer.connect()
 await consumer.subscribe({ topic: from, fromBeginning: true })
 // After a rebalance, other workers may have used these transactional ids.
 consumer.on(consumer.events.GROUP_JOIN, () => void closeProducers())
-// kafkajs restarts the consumer after a retriable error. After any other error the worker exits, and its supervisor
-// starts a new one.
+// kafkajs restarts the consumer after a retriable error. After any other error the worker exits, and the supervisor
+// starts a new worker.
 consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1))
 await consumer.run({ autoCommit: false, eachBatch })
 

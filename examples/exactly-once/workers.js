@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 
-/** Keeps `count` processes running for each step, replacing any that exit. */
+/** Keeps `count` processes running for each step, and replaces any process that exits. */
 export function startWorkers(file, steps, count) {
   const running = new Set()
   let stopping = false

@@ -1,10 +1,11 @@
-// Writes to the topic `alerts` when a program reports five errors within ten seconds, at most once a minute.
+// Writes an alert to the topic `alerts` when a program reports five errors within ten seconds. Each program triggers at
+// most one alert per minute.
 import { kafka } from './kafka.js'
 
 const errorsMin = 5
 const withinMs = 10_000
 const quietMs = 60_000
-/** Maps each program to the times of its recent errors and of its last alert. */
+/** Maps each program to the timestamps of its recent errors and its last alert. */
 const programs = new Map()
 
 function isAlarming(name, time) {
@@ -16,7 +17,7 @@ function isAlarming(name, time) {
 }
 
 const producer = kafka.producer({ idempotent: true })
-// All alerters use one group, so several instances share the programs between them.
+// All instances of this script join the same group, so each instance monitors a subset of the programs.
 const consumer = kafka.consumer({ groupId: 'alert', maxWaitTimeInMs: 500 })
 await producer.connect()
 await consumer.connect()
@@ -25,8 +26,8 @@ await consumer.subscribe({ topic: 'logs' })
 // is noticed.
 consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1))
 await consumer.run({
-  // kafkajs commits a line's offset after this function returns, when the alert has been written. After a crash an
-  // alert may be repeated, but none is lost.
+  // kafkajs commits a line's offset after this function has written the alert and returned. A crash can therefore
+  // duplicate an alert, but cannot lose one.
   eachMessage: async ({ message: { key, value, timestamp } }) => {
     const name = String(key)
     if (!/\berror\b/i.test(String(value)) || !isAlarming(name, Number(timestamp))) return

@@ -13,7 +13,7 @@ await producer.connect()
 
 const program = spawn(command, args, { stdio: ['inherit', 'pipe', 'pipe'] })
 const ended = once(program, 'exit')
-// Ctrl-C is left to the program, so that its final output is collected too.
+// Ignore Ctrl-C and let the child program handle it, so that the program's final output is collected too.
 process.on('SIGINT', () => {})
 process.on('SIGTERM', () => program.kill())
 
@@ -36,7 +36,8 @@ async function collect(output) {
 }
 
 /**
- * Sends all lines that arrived while the previous request was in flight, so a busy program causes few, large requests.
+ * Sends all lines that arrived while the previous request was in flight, so that a busy program's output is batched
+ * into a few large requests.
  */
 async function send() {
   if (lines.length === 0) return

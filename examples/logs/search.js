@@ -1,4 +1,4 @@
-// `npm run search -- TEXT [--minutes 60]`: prints the lines of all programs that contain a text.
+// `npm run search -- TEXT [--minutes 60]`: searches the logs of all programs, and prints the lines that contain TEXT.
 import { randomUUID } from 'node:crypto'
 import { parseArgs } from 'node:util'
 import { kafka } from './kafka.js'

@@ -1,4 +1,4 @@
-// `npm start`: collects the logs of three programs, alerts on them, and prints everything here.
+// `npm start`: collects the logs of three programs, raises alerts on errors, and prints both the logs and the alerts.
 import { spawn } from 'node:child_process'
 import './watch.js'
 

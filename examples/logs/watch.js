@@ -1,4 +1,4 @@
-// Prints the log lines of all programs and the alerts as they arrive.
+// Prints all log lines and alerts as they arrive.
 import { randomUUID } from 'node:crypto'
 import { kafka } from './kafka.js'
 import { printAlert, printLine } from './print.js'

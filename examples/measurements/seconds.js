@@ -1,6 +1,6 @@
 /**
- * Aggregates each key's measurements per second, and calls `finished` for every completed second. No timer is needed: a
- * key's records are in order, so the first record of a new second completes the previous one.
+ * Aggregates each key's measurements per second, and calls `finished` for every completed second. A key's records
+ * arrive in order, so the first record of a new second marks the end of the previous second, and no timer is needed.
  */
 export function sumUpBySecond(finished) {
   const current = new Map()

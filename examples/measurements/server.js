@@ -38,8 +38,8 @@ function show(page, seconds) {
   page.write(`data: ${JSON.stringify(seconds)}\n\n`)
 }
 
-// Each chart reads everything, so it uses its own group. It always starts one minute in the past, so it commits no
-// offsets.
+// Each chart server needs all records, so it uses its own group. The server always starts reading one minute in the
+// past, so it commits no offsets.
 const consumer = kafka.consumer({ groupId: `chart-${randomUUID()}`, maxWaitTimeInMs: 500 })
 await consumer.connect()
 await consumer.subscribe({ topic: 'measurements' })

@@ -1,4 +1,4 @@
-/** Recommends films that were viewed by the same visitors. It uses no other information about films. */
+/** Recommends films based only on which visitors viewed which films. */
 export function createRecommender() {
   /** Maps each visitor to the films that they viewed. */
   const seenBy = new Map()
@@ -16,7 +16,10 @@ export function createRecommender() {
       seenBy.set(visitor, seen.add(film))
     },
 
-    /** Returns the best films that a visitor has not viewed, each with the viewed film that it is based on. */
+    /**
+     * Returns the best recommendations among the films that a visitor has not viewed. Each recommendation names the
+     * viewed film that led to it.
+     */
     recommend(visitor, count) {
       const seen = [...(seenBy.get(visitor) ?? [])]
       return [...visitorsOf.keys()]
@@ -31,7 +34,7 @@ export function createRecommender() {
   function compare(film, because) {
     const both = visitorsOfBoth.get(pair(film, because)) ?? 0
     const of = visitorsOf.get(because)
-    // Normalize by both counts, or the most popular film would be recommended with everything.
+    // Normalize by both films' visitor counts. Otherwise the most popular film would always be recommended.
     return { film, because, both, of, similarity: both / Math.sqrt(of * visitorsOf.get(film)) }
   }
 }

@@ -24,7 +24,8 @@ await admin.disconnect()
 const producer = kafka.producer()
 await producer.connect()
 
-// The model is only in memory, so every start rereads all clicks with a new group and commits no offsets.
+// The model is not persisted, so the server rereads all clicks at every start. It uses a new group and commits no
+// offsets.
 const consumer = kafka.consumer({ groupId: `film-site-${randomUUID()}`, maxWaitTimeInMs: 500 })
 let recommender
 let clicks
@@ -32,8 +33,8 @@ let clicks
 const openPages = new Map()
 await consumer.connect()
 await consumer.subscribe({ topic: 'clicks', fromBeginning: true })
-// Without committed offsets, every join restarts from the beginning. A rejoin can happen after a long pause, such as
-// system sleep.
+// There are no committed offsets, so the consumer reads from the beginning every time it joins the group. It can rejoin
+// after a long pause, such as system sleep.
 consumer.on(consumer.events.GROUP_JOIN, () => {
   recommender = createRecommender()
   clicks = 0

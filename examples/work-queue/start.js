@@ -1,4 +1,5 @@
-// `npm start`: sends mails to a queue, lets three workers share them, kills one, and shows what could not be sent.
+// `npm start`: sends mails to a queue, starts three workers, kills one worker, and lists the mails that could not be
+// sent.
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 

@@ -1,4 +1,5 @@
-// Adds a CommonJS build and its types to the compiled ES module package raft-ts. npm runs this before packing.
+// Adds a CommonJS build and its type declarations to raft-ts, which is compiled as an ES module. npm runs this script
+// before packing.
 import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
 import { mergeTypes } from './types.mjs'

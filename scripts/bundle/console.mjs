@@ -15,7 +15,10 @@ const read = (path) => readFileSync(join(sources, path), 'utf8')
 /** Size budgets in gzipped bytes. `firstLoad` covers everything that the overview page needs. */
 const budgets = { firstLoad: 60_000, everything: 150_000 }
 
-/** Writes each file only as NAME.gz, which keeps the package small. All names except index.html contain a hash. */
+/**
+ * Writes only the gzipped form of each file (NAME.gz), which keeps the package small. Every file name except index.html
+ * contains a hash.
+ */
 export async function bundleConsole(directory) {
   const output = await scripts()
   const chunks = output.filter(({ type }) => type === 'chunk')
@@ -75,7 +78,7 @@ function runbooks() {
   return readdirSync(directory).map((file) => [file.replace('.md', ''), readFileSync(join(directory, file), 'utf8')])
 }
 
-/** Builds one style sheet from uPlot's styles, the frame's styles in name order, and then each area's styles. */
+/** Concatenates uPlot's styles, the frame's styles (sorted by name) and each area's styles into one style sheet. */
 function styles() {
   const sheetsIn = (directory) =>
     readdirSync(join(sources, directory), { recursive: true })

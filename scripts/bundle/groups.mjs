@@ -15,8 +15,8 @@ const core = compiled(
 )
 
 /**
- * The chunks that several entry points share. Without these groups there would be dozens of chunks. Each chunk takes
- * the modules that it matches and their imports, unless an earlier chunk already has them.
+ * The chunks that several entry points share. Without these groups there would be dozens of chunks. Each chunk contains
+ * the matching modules and their imports, except for modules that are already in an earlier chunk.
  */
 export const groups = [
   { name: 're2js', test: /node_modules\/re2js\//, priority: 1 },
@@ -24,7 +24,7 @@ export const groups = [
   { name: 'basics', test: compiled('base/(?:address|format/)', 'server/dev/(?:layout|io/broker-process)') },
   // Used by brokers, their threads and the commands. The schema workers share the Protobuf reader with gRPC.
   { name: 'core', test: new RegExp(`${core.source}|protobufjs/minimal`) },
-  // The code of a supervisor process, which starts brokers but is not a broker itself.
+  // The code for the supervisor process, which starts brokers but is not a broker itself.
   { name: 'host', test: compiled('server/(?:host|server-command)') },
   // The Parquet library is excluded, so that only the export command loads it.
   { name: 'operator', test: compiled('(?:cli|client|admin)/(?!program/|index|commands/export/)') },
@@ -34,9 +34,9 @@ export const groups = [
     name: 'node',
     test: compiled('server/node/node.js', 'kafka-api/io/kafka-listener', 'rpc/(?:generated|raft-codec)')
   },
-  // Shared by the command and by applications.
+  // Shared by the `gregor` command and by applications that embed a broker.
   { name: 'broker', test: compiled('server/(?:node/start-node|run-broker)') },
-  // Node scans a CommonJS file for exports when an ES module imports it, which is slow for large files. So the entry
-  // file stays small.
+  // Keep the entry file small. When an ES module imports a CommonJS file, Node scans that file for exports, which is
+  // slow for large files.
   { name: 'test-cluster', test: compiled('testing/(?!index)') }
 ]

@@ -24,7 +24,9 @@ function licenseOf(directory) {
   return `=== ${name} ${version}: ${license}\n${texts.join('')}`
 }
 
-/** Returns the package's own license files and those of any libraries compiled into its native code. */
+/**
+ * Returns the license files of the package, including the licenses of libraries that are compiled into its native code.
+ */
 function licenseFiles(directory) {
   const libraries = join(directory, 'deps')
   const files = existsSync(libraries)

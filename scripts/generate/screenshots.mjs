@@ -85,7 +85,7 @@ async function photograph() {
     await page.goto(`${url}#/topics/flights`)
     await page.locator('[data-row] [aria-expanded]').nth(1).click()
     await page.locator('pre').first().waitFor()
-    // A topic's rate needs two samples.
+    // The console needs two samples before it can show a topic's rate.
     await page.locator('.facts', { hasText: /Records\/s\s*\d/ }).waitFor()
     await save('records')
   } finally {

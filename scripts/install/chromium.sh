@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Installs Debian's Chromium for the console suite, and the fonts for screenshots. It is quick if a browser is
-# installed.
+# Installs Debian's Chromium for the console suite, and the fonts for screenshots. The script finishes quickly if a
+# browser is already installed.
 set -euo pipefail
 if [ -n "${CHROMIUM:-}" ] || command -v chromium >/dev/null; then exit 0; fi
 export DEBIAN_FRONTEND=noninteractive

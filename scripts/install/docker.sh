@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Ensures that Docker is running and has the base image of deploy/docker/Dockerfile, for the compose suite. If not, it
+# Ensures that Docker is running and has the base image of deploy/docker/Dockerfile, for the compose suite. Otherwise,
 # runs the setup script named by GREGOR_DOCKER_SH, or the default one next to the repository.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)

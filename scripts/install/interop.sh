@@ -2,7 +2,7 @@
 # Installs what the interop suites need besides Node: kcat (Debian), confluent-kafka (PyPI, in a virtual environment in
 # the repository), Apache Kafka's Java tools and message schemas (using GREGOR_KAFKA_SH and the scripts next to it), the
 # jars for our Java programs and for Kafka 4.4 (Maven, JDK 17), and the franz-go tests if Go is available.
-# Prints the environment variables for the suites. It is quick if everything is already installed.
+# Prints the environment variables for the suites. The script finishes quickly if everything is already installed.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 kafka=${GREGOR_KAFKA_SH:-$root/../shared/kafka/kafka.sh}
@@ -17,7 +17,7 @@ if ! "$venv/bin/python" -c 'import confluent_kafka, fastavro, jsonschema, google
 fi
 [ -x "$kafka" ] || { echo "no Kafka tools at $kafka: set GREGOR_KAFKA_SH" >&2; exit 1; }
 "$kafka" fetch >&2
-# jars POM FOLDER
+# Usage: jars POM DIRECTORY
 jars() {
   local pom=$root/test/interop/java/$1 libs=$root/.tmp/$2/libs
   cmp -s "$pom" "$libs/pom.xml" && return

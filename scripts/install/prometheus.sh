@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Unpacks Debian's prometheus and promtool into .tmp/prometheus for the observability suite. The package is not
-# installed, because that would start a daemon. It is quick if the programs are already available.
+# installed, because that would start a daemon. The script finishes quickly if the programs are already available.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 folder=$root/.tmp/prometheus

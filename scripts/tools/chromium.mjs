@@ -5,7 +5,8 @@ import { chromium } from 'playwright-core'
 const names = ['chromium', 'chromium-browser', 'google-chrome']
 
 const unwanted = [
-  // Otherwise each window loads extra pages for the address bar, which takes longer than most tests.
+  // Unless this feature is disabled, each window loads extra pages for the address bar, which takes longer than most
+  // tests.
   'WebUIOmniboxPopup',
   'WebUIOmniboxAimPopup',
   'WebUIOmniboxFullPopup',
@@ -25,7 +26,7 @@ const unwanted = [
   'PaintHolding'
 ]
 
-/** Starts the browser given by CHROMIUM, or the one on the PATH. The browser can reach only this machine. */
+/** Starts the browser given by CHROMIUM, or Chromium from the PATH. The browser cannot reach other hosts. */
 export function launchChromium() {
   const directories = (process.env.PATH ?? '').split(delimiter)
   const executablePath =

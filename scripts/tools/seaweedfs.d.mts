@@ -1,7 +1,7 @@
 export interface Seaweed {
   /** The S3 port. */
   readonly port: number
-  /** The broker settings for using its bucket. */
+  /** The broker settings for using this server's bucket. */
   readonly settings: Readonly<Record<string, string>>
   /** Sends SIGKILL. */
   kill(): Promise<void>

@@ -71,7 +71,7 @@ function run(directory, ports) {
     'volume.minFreeSpace': '100MiB'
   }
   const args = ['server', ...Object.entries(options).map(([name, value]) => `-${name}=${value}`)]
-  // The environment omits the AWS variables, which SeaweedFS would use as credentials.
+  // Do not pass on the AWS environment variables, because SeaweedFS would use them as credentials.
   const child = spawn(program, args, { cwd: directory, env: { HOME: directory }, stdio: ['ignore', 'ignore', 'pipe'] })
   const running = { child, said: '', hasEnded: false }
   child.stderr.on('data', (text) => (running.said = (running.said + text).slice(-2000)))

@@ -45,7 +45,7 @@ afterEach(async () => {
 
 const kill = (id: number) => killBroker(cluster, id)
 
-/** Freezes the process with SIGSTOP. Its watchdog then kills it. */
+/** Freezes the process with SIGSTOP. The broker's watchdog then kills the process. */
 const stop = async (id: number): Promise<void> => {
   cluster.process(id).signal('SIGSTOP')
   expect(await cluster.process(id).ended).toEqual({ code: null, signal: 'SIGKILL' })

@@ -1,5 +1,5 @@
-// Grows a cluster from three brokers to five, then removes two of the original brokers, under load and with kills in
-// between.
+// Grows a cluster from three brokers to five under load, and then removes two of the original brokers. Brokers are
+// killed between the steps.
 import { afterAll, expect, test } from '@jest/globals'
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
@@ -71,8 +71,8 @@ async function drain(id: number): Promise<void> {
 }
 
 /**
- * Must complete before the next kill: with two brokers down, the cluster would lose its quorum and fall below
- * min.insync.replicas.
+ * This must complete before the next broker is killed. With two brokers down, the cluster would lose its quorum and
+ * fall below min.insync.replicas.
  */
 async function restartAndAwaitSync(id: number): Promise<void> {
   await cluster.start(id)
@@ -94,7 +94,7 @@ async function replaceVoter(leaving: number, coming: number): Promise<void> {
 
 const good = { errorCode: ErrorCode.NONE, errorMessage: null }
 
-test('replacing two of three brokers under load loses nothing, and no failover waits for a session timeout', async () => {
+test('two of three brokers are replaced under load without data loss, and no failover waits for a session timeout', async () => {
   await startThreeOfFive()
   load = startLoad(kafkaClient(cluster.bootstrap, steadyRetries), cluster.layout, topic)
   const flows = async (): Promise<void> => {

@@ -42,12 +42,12 @@ const settings: QueueSettings = {
   deletions: false
 }
 
-/** Each of these topics has one partition, so its leader is the coordinator. */
+/** Each of these topics has only one partition, so that partition's leader is the only coordinator. */
 const coordinatorTopics = { group: '__consumer_offsets', share: '__share_group_state' }
 
 /**
- * The worker steps at which a broker is killed. The victim is the leader of the given topic, or by default the broker
- * that the worker is calling.
+ * The points in a worker's cycle at which a broker is killed. If `leaderOf` is set, the leader of that topic is killed.
+ * Otherwise the broker that the worker is calling is killed.
  */
 const kills: readonly { readonly step: QueueStep; readonly leaderOf?: string }[] = [
   { step: 'delivered' },

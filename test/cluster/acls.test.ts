@@ -1,4 +1,5 @@
-// Tests ACLs on real brokers: runs the commands in docs/operate/security.md and checks what clients may do afterwards.
+// Tests ACLs on real brokers. The test runs the commands in docs/operate/security.md, and then checks what clients are
+// allowed to do.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
@@ -60,7 +61,7 @@ describe('an ACL', () => {
       })
     )
 
-  test('is enforced by all brokers as soon as the command returns, survives a controller change, and can be removed', async () => {
+  test('is enforced by all brokers as soon as it is added, survives a controller change, and can be removed', async () => {
     await shell('gregor topics create secrets --partitions 3')
     expect(await errorsOf('secrets')).toEqual(['none', 'none', 'none'])
     expect((await shell('gregor acls add alice write --topic secrets')).code).toBe(0)

@@ -1,4 +1,4 @@
-// Every route of /admin/v1 on real brokers. test/tier covers the responses that need a bucket.
+// Tests every route of /admin/v1 on real brokers. test/tier covers the responses that need a bucket.
 import { join } from 'node:path'
 import { operations } from '@gregor/admin/operations'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
@@ -124,23 +124,23 @@ afterAll(() => cluster.dispose())
 
 describe('access', () => {
   test.each(operations.map(({ name }) => name))(
-    '%s either rejects a user without permissions or shows that user no resources',
+    '%s reveals no resources to a user without permissions',
     async (name) => {
       const { status, text } = await call(name, inputs[name]!, { user: mallory })
       const isFilteredList = ['topics list', 'groups list', 'transactions list'].includes(name)
-      // These two report the missing bucket first.
+      // These two operations check for a bucket before they check permissions.
       const needsBucket = ['topics deleted', 'topics undelete'].includes(name)
       expect(status).toBe(isFilteredList ? 200 : needsBucket ? 409 : 403)
       if (status !== 403) expect(text).not.toContain('secret')
     }
   )
 
-  test('a request without a login gets 401', async () => {
+  test('a request without credentials gets 401', async () => {
     const { status, headers } = await callOperation(cluster, 'topics list')
     expect([status, headers['www-authenticate']]).toEqual([401, expect.stringMatching(/^Basic/)])
   })
 
-  test('a cross-site request, or one that an HTML form could send, changes nothing', async () => {
+  test('cross-site requests and HTML form submissions change nothing', async () => {
     const create = async (headers: Record<string, string>) =>
       (await call('topics create', { topic: 'forged' }, { headers })).status
     expect(await create({ origin: 'http://other.example' })).toBe(403)
@@ -211,7 +211,7 @@ describe('operations', () => {
     await run('topics delete', halves)
   })
 
-  test('a conflict with the state of the cluster gets 409, and an unknown topic gets 404', async () => {
+  test('a request that conflicts with the cluster state gets 409, and a request for an unknown topic gets 404', async () => {
     await run('reassignments cancel', {}, 409)
     await run('quorum add-voter', {}, 409)
     await run('brokers remove', {}, 409)
@@ -319,7 +319,7 @@ describe('with console.read.only', () => {
   })
   afterAll(() => readOnly.dispose())
 
-  test('every operation that changes something gets 403', async () => {
+  test('every mutating operation is rejected with 403', async () => {
     const changing = operations.filter(({ route, isReadOnly }) => !route.startsWith('GET') && isReadOnly !== true)
     for (const { name } of changing) {
       expect(await callOperation(readOnly, name, inputs[name])).toMatchObject({

@@ -1,5 +1,5 @@
-// Tests every config that affects how a leader appends a batch. Each is tested as a topic config, as a change during
-// writes, and as a broker default. The expected values are Apache Kafka's.
+// Tests every config that affects how a leader appends a batch. Each config is set on a topic, changed during writes,
+// and set as a broker default. The expected results match Apache Kafka's.
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
@@ -261,7 +261,8 @@ describe('timestamps', () => {
   const hourMs = 3_600_000
 
   /**
-   * Checks that the error identifies a record whose timestamp is `distanceMs` from now, wherever it is in the batch.
+   * Checks that a record whose timestamp is `distanceMs` from now is rejected, and that the error identifies the record
+   * at any position in the batch.
    */
   const checkBound = async (key: string, distanceMs: number): Promise<void> => {
     for (const more of [{}, { 'cleanup.policy': 'compact' }, { 'compression.type': 'gzip' }]) {
@@ -328,7 +329,7 @@ describe('segments', () => {
   const segmentsBecome = (topic: string, count: number): Promise<boolean> =>
     until(`${topic} has ${count} segments`, async () => (await sizesOf(topic, '.log')).length === count)
 
-  test('segment.bytes: after the change, a batch that does not fit starts a new segment', async () => {
+  test('segment.bytes: a batch that would exceed the updated limit starts a new segment', async () => {
     const topic = await createTopic()
     await produceTimes(topic, 4)
     await segmentsBecome(topic, 1)
@@ -353,7 +354,7 @@ describe('segments', () => {
     await segmentsBecome(topic, 2)
   })
 
-  test('index.interval.bytes, segment.index.bytes: every batch can be indexed, and a full index rolls the segment', async () => {
+  test('index.interval.bytes, segment.index.bytes: a small interval indexes every batch, and a full index rolls the segment', async () => {
     const sparse = await createTopic({ 'segment.bytes': '5000' })
     const dense = await createTopic({ 'segment.bytes': '5000', 'index.interval.bytes': '0' })
     const small = await createTopic({ 'index.interval.bytes': '0', 'segment.index.bytes': '16' })

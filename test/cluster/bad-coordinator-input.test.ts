@@ -213,7 +213,7 @@ async function addOffsets(producer: Producer): Promise<number> {
   return (await client.request(AddOffsetsToTxnApi, 4, { ...producer, groupId: 'classic' })).errorCode
 }
 
-/** Clients that get a new epoch after every transaction use version 5. */
+/** Version 5 is used by clients that get a new epoch after every transaction. */
 async function end(producer: Producer, version = 4, committed = true): Promise<number> {
   return (await client.request(EndTxnApi, version, { ...producer, committed })).errorCode
 }

@@ -1,5 +1,5 @@
-// Sends malformed input to a real broker. It must return the protocol's error or close the connection, log one line,
-// and keep running.
+// Sends malformed input to a real broker. The broker must return the protocol's error or close the connection, log one
+// line, and keep running.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
 import { ErrorCode, buildRecordBatch } from '@gregor/protocol'
@@ -128,7 +128,7 @@ describe('bad input', () => {
     }
   )
 
-  test('rejects a corrupt batch and stores none of it', async () => {
+  test('rejects a corrupt batch without storing any of its records', async () => {
     const client = await dial()
     await client.request(CreateTopicsApi, 7, {
       topics: [{ name: 'corrupt', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],

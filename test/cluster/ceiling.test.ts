@@ -1,4 +1,5 @@
-// Tests the no-op broker, which stores nothing. The benchmarks use it to measure the clients' own maximum throughput.
+// Tests the no-op broker, which stores nothing. The benchmarks use this broker to measure the maximum throughput of the
+// clients.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

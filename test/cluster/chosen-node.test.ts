@@ -12,7 +12,7 @@ beforeAll(async () => {
 })
 afterAll(() => rm(folder, { recursive: true, force: true }))
 
-/** Starts a one-broker cluster, stops it once it is ready, and returns its output. */
+/** Starts a one-broker cluster, waits until it is ready, stops it, and returns its output. */
 async function startWith(node: string): Promise<readonly string[]> {
   const [kafka, rpc, admin] = (await freePorts(3)) as [number, number, number]
   const lines: string[] = []

@@ -57,7 +57,9 @@ afterAll(async () => {
   await cluster?.dispose()
 })
 
-/** Starts broker 4, and returns the `Caller` through which its HTTP services send requests as the broker. */
+/**
+ * Starts broker 4, and returns the `Caller` that its HTTP services use to send requests with the broker's own identity.
+ */
 async function startEmbedded(): Promise<Caller> {
   const { kafkaPort, rpcPort, adminPort, dataFolder } = cluster.layout.brokers[3]!
   const callers = jest.spyOn(Callers.prototype, 'of')
@@ -109,7 +111,10 @@ describe.each(['socket', 'in-broker'])('the client over the %s transport', (tran
       producer.beginTransaction()
       return producer
     }
-    /** Reads to the current end. With `isSettled`, it first waits for the markers of the finished transactions. */
+    /**
+     * Reads to the current end of the topic. If `isSettled` is true, first waits for the markers of all finished
+     * transactions.
+     */
     const read = async ({ readCommitted = true, isSettled = true } = {}) => {
       const ends = await retry(context, async () => {
         const all = await endOffsets(context.cluster, partitions)
@@ -188,7 +193,7 @@ describe.each(['socket', 'in-broker'])('the client over the %s transport', (tran
     expect(await committed()).toEqual([7])
   })
 
-  test('requires an abort after a rejected record, and then continues', async () => {
+  test('requires an abort after a record is rejected, and can then start a new transaction', async () => {
     const { send, transactional, read, everywhere } = await setUp()
     const producer = await transactional()
     await send(producer, 'aborted')

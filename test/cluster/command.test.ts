@@ -45,7 +45,7 @@ describe('while another broker is running', () => {
   }, 60_000)
   afterAll(() => cluster?.dispose(), 60_000)
 
-  test('rejects a second process on the same directory and reports which process owns it', async () => {
+  test('a second process on the same directory is rejected, and the error names the process that owns the directory', async () => {
     const file = await propertiesFile({ ...(await combinedNode()), 'log.dirs': cluster.layout.brokers[0]!.dataFolder })
     const { code, stdout } = await gregor('server', file)
     expect(code).toBe(1)
@@ -53,7 +53,7 @@ describe('while another broker is running', () => {
     expect(cluster.process(1).running).toBe(true)
   })
 
-  test('rejects a directory that belongs to another node', async () => {
+  test('a directory that belongs to another node is rejected', async () => {
     await cluster.stop(20_000)
     const settings = await combinedNode()
     const file = await propertiesFile({
@@ -74,7 +74,7 @@ describe('gregor dev', () => {
     for (const server of held.splice(0)) server.close()
   })
 
-  test('reports which port is in use and which option changes it', async () => {
+  test('reports which port is in use, and the option that selects a different port', async () => {
     const [port, rpc, admin] = await freePorts(3)
     const server = createServer()
     held.push(server)

@@ -1,5 +1,5 @@
 // Runs `gregor consume --group` as child processes against three brokers. Checks which member reads which records as
-// members join, leave, die or are removed. Also covers the death of the group coordinator.
+// members join, leave, crash or are removed. Also covers a failure of the group coordinator.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -46,7 +46,7 @@ const gregor = (args: readonly string[], input = ''): Promise<RunResult> =>
 
 interface Consumer {
   readonly process: ChildProcess
-  /** `partition@offset value` of each record. */
+  /** The output so far, with one `partition@offset value` line per record. */
   readonly lines: string[]
   readonly remarks: string[]
   /** Sends Ctrl-C and returns the exit code. */
@@ -129,7 +129,7 @@ const expected = (to: number): string[] => Array.from({ length: to }, (_, at) =>
 const partitionsOf = (lines: readonly string[]): ReadonlySet<string> =>
   new Set(lines.map((line) => line.split('@')[0]!))
 
-test('members share partitions, read each record once, rebalance as soon as one leaves, and resume after a restart', async () => {
+test('members share the partitions, read each record once, rebalance when a member leaves, and resume after a restart', async () => {
   await gregor(['topics', 'create', 'shared', '-p', '4'])
   await produce('shared', 0, 100)
   const first = follow('shared', 'sharing')
@@ -188,7 +188,7 @@ test('a killed member is replaced after its session times out, and a removed mem
   expect(await heir.stop()).toBe(0)
 })
 
-test('a group commits its start position at the end of the log, and cannot be combined with an explicit partition', async () => {
+test('a group that starts at the end of the log commits that position, and a group cannot be combined with an explicit partition', async () => {
   await gregor(['topics', 'create', 'late', '-p', '1'])
   await produce('late', 0, 10)
   const atEnd = ['consume', 'late', '-g', 'late-readers', '--from', 'end']

@@ -1,4 +1,4 @@
-// Flips a bit in the log file of a real broker. The replica must be copied again without losing records.
+// Flips a bit in the log file of a real broker. The replica must be repaired without losing records.
 import { open, readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
@@ -59,7 +59,7 @@ async function flip(id: number, batch: number): Promise<Buffer> {
   return content
 }
 
-/** Simulates a journal that has since rolled over to new files. */
+/** Simulates a journal that has rolled over to new files, and therefore no longer has the batches. */
 async function dropJournal(id: number): Promise<void> {
   const journals = (await readdir(folderOf(id))).filter((name) => name.endsWith('.journal'))
   for (const name of journals) await rm(join(folderOf(id), name))

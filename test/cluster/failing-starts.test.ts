@@ -1,4 +1,5 @@
-// A failed startup must not change the log directories, whatever the cause. The tests compare them byte for byte.
+// A failed startup must not change the log directories, whatever the cause. The tests compare the directories byte for
+// byte.
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises'
 import { spawnSync } from 'node:child_process'
 import { createServer } from 'node:net'
@@ -88,7 +89,7 @@ describe('while a broker is running', () => {
   test.each([
     ['a second broker on the same directories', []],
     ...(hasContainers ? [['one in another container', inContainer] as const] : [])
-  ])('%s changes nothing and reports who owns the directory', async (_, before) => {
+  ])('%s changes nothing and reports which process owns the directory', async (_, before) => {
     const found = await contentOf(root)
     const second = await mkdtemp(join(root, 'second-'))
     const ports = await loneNode(root)
@@ -102,14 +103,14 @@ describe('while a broker is running', () => {
 describe('on the directories of a killed broker', () => {
   beforeAll(() => broker.kill())
 
-  /** A cause of startup failure: either settings or a change to the directories. */
+  /** A cause of startup failure, given either as settings or as a change to the directories. */
   interface Trouble {
     readonly says: RegExp
     readonly settings?: (at: string) => Settings
     readonly prepare?: (at: string) => Promise<unknown>
     readonly before?: (at: string) => string[]
   }
-  /** Edits meta.properties as an operator would, removing the checksum. */
+  /** Edits meta.properties and removes its checksum, as an operator would. */
   const edit = async (directory: string, from: RegExp, to: string): Promise<void> => {
     const path = join(directory, 'meta.properties')
     const text = await readFile(path, 'utf8')

@@ -33,7 +33,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true, force: true })
 })
 
-/** Returns the last log message of a node that fails to start, and checks that there is no stack trace. */
+/** Starts a node that is expected to fail, checks that it prints no stack trace, and returns its last log message. */
 async function startFailure(settings: Readonly<Record<string, string>>): Promise<string> {
   const file = await writeProperties(directory, settings)
   const { code, stdout } = await run(bin, ['server', file], { timeoutMs: 30_000 })
@@ -133,7 +133,7 @@ describe('a misconfigured node that can still run logs a warning', () => {
     await logged(lines, new RegExp(`missing: 2@127\\.0\\.0\\.1:${port} \\(.*ECONNREFUSED`))
   })
 
-  test('controller.quorum.bootstrap.servers: reports that no server responds', async () => {
+  test('controller.quorum.bootstrap.servers: the node warns if none of the servers responds', async () => {
     const { 'controller.quorum.voters': _, ...settings } = await loneNode(directory)
     const [port] = await freePorts(1)
     const servers = `127.0.0.1:${port}`
@@ -206,7 +206,7 @@ describe('with a running broker', () => {
     await said(/TLS hello.*security\.protocol=PLAINTEXT/)
   })
 
-  test('both nodes log an error when one uses the Kafka port as the quorum port', async () => {
+  test("both nodes log an error if one node uses the other's Kafka port as the quorum port", async () => {
     const { kafkaPort } = cluster.layout.brokers[0]!
     const voters = `1@127.0.0.1:${kafkaPort}`
     const settings = { ...(await loneNode(directory)), 'process.roles': 'broker', 'node.id': '2' }
@@ -215,7 +215,7 @@ describe('with a running broker', () => {
     await said(/HTTP\/2 preface.*controller\.quorum\.voters/)
   })
 
-  test("a node with another cluster's directory does not join, and logs why", async () => {
+  test("a node with another cluster's directory does not join, and logs the reason", async () => {
     const alone = await loneNode(directory)
     const first = await startNode({
       ...alone,

@@ -42,7 +42,7 @@ const comparable = (findings: readonly HealthFinding[]) =>
 
 const findingsOf = ({ checks }: { readonly checks: readonly Check[] }) => checks.flatMap(({ findings }) => findings)
 
-/** Waits until doctor reports exactly the given problems and the console agrees with it. Returns doctor's checks. */
+/** Waits until doctor and the console both report exactly the given problems. Returns doctor's checks. */
 async function expectAgreement(problems: readonly string[]): Promise<readonly Check[]> {
   let lastError: unknown
   const compare = async () => {
@@ -82,7 +82,7 @@ test('the admin API completes every check and returns the same fields as `gregor
   expect(report).toMatchObject({ clusterId: expect.any(String), healthy: true, brokers })
 })
 
-test('doctor and the console point out partitions without a spare replica', async () => {
+test('doctor and the console report partitions that cannot tolerate the loss of a replica', async () => {
   await gregor('topics create single --partitions 3 --replication-factor 1')
   await gregor('topics create strict --partitions 1 --replication-factor 3 -c min.insync.replicas=3')
   const ids = findingsOf({ checks: await expectAgreement([]) }).map(({ id }) => id)
@@ -96,7 +96,7 @@ test('doctor and the console report a queue whose dead-letter topic was deleted'
   await gregor('groups delete jobs')
 }, 120_000)
 
-test('doctor and the console do not name topics or queues that the user may not describe', async () => {
+test('doctor and the console hide the names of topics and queues that the user is not allowed to describe', async () => {
   await gregor('topics create secret --partitions 1 --replication-factor 1')
   await gregor('queue setup hidden')
   await gregor('topics delete dlq.hidden')
@@ -115,7 +115,7 @@ test('doctor and the console report a dead broker and its impact until the broke
   await expectAgreement([])
 }, 180_000)
 
-test('doctor and the console report a lost quorum and treat partition state as unreliable', async () => {
+test('doctor and the console report a lost quorum, and treat the partition state as unreliable', async () => {
   await Promise.all([killBroker(cluster, 2), killBroker(cluster, 3)])
   const checks = await expectAgreement(['broker-down 2', 'broker-down 3', 'no-active-controller'])
   expect(incomplete(checks)).toContain('partitions')

@@ -160,7 +160,7 @@ test('an HTTPS client on the same port gets the permissions of the user in its c
   await expect(write({ tls: { ca } })).rejects.toThrow()
 })
 
-test('a session cookie from one broker is valid on another', async () => {
+test('a session cookie issued by one broker is accepted by another broker', async () => {
   const login = { json: { user: 'admin', password: 'secret' }, headers: { 'x-gregor-console': '1' } }
   const { headers } = await http(`${urlOf(cluster)}/console/api/session`, login)
   const cookie = headers['set-cookie']![0]!.split(';')[0]!
@@ -193,12 +193,12 @@ test('http.enable: when false, only metrics and health are served', async () => 
   expect((await http(`${urlOf(cluster, 2)}/healthz`)).status).toBe(200)
 })
 
-test('metrics are served for any host name and count requests by route', async () => {
+test('metrics are served for any host name, and include request counts by route', async () => {
   const { text } = await http(`${urlOf(cluster)}/metrics`, { headers: { host: 'other.example' } })
   expect(text).toContain('gregor_http_requests_total{route="POST /v1/topics/{topic}",status="200"}')
 })
 
-test('the root path redirects only browsers to the console, and no files outside the console are served', async () => {
+test('the root path redirects browsers to the console but not other clients, and only console files are served', async () => {
   const get = (path: string, headers = {}) => http(urlOf(cluster) + path, { headers })
   expect((await get('/', { accept: 'text/html' })).json).toEqual({})
   expect((await get('/', { accept: 'application/xhtml+xml' })).headers.location).toBe('console/')

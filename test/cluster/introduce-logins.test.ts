@@ -1,4 +1,4 @@
-// Moves clients from a plaintext listener to one with TLS and authentication, across two rolling restarts.
+// Moves clients from a plaintext listener to a listener with TLS and authentication, using two rolling restarts.
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import kafkajs, { type Kafka, type Producer } from 'kafkajs'
@@ -72,7 +72,7 @@ async function startWriter(kafka: Kafka, name: string): Promise<() => Promise<st
     }
     return values
   })()
-  // A failure is reported when the writer is stopped.
+  // Errors are reported later, when the writer is stopped.
   writing.catch(() => {})
   return async () => {
     life.running = false

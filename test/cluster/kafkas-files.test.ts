@@ -134,7 +134,7 @@ describe("the config files in Kafka's distribution", () => {
     await passRecord(`localhost:${clients}`, 1)
   }, 60_000)
 
-  test('three copies of server.properties that list all controllers as bootstrap servers form one cluster', async () => {
+  test('three nodes that use server.properties form one cluster if all controllers are listed as bootstrap servers', async () => {
     const ports = await freePorts(6)
     const servers = ports.slice(3).map((port) => `localhost:${port}`)
     const text = serverFile.replace(/^(controller\.quorum\.bootstrap\.servers)=.*$/m, `$1=${servers.join(',')}`)

@@ -1,5 +1,5 @@
-// Runs a broker with every time setting at its maximum, which operators often use to mean "never". If a timer's delay
-// is too large, Node sets it to 1 ms and prints a warning on stderr.
+// Runs a broker with every duration setting at its maximum, which operators often use to mean "never". If a timer's
+// delay is too large, Node resets the delay to 1 ms and prints a warning on stderr.
 import { setTimeout as pause } from 'node:timers/promises'
 import { allBrokerKeys, topicKeys } from '@gregor/config'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -13,7 +13,7 @@ const settings = Object.fromEntries(
     .filter(({ name }) => name.endsWith('.ms'))
     .map(({ name, type, max }) => [name, max === undefined ? longest(type) : String(max)])
 )
-/** These two must stay small so that the client can join a group within the test's timeout. */
+/** These two settings must stay small, so that the client can join a group within the test's timeout. */
 Object.assign(settings, { 'group.min.session.timeout.ms': '6000', 'group.initial.rebalance.delay.ms': '0' })
 
 let cluster: TestCluster
@@ -41,7 +41,7 @@ test('the broker serves clients, stays idle without busy timers, and shuts down 
   expect(value).toBe('value')
   await consumer.disconnect()
   await withAdmin(kafka, (admin) => admin.deleteTopics({ topics: ['long'] }))
-  // By now, any timer that fires every millisecond has started.
+  // Give any timer that was reset to 1 ms enough time to fire.
   await pause(200)
   const broker = cluster.process(1)
   await cluster.stop(20_000)

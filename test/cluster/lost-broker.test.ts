@@ -20,7 +20,7 @@ const gregor = (args: readonly string[], input?: string): Promise<RunResult> =>
     ...(input === undefined ? {} : { input })
   })
 
-test('a permanently lost broker can be removed, at the cost of the records that no other broker had', async () => {
+test('a permanently lost broker can be removed, and only the records without another replica are lost', async () => {
   await gregor(['topics', 'create', 'single', '-p', '3', '-r', '1'])
   await gregor(['topics', 'create', 'pair', '-p', '3', '-r', '2'])
   for (const topic of ['single', 'pair']) await gregor(['produce', topic], 'a\nb\nc\n')

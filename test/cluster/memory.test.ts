@@ -23,7 +23,9 @@ import { type RawClient, rawClient } from '../support/raw-client.ts'
 import { until } from '../support/until.ts'
 
 const mebibyte = 1024 * 1024
-/** This leaves 32 MiB each for requests and responses. Without a limit, this test could use twice that. */
+/**
+ * This limit leaves 32 MiB each for requests and responses. Without a limit, this test could use twice as much memory.
+ */
 const memoryBytesMax = 256 * mebibyte
 
 const topic = 'flood'
@@ -122,7 +124,7 @@ function fetchOf(partition: number, fetchOffset: number): FetchRequestInput {
   return { maxWaitMs: 500, minBytes: 1, maxBytes: 50 * mebibyte, topics }
 }
 
-/** A consumer that asks for 50 MiB, and never reads. */
+/** Starts a consumer that requests 50 MiB and never reads the response. */
 async function neverRead(leader: number, partition: number): Promise<void> {
   const socket = connect(portOf(leader), '127.0.0.1')
   sockets.push(socket)
@@ -214,8 +216,8 @@ test('memory stays bounded, small requests are served, and no acknowledged recor
 
   await beats.stop()
   expect(beats.answered).toBeGreaterThan(20)
-  // A delay below the 10 s session timeout would not remove a consumer from its group. Most of the delay comes from the
-  // test's own work.
+  // The delay must stay below the 10 s session timeout, or a consumer would be removed from its group. Most of the
+  // delay comes from the test's own work.
   expect(beats.longestMs).toBeLessThan(10_000)
   // The allocator retains some freed memory.
   for (const id of [1, 2, 3]) expect(await memoryPeak(id)).toBeLessThan(memoryBytesMax * 1.2)

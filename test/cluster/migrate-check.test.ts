@@ -91,7 +91,7 @@ test(
 )
 
 test(
-  'fails and names each group, member, transaction, ACL and log that is not served',
+  'fails and lists each group, member, transaction, ACL and log that the cluster does not serve',
   async () => {
     // Drop an ACL. Also give the internal topics 51 partitions, so that keys are looked up in the wrong partition.
     await changeMetadata((record) => {
@@ -99,7 +99,7 @@ test(
       const isLast = record.type === 'partition' && record.partition === 49
       return isLast ? [record, { ...record, partition: PartitionIndex(50) }] : [record]
     })
-    // Make one member's record unreadable, and make the inventory claim that a log was longer in Kafka.
+    // Corrupt one member's record, and change the inventory so that one log appears to have been longer in Kafka.
     const skipped = modern.find((group) => !isMisplaced(group))!
     const segment = internal.segmentOf(built(), { topic: internal.OFFSETS, owner: skipped })
     const bytes = await readFile(segment)

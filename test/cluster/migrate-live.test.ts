@@ -97,7 +97,7 @@ test('writes a MirrorMaker config for the two clusters and never overwrites it',
   expect(await readFile(output, 'utf8')).toBe(`${text}tasks.max=4\n`)
 })
 
-test('reports that the mirror has caught up only when no partition, record, offset or open transaction is outstanding', async () => {
+test('reports that the mirror has caught up only when all partitions, records and offsets are copied and no transaction is open', async () => {
   const [source, target] = [await producerAt(kafka, { transactionalId: 't' }), await producerAt(gregor)]
   const key = JSON.stringify(['MirrorSourceConnector', { cluster: 'kafka', partition: 0, topic: 'orders' }])
   const copiedUpTo = (offset: number) =>
@@ -114,7 +114,7 @@ test('reports that the mirror has caught up only when no partition, record, offs
   await copiedUpTo(4)
   await until('the marker is written', async () => (await live()).text.includes('Move the groups before the producers'))
   expect((await live()).text).toContain('no offset in Gregor for 1 partition')
-  // A group positioned at the first record needs no offset, and MirrorMaker may never translate one for it.
+  // A group that is at the first record needs no committed offset, and MirrorMaker may never translate its offset.
   await commit(kafka, 0)
   expect((await live()).json).toMatchObject({ caughtUp: true, groups: [{ missingOffsets: 0, lagInGregor: 5 }] })
   await commit(kafka, 4)

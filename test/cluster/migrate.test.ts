@@ -1,5 +1,5 @@
-// Migrates a controller, a combined node and a broker from a dynamic Apache Kafka quorum, using directories that the
-// test writes. Each test continues from the previous one. test/interop does the same with a real Kafka.
+// Migrates a controller, a combined node and a broker from a dynamic Apache Kafka quorum. The test generates Kafka's
+// directories itself, whereas test/interop uses a real Kafka cluster. Each test continues from the previous test.
 import { mkdir, mkdtemp, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -123,7 +123,7 @@ describe('gregor migrate', () => {
     await says('waiting for the controllers', first)
   }, 120_000)
 
-  test('the newest metadata wins, and the controller reports a missing broker', async () => {
+  test('the quorum adopts the newest metadata, and the controller reports a missing broker', async () => {
     await migrate('2')
     second = start('2')
     await says('broker 3 of the Kafka cluster is missing. It has the newest records of 1 partition', first, second)
@@ -131,7 +131,7 @@ describe('gregor migrate', () => {
     expect(stdout).not.toContain('gone')
   }, 120_000)
 
-  test('an empty directory cannot replace the missing broker', async () => {
+  test('a broker with an empty directory is not accepted in place of the missing broker', async () => {
     expect(await failedStart('empty')).toContain('the directories of broker 3 were not')
   })
 

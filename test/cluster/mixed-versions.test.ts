@@ -24,8 +24,8 @@ afterEach(async () => {
 }, 240_000)
 
 /**
- * Commits offsets for 100 groups and runs transactions for 12 producers. Before each step, it checks that the previous
- * step was persisted.
+ * Commits offsets for 100 groups and runs transactions for 12 producers. Before each step, checks that the result of
+ * the previous step was persisted.
  */
 class CoordinatorLoad {
   readonly committedValues: string[] = []
@@ -45,7 +45,7 @@ class CoordinatorLoad {
     this.#loops.catch(() => (this.#isRunning = false))
   }
 
-  /** Waits until each group and each producer has taken another step. */
+  /** Waits until every group and every producer has completed one more step. */
   async round(): Promise<void> {
     const [commits, transactions] = this.#steps as [number, number]
     const isDone = (): boolean => this.#steps[0]! > commits + 100 && this.#steps[1]! > transactions + 12
@@ -88,7 +88,7 @@ class CoordinatorLoad {
 }
 
 async function start(later: readonly number[] = []): Promise<CoordinatorClient> {
-  // With only one broker at first, the internal topics need a single replica.
+  // If the cluster starts with only one broker, the internal topics can have only one replica.
   const settings = later.length === 0 ? {} : { 'offsets.topic.replication.factor': '1' }
   cluster = await startTestCluster({ later, settings, commandOf: (id) => commands.get(id) })
   const ports = cluster.layout.brokers.filter(({ id }) => !later.includes(id)).map(({ kafkaPort }) => kafkaPort)
@@ -97,7 +97,7 @@ async function start(later: readonly number[] = []): Promise<CoordinatorClient> 
   return client
 }
 
-/** Restarts a broker and waits, as an operator would, until the next one can be restarted. */
+/** Restarts a broker, and waits until it is safe to restart the next broker. */
 async function replace(id: number, command: string | undefined): Promise<void> {
   cluster.process(id).signal('SIGTERM')
   await cluster.process(id).ended

@@ -71,7 +71,7 @@ const doctor = async (): Promise<string> => {
 }
 
 describe('a cluster under load', () => {
-  test('gregor.nodes.allow.plaintext: switches its nodes to TLS one at a time', async () => {
+  test('gregor.nodes.allow.plaintext: nodes switch to TLS one at a time', async () => {
     expect(await doctor()).toMatch(/security: .* brokers 1, 2, 3 in plaintext/)
     settings = {
       ...settings,

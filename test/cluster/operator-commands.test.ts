@@ -45,7 +45,7 @@ async function failure(args: readonly string[], input?: string): Promise<{ code:
 
 /** These tests run first, because later topics have a replica on every broker. */
 describe('draining a broker', () => {
-  test('moves its replicas away, and undraining it lets it receive replicas again', async () => {
+  test("moves the broker's replicas away, and undraining lets the broker receive replicas again", async () => {
     await json(['topics', 'create', 'pairs', '-p', '3', '-r', '2'])
     await json(['produce', 'pairs'], { input: 'a\nb\nc\n' })
     expect(await json(['brokers', 'drain', '3', '--dry-run'])).toMatchObject({ state: 'not draining', stuck: [] })
@@ -149,7 +149,7 @@ describe('topics and configs', () => {
 })
 
 describe('brokers and quorum', () => {
-  test('each broker is listed with its address, and exactly one is the controller and quorum leader', async () => {
+  test('each broker is listed with its address, and exactly one broker is the controller and quorum leader', async () => {
     interface Brokers {
       readonly controller: number
       readonly brokers: { id: number; port: number; controller: boolean; reachable: boolean; fenced: boolean }[]
@@ -250,7 +250,7 @@ describe('records and groups', () => {
         failure(['groups', 'delete', 'live'])
       ])
       expect(reset.message).toContain('the group has members: stop its consumers first')
-      // The command joins the group alongside the existing members, whichever protocol they use.
+      // The command joins the group alongside the existing members, regardless of their protocol.
       expect((await gregor(['consume', 'orders', '-g', 'live'])).code).toBe(0)
       expect(deletion.message).toContain('group live has members')
     } finally {
@@ -287,7 +287,7 @@ describe('records and groups', () => {
 
 describe('errors fit on one line and suggest the next step', () => {
   test.each(['--bootstrap', '--bootstrap-server'])(
-    'nothing listens at %s, an address that overrides the environment variable',
+    'nothing listens at %s, which overrides the address in the environment variable',
     async (option) => {
       const [port] = await freePorts(1)
       expect(await failure(['topics', 'list', option, `127.0.0.1:${port}`])).toEqual({
@@ -331,14 +331,14 @@ describe('losing a broker', () => {
     readonly brokers: { readonly clockAheadMs: number | null }[]
   }
 
-  test("beforehand, doctor finds no problems and has read every broker's clock", async () => {
+  test("before the failure, doctor finds no problems and has checked every broker's clock", async () => {
     const { healthy, brokers } = await json<Diagnosis>(['doctor'])
     expect(healthy).toBe(true)
     for (const { clockAheadMs } of brokers) expect(Math.abs(clockAheadMs ?? Infinity)).toBeLessThan(5000)
     expect(await json(['why', 'orders-0'])).toMatchObject({ status: 'healthy', todo: [] })
   })
 
-  test('afterwards, doctor and why report the broker, the impact and the remedy, and exit with 1', async () => {
+  test('after the failure, `doctor` and `why` report the broker, the impact and the fix, and exit with code 1', async () => {
     await killBroker(cluster, 3)
     const why = await until('broker 3 is out of the ISR', async () => {
       const { stdout } = await gregor(['why', 'orders-0', '--json'])

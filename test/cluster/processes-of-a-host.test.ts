@@ -1,4 +1,4 @@
-// Tests the operation of one `gregor server` that runs several brokers, while clients write.
+// Tests a single `gregor server` that runs several brokers, while clients are writing.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { Agent } from 'node:http'
 import { tmpdir } from 'node:os'
@@ -73,7 +73,7 @@ async function starts(): Promise<Record<string, string>> {
 const pidOf = async (id: number): Promise<number> =>
   Number((await run('pgrep', ['-f', '--', `${file} --of-host ${id}`])).stdout)
 
-test('a connection is handed to a broker when it writes a record, but still gets the metrics of all brokers', async () => {
+test('a connection that writes a record is handed to one broker, but can still fetch the metrics of all brokers', async () => {
   await withAdmin(kafkaClient(bootstrap), (admin) => admin.createTopics({ topics: [{ topic: 'large' }] }))
   const agent = new Agent({ keepAlive: true, maxSockets: 1 })
   const url = `http://127.0.0.1:${adminPort}`
@@ -98,7 +98,7 @@ test('all brokers share one log output and one metrics page that Prometheus can 
   ).toEqual([[], [], []])
 })
 
-test('a killed process is restarted without affecting the others', async () => {
+test('a killed process is restarted without affecting the other processes', async () => {
   const before = await starts()
   process.kill(await pidOf(2), 'SIGKILL')
   await until('it serves again', async () => {

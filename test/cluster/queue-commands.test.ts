@@ -72,7 +72,7 @@ const attempt = (
 const json = async <Shape>(line: string): Promise<Shape> => JSON.parse(await gregor(`${line} --json`)) as Shape
 const sortedLines = (text: string): string[] => text.trimEnd().split('\n').toSorted()
 
-/** Starts a worker whose jobs print their value and attempt number, then run until `finish` is called. */
+/** Starts a worker. Each job prints its value and attempt number, and then runs until `finish` is called. */
 function startWorker(line: string) {
   const signal = inDirectory(`finish-${workers.length}`)
   const script = `echo "$(cat) $GREGOR_TRY"; while [ -d ${cluster.layout.folder} ] && [ ! -e ${signal} ]; do sleep 0.1; done`
@@ -102,7 +102,7 @@ describe('a queue with retries and dead letters', () => {
   const judge =
     'read -r job; echo "$job $GREGOR_TRY"; case $job in bad) exit 65;; fails) exit 1;; flaky) [ $GREGOR_TRY = 2 ];; esac'
 
-  test('is set up completely or not at all', async () => {
+  test('is not created partially if the setup fails', async () => {
     expect(await attempt('queue setup jobs --tries 99')).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('group.share.max.delivery.count.limit')
@@ -157,7 +157,7 @@ describe('a queue with retries and dead letters', () => {
     expect(await gregor('queue work jobs -n 1', 'cat')).toBe('fails')
   })
 
-  test('redrives a job only once if it has two dead letters, but does not skip a different job that failed at the same offset', async () => {
+  test('redrives a job with two dead letters only once, but still redrives a different job that failed at the same offset', async () => {
     await gregor('queue setup remade')
     const origin = ['group=remade', 'topic=remade', 'partition=0', 'offset=0'].map((one) => `-H __dlq.errors.${one}`)
     await gregor(`queue send dlq.remade old old new ${origin.join(' ')}`)
@@ -207,8 +207,8 @@ test('a worker takes urgent jobs first, whichever brokers lead their partitions'
   ] as const)
     await gregor(`queue send ${topic} ${`${topic} `.repeat(20)}-p ${partition}`)
   const jobs = sortedLines(await gregor('queue work urgent,normal --group ranked -n 18', 'cat; echo'))
-  // One in ten jobs is normal, as are the first jobs if the urgent partition loads slowly. Without priorities, at least
-  // six would be normal.
+  // One job in ten comes from the normal topic. The first jobs may also come from that topic if the urgent partition
+  // loads slowly. Without priorities, at least six jobs would be normal.
   expect(jobs.filter((job) => job === 'normal').length).toBeLessThan(6)
   expect(jobs).toContain('normal')
 })
@@ -223,7 +223,7 @@ test('a command that fails to start does not use up a delivery attempt, but a co
   )
 })
 
-test('a worker needs only Read, and `why` shows the leader only to users who may describe the queue', async () => {
+test("a worker needs only Read, and `why` shows the leader's details only to users who are allowed to describe the queue", async () => {
   const admin = `127.0.0.1:${cluster.layout.brokers[0]!.adminPort}`
   const ask = async (query: string): Promise<number> =>
     (
@@ -233,7 +233,7 @@ test('a worker needs only Read, and `why` shows the leader only to users who may
     ).status
   await gregor('acls add alice read --group alices')
   await gregor('acls add alice read write --topic plain')
-  // The group is new, and the job was sent before it existed.
+  // The group is new, and the job was sent before the group existed.
   const worked = await until('all brokers know the ACLs', async () => {
     const result = await attempt('queue work plain --group alices --until-empty', { user: 'alice', script: 'cat' })
     return result.code === 0 && result

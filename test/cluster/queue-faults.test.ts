@@ -44,7 +44,7 @@ function start(args: readonly string[]): ChildProcess {
 }
 
 describe('ordering by key', () => {
-  /** Jobs record when they start and finish. The first run of `open` blocks until `finish` is called. */
+  /** Each job records when it starts and finishes. The first run of the job `open` blocks until `finish` is called. */
   async function account(name: string) {
     await gregor(`queue setup ${name} --order key`)
     await gregor(`queue send ${name} --key k open close`)
@@ -63,7 +63,7 @@ describe('ordering by key', () => {
     return { first, work, ran, finish: () => writeFileSync(inDirectory(`${name}.go`), '') }
   }
 
-  test('is preserved for two workers during a leader restart and a partition reassignment', async () => {
+  test('is preserved across two workers during a leader restart and a partition reassignment', async () => {
     const { first, work, ran, finish } = await account('restarted')
     const second = work()
     const leaderNow = async (): Promise<number> =>
@@ -90,11 +90,11 @@ describe('ordering by key', () => {
     for (const worker of [first, second]) worker.kill('SIGKILL')
   })
 
-  test('is preserved when a worker is killed, because its command and child processes are killed too', async () => {
+  test("is preserved when a worker is killed, because the worker's command and child processes are killed too", async () => {
     const { first, work, ran, finish } = await account('killed')
     first.kill('SIGKILL')
     const pid = readFileSync(inDirectory('killed.pid'), 'utf8').trim()
-    // A container may have no process that reaps orphans.
+    // In a container, there may be no init process to reap orphans.
     await until('the command has ended', async () =>
       /^(Z|$)/.test((await run('ps', ['-o', 'stat=', '-p', pid])).stdout.trim())
     )
@@ -124,7 +124,7 @@ describe('redrive', () => {
     )
   const endOf = async (topic: string): Promise<number> => Number((await queues.admin.fetchTopicOffsets(topic))[0]!.high)
 
-  test('compresses a large job, and keeps a job for a later run if the topic rejects it', async () => {
+  test('compresses a large job, and keeps any job that the topic rejects for a later run', async () => {
     await gregor('queue setup large')
     const noise = Array.from({ length: 3000 }, (_, index) => Math.sin(index).toString(36)).join('')
     const jobs = ['before', '{"a":1}'.repeat(1_500_000), noise, 'behind']
@@ -194,7 +194,7 @@ test("`queue send` rejects a delay that exceeds the topic's retention", async ()
   await gregor('queue send later job --delay 6d')
 })
 
-test('`queue redrive` keeps a deliver-at that is within the retention, and drops and reports one that is beyond it', async () => {
+test('`queue redrive` keeps a deliver-at time within the retention period, but drops and reports a later time', async () => {
   await gregor('queue setup postponed')
   // The expiry header is invalid, so each job is dead-lettered immediately.
   for (const days of [6, 30]) {

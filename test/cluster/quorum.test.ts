@@ -1,4 +1,4 @@
-// Tests voters that join, leave or lose their disks, using the same requests as Kafka's tools.
+// Tests voters that join, leave or lose their disks. The tests send the same requests as Kafka's tools.
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Api, ErrorCode } from '@gregor/protocol'
@@ -153,7 +153,7 @@ async function flipBit(folder: string): Promise<void> {
 }
 
 describe('nodes that are added later', () => {
-  test('a broker joins as an observer, becomes a voter, and is removed as a voter', async () => {
+  test('a broker joins as an observer, is promoted to voter, and is then removed from the voters', async () => {
     const node = await startNode(4)
     await until('it is an observer', async () => (await quorum()).observers.some(({ replicaId }) => replicaId === 4))
     const voterDirectoryId = await directoryId(node)
@@ -168,7 +168,7 @@ describe('nodes that are added later', () => {
     expect(await ask(RemoveRaftVoterApi, 0, remove)).toMatchObject({ errorCode: ErrorCode.VOTER_NOT_FOUND })
   }, 60_000)
 
-  test('process.roles: a dedicated controller serves no clients and can replace a broker as voter', async () => {
+  test('process.roles: a dedicated controller serves no clients, and can replace a broker as a voter', async () => {
     const controller = await startNode(5, 'controller')
     await expect(rawClient(controller.kafkaPort)).rejects.toThrow()
     const voterDirectoryId = await directoryId(controller)

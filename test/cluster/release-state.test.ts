@@ -41,7 +41,7 @@ async function restartAsThisVersion(): Promise<void> {
   await cluster!.ready(60_000)
 }
 
-/** Returns the producers, whose transactions stay open. */
+/** Returns the producers, each with an open transaction. */
 async function useCoordinators(client: CoordinatorClient): Promise<Producer[]> {
   for (const [index, group] of groups.entries()) await client.commit(group, { 0: index, 1: 2 * index })
   const producers: Producer[] = []
@@ -54,7 +54,7 @@ async function useCoordinators(client: CoordinatorClient): Promise<Producer[]> {
   return producers
 }
 
-/** Commits every other transaction and aborts the rest. */
+/** Commits half of the transactions and aborts the other half. */
 async function checkCoordinators(client: CoordinatorClient, producers: readonly Producer[]): Promise<void> {
   const commits = (index: number): boolean => index < producers.length && index % 2 === 0
   for (const [index, producer] of producers.entries()) {
@@ -67,7 +67,7 @@ async function checkCoordinators(client: CoordinatorClient, producers: readonly 
   expect(await client.listTransactionalIds()).toEqual(transactionalIds.toSorted())
 }
 
-/** Alice may describe one topic. */
+/** Creates the user alice, who is allowed to describe one topic. */
 async function createAlice(client: CoordinatorClient): Promise<void> {
   const salt = Buffer.from('the salt of alice')
   const saltedPassword = pbkdf2Sync('secret', salt, 4096, 32, 'sha256')

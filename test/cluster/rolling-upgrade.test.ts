@@ -34,7 +34,7 @@ async function restart(id: number, command: string | undefined): Promise<void> {
   await cluster.start(id)
 }
 
-/** Waits for the condition that an operator checks before restarting the next broker. */
+/** Waits until it is safe to restart the next broker. */
 async function inSync(): Promise<void> {
   const whole = () =>
     withAdmin(kafkaClient(cluster.bootstrap), async (admin) =>

@@ -1,4 +1,4 @@
-// Tests the schema registry on real processes. Each test continues from the previous one.
+// Tests the schema registry on real processes. Each test continues from the previous test.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import kafkajs, { type Admin, type Producer } from 'kafkajs'
 import { permissions } from '@gregor/kafka-api'
@@ -39,7 +39,9 @@ const ask = async (broker: number, path: string, options?: HttpOptions) =>
 const register = async (broker: number, name: string) =>
   (await ask(broker, `/subjects/${name}-value/versions`, { json: avro(name) })) as { readonly id: number }
 
-/** Joins a group as Confluent's registry and Karapace do. Resolves with a function that leaves it. */
+/**
+ * Joins a group in the same way as Confluent's registry and Karapace. Resolves with a function that leaves the group.
+ */
 async function runOtherRegistry(): Promise<() => Promise<void>> {
   const groupId = 'schema-registry'
   const any = await rawClient(cluster.layout.brokers[0]!.kafkaPort)
@@ -90,7 +92,7 @@ test('the topic is protected until an operator removes the protection', async ()
   await until('the registry is empty', async () => JSON.stringify(await ask(2, '/subjects')) === '[]')
 })
 
-test("another registry's topic is read-only while that registry runs, and is taken over afterwards", async () => {
+test("another registry's topic is read-only while that registry is running, and becomes writable after it stops", async () => {
   await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: 3 }], timeout: 30_000 })
   const stopOther = await runOtherRegistry()
   expect(await register(2, 'ours')).toMatchObject({
@@ -118,7 +120,7 @@ test("another registry's topic is read-only while that registry runs, and is tak
   })
 })
 
-test("every broker accepts records with a schema id from the schema's registration until its permanent deletion", async () => {
+test('every broker accepts records with a schema id as soon as the schema is registered, and until it is permanently deleted', async () => {
   const configEntries = [{ name: 'confluent.value.schema.validation', value: 'true' }]
   await admin.createTopics({ topics: [{ topic: 'typed', numPartitions: 3, configEntries }], timeout: 30_000 })
   const send = (partition: number, id: number) =>
@@ -139,7 +141,7 @@ test("every broker accepts records with a schema id from the schema's registrati
   for (const partition of [0, 1, 2]) await until('the id is refused', async () => (await send(partition, id)) === 87)
 })
 
-test('no schema is lost and no id is reused when the leader is killed between registration and lookup', async () => {
+test('no schema is lost and no id is reused if the leader is killed between a registration and a lookup', async () => {
   const { leader } = (await admin.fetchTopicMetadata({ topics: [topic] })).topics[0]!.partitions[0]!
   const others = [1, 2, 3].filter((broker) => broker !== leader)
   const names = Array.from({ length: 20 }, (_, n) => `s${n}`)

@@ -87,7 +87,7 @@ const tries = (deliveries: readonly Delivery[]): string[] =>
 const accept = async (consumer: ShareConsumer, deliveries: readonly Delivery[]): Promise<string[]> =>
   (await Promise.all(deliveries.map(({ lock }) => consumer.acknowledge(lock, 'accept')))).map(({ status }) => status)
 
-test('acquires no more records than requested across all leaders, and releases them on close', async () => {
+test('acquires at most the requested number of records from all leaders combined, and releases them on close', async () => {
   const first = await queue('exact', { partitions: 3, jobs: 4 })
   const held = await take(first, 5)
   expect(held).toHaveLength(5)
@@ -105,7 +105,7 @@ test('a late acknowledgement of one delivery does not affect the next delivery',
   expect(tries(await take(consumer, 1))).toEqual(['0#3'])
 })
 
-test('an expired lock does not fail other records in the same acknowledgement', async () => {
+test('an expired lock does not cause other records in the same acknowledgement to fail', async () => {
   // This clock is so slow that no lock expires locally, so only the leader can detect the expiry.
   const clock = { ...session.clock, monotonicMs: () => performance.now() / 1000 }
   const consumer = await queue('mixed', { jobs: 3, lockMs: 1000, clock })
@@ -113,7 +113,8 @@ test('an expired lock does not fail other records in the same acknowledgement', 
   const set = { 'share.record.lock.duration.ms': '60000' }
   await applyConfigs(session, { kind: 'group', name: 'mixed' }, { set, unset: [] })
   const other = await join('mixed')
-  // The other member acquires all three records, then releases the two that need long locks in this test.
+  // The other member acquires all three records. It releases two of them, so that the first member can reacquire those
+  // two with the longer lock duration.
   const all = await take(other, 3)
   for (const { lock, offset } of all) if (offset > 0) await other.acknowledge(lock, 'release')
   const fresh = await take(consumer, 2)

@@ -28,7 +28,7 @@ afterEach(async () => {
   cluster = undefined
 }, 60_000)
 
-/** Each record gets its own segment, complete with auxiliary files. */
+/** Each record gets its own segment, with its own index files. */
 const configs = { 'cleanup.policy': 'compact', 'segment.ms': '1', 'max.message.bytes': '123456' }
 const group = 'readers'
 /** A group that uses the KIP-848 protocol. */
@@ -103,7 +103,7 @@ async function storeCodecs({ layout }: TestCluster): Promise<void> {
   client.close()
 }
 
-/** A transaction with a record and an offset. */
+/** Runs a transaction that writes a record and commits an offset. */
 async function pay(kafka: Kafka, outcome: 'committed' | 'aborted'): Promise<void> {
   const producer = kafka.producer({ transactionalId: 'payer', idempotent: true, maxInFlightRequests: 1 })
   await producer.connect()
@@ -166,7 +166,7 @@ async function check(running: TestCluster): Promise<void> {
 
 const toStore = process.env['STORE'] as Release | undefined
 if (toStore !== undefined) {
-  test('stores data with a release', async () => {
+  test('regenerates the stored data of a release', async () => {
     const command = await releaseCommand(toStore)
     cluster = await startTestCluster({ brokers: 1, settings, commandOf: () => command })
     await store(cluster)

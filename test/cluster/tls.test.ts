@@ -1,4 +1,5 @@
-// Tests client certificates with the gregor command and kafkajs, including certificate rotation while both are running.
+// Tests client certificates with the gregor command and kafkajs, including certificate rotation while both clients are
+// running.
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
@@ -108,7 +109,7 @@ describe('a cluster with TLS', () => {
     const all = async (wanted: string): Promise<boolean> => (await names()).every((name) => name === wanted)
     copyFileSync(authority.issue('/CN=second').file, keyStore)
     await until('all brokers show the new certificate', () => all('second'))
-    // Rotates the way Kafka does (KIP-226), by setting a new key store file on one broker at a time.
+    // Rotate the certificates as in Kafka (KIP-226), by setting a new key store file on one broker at a time.
     const third = `listener.name.plaintext.ssl.keystore.location=${authority.issue('/CN=third').file}`
     for (const { id } of cluster.layout.brokers) {
       const set = await gregor(['configs', 'set', 'broker', String(id), third], { config: clientConfig })

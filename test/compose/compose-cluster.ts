@@ -8,7 +8,7 @@ import { repository } from '../support/sources.ts'
 const brokerIds = [1, 2, 3] as const
 const firstKafkaPort = 29_092
 const firstAdminPort = 9_644
-/** Long enough for a graceful stop, for which the compose file gives each broker 30 s. */
+/** This timeout is long enough for a graceful stop. The compose file gives each broker 30 s to stop. */
 const commandMs = 90_000
 
 /** The cluster from docker-compose.yml, with its own project name and volumes. */
@@ -18,15 +18,18 @@ export interface ComposeCluster {
   /** The network that the brokers share. */
   readonly network: string
   readonly container: (id: number) => string
-  /** Runs `docker` and returns its output. Rejects with the output if the command fails. */
+  /** Runs `docker` and returns its output. If the command fails, rejects with an error that contains the output. */
   readonly docker: (...args: string[]) => Promise<string>
   /** Creates and starts the given containers, or all of them by default. */
   up(ids?: readonly number[]): Promise<void>
   /** Kills the container of a broker and removes it together with its volume. */
   lose(id: number): Promise<void>
-  /** What the containers have printed. */
+  /** Returns the output of the containers. */
   logs(): Promise<string>
-  /** Copies a broker's data out of its container, which need not be running, and returns the directory. */
+  /**
+   * Copies a broker's data out of its container, and returns the directory of the copy. The container does not have to
+   * be running.
+   */
   copyData(id: number): Promise<string>
   /** Removes containers, volumes and network. */
   dispose(): Promise<void>

@@ -4,7 +4,7 @@ import { directoryIdIn } from '../support/cluster.ts'
 import { type ComposeCluster, startComposeCluster } from './compose-cluster.ts'
 import { containerFaults } from './container-faults.ts'
 
-/** Provides the cluster from docker-compose.yml as the target of a consistency run. */
+/** Starts the cluster from docker-compose.yml for a consistency run. */
 export async function startComposeSite(settings: Readonly<Record<string, string>>): Promise<Site> {
   const cluster = await startComposeCluster(settings)
   const { layout, bootstrap } = cluster

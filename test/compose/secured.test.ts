@@ -16,7 +16,8 @@ const compose = (...args: string[]) =>
   runOk('docker-compose', ['-p', project, '-f', join(directory, 'docker-compose.yml'), ...args], { timeoutMs: 90_000 })
 
 beforeAll(async () => {
-  // The script writes secrets next to the files. Use a copy, so that a developer's own secrets are not overwritten.
+  // The script writes the secrets into its own directory. Run a copy of the script, so that a developer's own secrets
+  // are not overwritten.
   directory = await mkdtemp(join(tmpdir(), 'gregor-secured-'))
   project = directory.slice(directory.lastIndexOf('/') + 1).toLowerCase()
   await cp(join(repository, 'docker-compose.yml'), join(directory, 'docker-compose.yml'))
@@ -26,7 +27,8 @@ beforeAll(async () => {
     filter: (path) => path !== secrets
   })
   await runOk('sh', [join(directory, 'deploy/docker/secured/create-secrets.sh')])
-  // The kernel also assigns these ports to outgoing connections, and a port stays in use for a minute after a close.
+  // The kernel also assigns these ports to outgoing connections, and such a port stays in use for a minute after the
+  // connection closes.
   const areFree = async () =>
     (await Promise.all(ports.map((port) => portProblem('127.0.0.1', port)))).every((problem) => !problem)
   await until('the ports are free', areFree, 90_000)

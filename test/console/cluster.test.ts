@@ -23,7 +23,7 @@ async function create(...topics: ReturnType<typeof topicOn>[]): Promise<void> {
   await withAdmin(kafkaClient(cluster.bootstrap), (admin) => admin.createTopics({ topics, timeout: 30_000 }))
 }
 
-/** Creates a topic on broker 1, with a throttle so low that no other broker can finish copying the topic. */
+/** Creates a topic on broker 1. The topic's throttle is so low that no other broker can finish copying it. */
 async function createThrottled(topic: string): Promise<void> {
   await create({
     ...topicOn(topic, [1]),
@@ -54,7 +54,7 @@ beforeAll(async () => {
 afterAll(() => cluster.dispose())
 
 describe('a healthy cluster', () => {
-  test('drains and undrains a broker using the keyboard', async () => {
+  test('a broker can be drained and undrained with the keyboard', async () => {
     const page = await browser.open(consoleUrl(cluster, '/brokers'))
     await page.getByRole('link', { name: 'Broker 3' }).waitFor()
     for (const key of ['j', 'j', 'k', 'j', 'j', 'Enter']) await page.keyboard.press(key)
@@ -75,7 +75,7 @@ describe('a healthy cluster', () => {
     await page.getByText('gregor.balance.enable').first().waitFor()
   })
 
-  test('removes a voter and adds it again', async () => {
+  test('a voter can be removed and added again', async () => {
     const page = await browser.open(consoleUrl(cluster, '/quorum'))
     const margin = page.getByRole('status')
     await margin.getByText('3 of 3 voters up: 1 may fail').waitFor()
@@ -167,7 +167,7 @@ describe('with broker 3 down', () => {
     await page.getByText('2 of 2 brokers up').waitFor()
   })
 
-  test('the last broker serves the overview without a quorum, and lists the lost quorum first', async () => {
+  test('the last running broker serves the overview without a quorum, and lists the lost quorum first', async () => {
     await killBroker(cluster, 2)
     const page = await browser.open(consoleUrl(cluster))
     await problems(page).first().getByText('The metadata quorum has no reachable leader').waitFor()

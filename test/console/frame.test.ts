@@ -35,7 +35,7 @@ async function openAs(user: string): Promise<Page> {
   return page
 }
 
-test('login redirects to the requested page, where a read-only console disables its buttons', async () => {
+test('login redirects to the requested page, and a read-only console disables its buttons', async () => {
   const page = await browser.open(consoleUrl(cluster, '/brokers/1'))
   await typeInto(page.getByLabel('User'), 'admin')
   await typeInto(page.getByLabel('Password'), 'wrong')
@@ -93,7 +93,7 @@ test('theme and keyboard shortcut settings persist, and small screens get a menu
   await page.getByRole('heading', { name: 'No such page' }).waitFor()
 })
 
-test('a page reports a hung or dead broker, hides the outdated healthy status, and recovers automatically', async () => {
+test('a page reports when its broker hangs or dies, hides the stale healthy status, and recovers automatically', async () => {
   const page = await openAs('admin')
   const healthy = page.getByText('The cluster is healthy')
   const notice = page.getByText('Broker 1 has not responded since')

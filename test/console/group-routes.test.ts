@@ -73,7 +73,7 @@ test('every broker returns the complete description of a group', async () => {
     expect((await ask('group?id=..', {}, broker)).json).toMatchObject({ id: '..', lag: '8', history: { events: [] } })
 })
 
-test('only one of three identical concurrent resets succeeds, and the audit log has the old offset', async () => {
+test('only one of three identical concurrent resets succeeds, and the audit log records the old offset', async () => {
   await orders.commit('contested', [7])
   const moveAt = (broker: number) =>
     ask(
@@ -87,7 +87,7 @@ test('only one of three identical concurrent resets succeeds, and the audit log 
   await until('the move is logged', () => cluster.output.some(({ line }) => line.includes('orders-0 from 7 to')))
 })
 
-test('lists more groups than fit in one request, each with its lag in records and seconds', async () => {
+test('lists all groups with their lag in records and seconds, even if they do not fit in one request', async () => {
   const ids = Array.from({ length: 200 }, (_, index) => `many-${index}`)
   await Promise.all(ids.map((id, index) => orders.commit(id, [index % 10, 10])))
   const { groups } = (await ask('groups')).json as GroupListResponse
@@ -95,7 +95,7 @@ test('lists more groups than fit in one request, each with its lag in records an
   expect(ids.map((id) => lags.get(id))).toEqual(ids.map((_, index) => [10 - (index % 10), 10 - (index % 10)]))
 })
 
-test('counts records that were deleted before being read, and measures time lag from the oldest remaining record', async () => {
+test('counts unread records that were deleted, and measures the time lag from the oldest remaining record', async () => {
   await withAdmin(kafkaClient(cluster.bootstrap), async (admin) => {
     await admin.fetchTopicOffsets('orders')
     await admin.deleteTopicRecords({ topic: 'orders', partitions: [{ partition: 1, offset: '3' }] })
@@ -106,7 +106,7 @@ test('counts records that were deleted before being read, and measures time lag 
   expect(Math.round(lagSeconds! / 3600)).toBe(7)
 })
 
-test('a preview decodes the next record by its schema', async () => {
+test('a preview decodes the next record with its schema', async () => {
   await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
     admin.createTopics({ topics: [{ topic: 'typed', numPartitions: 1 }] })
   )
@@ -133,7 +133,7 @@ test("decodes and copies records using the schema context that contains the topi
   expect(json).toMatchObject({ moves: [{ next: { key: '"ada"' } }] })
 })
 
-test("a group's offsets from before a reset, including unset ones, survive the loss of the broker that did the reset", async () => {
+test('the offsets from before a reset, including unset offsets, are preserved if the broker that handled the reset is lost', async () => {
   await orders.commit('survivor', [5])
   const forth = await ask('group/preview?id=survivor', { json: { to: 'latest', topic: 'orders' } })
   await ask('group/offsets?id=survivor', { json: forth.json })

@@ -136,7 +136,7 @@ test('resets one partition of a classic group as soon as its consumer has stoppe
   expect(await orders.offsets('search')).toEqual([10, 0])
 })
 
-test('deletes a group whose name contains markup, and restores it on a later visit', async () => {
+test('deletes a group whose name contains HTML markup, and restores the group in a later session', async () => {
   const page = await browser.open(consoleUrl(cluster, '/groups'))
   const dialog = page.getByRole('dialog')
   await follow(page, hostileNameShown)
@@ -183,7 +183,7 @@ describe('a share group', () => {
     await curl.post('/v1/queues/mailers/take?topic=mails&wait=0')
   })
 
-  test('shows what each record is waiting for, and does not count those records as lag', async () => {
+  test('shows what each waiting record is waiting for, and does not report a lag for those records', async () => {
     const page = await browser.open(consoleUrl(cluster, '/topics/mails'))
     await follow(page, 'mailers')
     expect(await cellsOf(page, 'mails-0')).toEqual([
@@ -221,7 +221,7 @@ describe('a share group', () => {
     expect(await problems()).not.toContain('mailers')
   })
 
-  test('is lagging when a due record waits for a worker, but not before the record is due', async () => {
+  test('is reported as lagging once a record is due and has no worker, but not earlier', async () => {
     await write('partition=1&delay=1d')
     expect(await mailers()).toMatchObject({ lag: '5', lagSeconds: 0 })
     await write('partition=0&key=c')

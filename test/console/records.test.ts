@@ -67,7 +67,7 @@ afterAll(async () => {
 })
 
 describe('reading', () => {
-  test('filters records, opens one and goes to the next page, using only the keyboard', async () => {
+  test('filters records, opens a record and goes to the next page, using only the keyboard', async () => {
     const page = await open('orders?show=10')
     await seeColumn(page, 'Key', orders(13, 12, 11, 10, 9, 8, 7, 6, 5, 4))
     await press(page, 'Older records')
@@ -104,7 +104,7 @@ describe('reading', () => {
     await seeColumn(page, 'Offset', ['1', '2'])
   })
 
-  test('pauses a search when its scan budget is used up, keeps the matches, and can continue', async () => {
+  test('pauses a search at its scan limit, keeps the matches, and can resume the search', async () => {
     for (const key of ['needle', 'hay', 'hay', 'needle'])
       await send('large', [{ key, value: Buffer.alloc(1_100_000, 'x') }])
     const page = await open('large?search=needle&look=1')
@@ -185,7 +185,7 @@ describe('writing', () => {
     await seeColumn(page, 'Key', ['note-1', 'note-1'])
   })
 
-  test('encodes with any subject, and reads Avro and Protobuf back', async () => {
+  test('encodes records with the schema of any subject, and decodes Avro and Protobuf records', async () => {
     const schemas = {
       AVRO: '{"type":"record","name":"Sale","fields":[{"name":"id","type":"long"}]}',
       PROTOBUF: 'syntax = "proto3"; message Sale { int64 id = 1; }'
@@ -225,7 +225,7 @@ describe('writing', () => {
   })
 })
 
-test('a live tail misses no records during a pause, a hidden tab, a broker failure or a burst', async () => {
+test('a live tail misses no records when it is paused, its tab is hidden, a broker fails or a burst arrives', async () => {
   const page = await open('clicks?from=live')
   const setHidden = (isHidden: boolean) =>
     page.evaluate(`Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true })

@@ -21,7 +21,7 @@ const registry = async (path: string, options?: HttpOptions): Promise<unknown> =
 const order = (...fields: object[]): string =>
   JSON.stringify({ type: 'record', name: 'Order', fields: [{ name: 'id', type: 'long' }, ...fields] }, null, 2)
 
-test('validates a schema while it is typed, and compares its versions', async () => {
+test('validates a schema as the user types, and compares schema versions', async () => {
   const page = await browser.open(consoleUrl(cluster, '/schemas'))
   const dialog = page.getByRole('dialog')
   await sees(page, `schema.registry.url=${urlOf(cluster)}`)
@@ -72,7 +72,7 @@ test("changes and reverts a compatibility level without affecting the subject's 
   await sees(page, 'BACKWARD default')
 })
 
-test('keeps referenced schemas, soft-deletes unreferenced ones, and purges only after the user types the name', async () => {
+test('does not delete referenced schemas, soft-deletes other schemas, and purges a schema only after the user types its name', async () => {
   const money = { schemaType: 'PROTOBUF', schema: 'syntax = "proto3"; message Money { int64 cents = 1; }' }
   await registry(`/subjects/${encodeURIComponent(hostileName)}/versions`, { json: money })
   const page = await browser.open(consoleUrl(cluster, '/schemas'))

@@ -79,7 +79,7 @@ describe('topics', () => {
     await seeColumn(page, 'Partition', ['0', '0', '0', '1', '2'])
   })
 
-  test('creates, grows, empties and deletes a topic, using only the keyboard', async () => {
+  test('creates a topic, adds partitions, deletes its records and deletes the topic, using only the keyboard', async () => {
     const page = await open('/topics')
     await press(page, 'Create topic')
     await enter(page, 'Name', 'orders')
@@ -158,7 +158,7 @@ describe('configs', () => {
   })
 })
 
-test('the partitions tab shows which replica is missing and why, and the records tab says what it omits', async () => {
+test('the partitions tab shows which replica is missing and why, and the records tab reports what it could not read', async () => {
   await killBroker(cluster, 2)
   await until('broker 2 is fenced', async () => (await ask('GET', 'topics/stock/partitions')).text.includes('is down'))
   const page = await open('/topics/stock/partitions')
@@ -175,7 +175,7 @@ test('the partitions tab shows which replica is missing and why, and the records
   await ask('DELETE', '/admin/v1/topics/orders', {})
 })
 
-test('a user with a single permission can use it, and sees which permissions are missing', async () => {
+test('a user with a single permission can perform that action, and sees which permissions are missing', async () => {
   const rule = {
     principal: 'User:ANONYMOUS',
     host: '*',

@@ -22,7 +22,7 @@ beforeAll(async () => {
     settings: {
       'offsets.topic.num.partitions': '1',
       'transaction.state.log.num.partitions': '1',
-      // Without this setting, the test could not start a transaction that no coordinator knows about.
+      // Disable verification, so that the test can start a transaction that is unknown to the coordinators.
       'transaction.partition.verification.enable': 'false'
     }
   })
@@ -65,7 +65,7 @@ async function stableOffsets(): Promise<number[]> {
   return response.topics[0]!.partitions.map(({ offset }) => offset)
 }
 
-test('open transactions show the blocked consumers, and an abort affects only the displayed transaction', async () => {
+test('an open transaction is shown with the consumers that it blocks, and an abort affects only that transaction', async () => {
   const first = await begin()
   await beginWithoutCoordinator()
   const page = await browser.open(consoleUrl(cluster, '/transactions'))

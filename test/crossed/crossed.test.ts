@@ -17,7 +17,7 @@ const SETUP_TIMEOUT_MS = 1_500_000
 let kafka: KafkaDirectories
 let store: TestStore
 const subjects = new Map<string, Subject>()
-/** The background work of each event's cluster. A promise resolves with the error if the work failed. */
+/** The background task of each event's cluster. If a task fails, its promise resolves with the error. */
 const outcomes = new Map<string, Promise<unknown>>()
 
 async function startSubject(event: string): Promise<Subject> {

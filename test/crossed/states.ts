@@ -8,7 +8,7 @@ import { beginTransaction, type OpenTransaction, writeTransactions } from '../pr
 import { until } from '../support/until.ts'
 import type { KafkaDirectories } from './kafka-directories.ts'
 
-/** More than two default retention check intervals. */
+/** This is more than twice the default retention check interval. */
 const RETENTION_TIMEOUT_MS = 660_000
 
 /** A single-partition topic in a particular state, with a model of the records that it must serve. */
@@ -31,7 +31,7 @@ export abstract class State {
     return this.client.createTopic(this.topic, { partitions: [[1, 2, 3]], configs: this.configs })
   }
 
-  /** Writes records and waits until they are in this state, for example uploaded or compacted. */
+  /** Writes records and waits until they reach this state, for example until they are uploaded or compacted. */
   abstract fill(label: string): Promise<void>
 
   /** Waits for background work that the broker does only every few minutes. */
@@ -41,7 +41,7 @@ export abstract class State {
     return this.ledger.check()
   }
 
-  /** Records the point to which an event may roll the partition back. */
+  /** Saves the current state, to which an event may later roll back the partition. */
   save(): void {
     this.#savedCount = this.ledger.entries.length
   }
@@ -54,7 +54,7 @@ export abstract class State {
   /** Repeats what the topic's clients do after a leader change. */
   async reconnect(): Promise<void> {}
 
-  /** Called when the topic was deleted. None of its records may reappear. */
+  /** Called after the topic is deleted. None of the topic's records may reappear. */
   forget(): void {
     this.ledger.entries = []
   }
@@ -71,7 +71,7 @@ export class Tiered extends State {
   async fill(label: string): Promise<void> {
     for (let batch = 0; batch < 4; batch++) await this.ledger.write(messages(`${label}-${batch}`, 500, 1000))
     this.#lastOffset = this.ledger.entries.at(-1)!.offset
-    // Only closed segments are uploaded, and the first write after `segment.ms` closes the active one.
+    // Only closed segments are uploaded. The first write after `segment.ms` closes the active segment.
     await pause(1100)
     await this.ledger.write(messages(`${label}-tail`, 1))
     const isUploaded = async () =>
@@ -118,7 +118,7 @@ export class Transactional extends State {
     return writeTransactions(this.ledger, label, messages(label, 200))
   }
 
-  /** The transaction starts only now, so that it does not time out during the first wait for retention. */
+  /** Start the transaction only now, so that it does not time out during the first wait for retention. */
   override async settle(): Promise<void> {
     if (this.#hasOpened) return
     this.#open = await beginTransaction(this.ledger, 'open', messages('open', 200))
@@ -151,7 +151,7 @@ export class Transactional extends State {
 
 const jobName = ({ value }: Entry): string => value!.split(' ')[0]!
 
-/** Workers stay 40 jobs behind until a check makes them catch up. */
+/** The workers leave the last 40 jobs unprocessed, and catch up only during a check. */
 export class Queue extends State {
   #delivered = new Set<string>()
   #accepted = new Set<string>()
@@ -192,7 +192,7 @@ export class Queue extends State {
     return this.ledger.entries.filter((job) => !this.#delivered.has(jobName(job)))
   }
 
-  /** Accepts jobs until `left` are waiting, or too many fetches in a row were empty. */
+  /** Accepts jobs until only `left` jobs remain, or until too many consecutive fetches are empty. */
   async #work(left: number, emptyFetchesMax: number): Promise<void> {
     for (let empty = 0; this.#waiting().length > left && empty < emptyFetchesMax;) {
       const deliveries = await acceptJobs(this.client, this.topic, this.#waiting().length - left)

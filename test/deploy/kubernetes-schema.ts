@@ -47,7 +47,7 @@ async function typeProblems(documents: readonly TypedDocument[]): Promise<string
     const files = documents.map((_, at) => fileOf(at))
     const { code, stdout } = await run(compiler, [...options, '--ignoreConfig', '--pretty', 'false', ...files])
     const found = Array.from(stdout.matchAll(/(\d+)\.ts\(.*?\): error TS\d+: (.*)/g))
-    // Without this check, a compiler that failed to run would look like one that found no errors.
+    // Without this check, a compiler crash would be mistaken for a run without errors.
     if ((code === 0) !== (found.length === 0)) throw new Error(`the compiler ended with ${code}: ${stdout}`)
     return documents.map((_, at) => found.filter(([, file]) => file === String(at)).map(([, , problem]) => problem!))
   } finally {

@@ -201,7 +201,7 @@ describe('the manifests', () => {
     }
   })
 
-  test('let brokers start in parallel and resolve each other before they are ready, so that the quorum can form', () => {
+  test('let brokers start in parallel and resolve peer names before they are ready, so that the quorum can form', () => {
     const headless = service(set().spec.serviceName)
     expect(headless.spec).toMatchObject({ clusterIP: 'None', publishNotReadyAddresses: true })
     expect(set().spec.podManagementPolicy).toBe('Parallel')
@@ -233,7 +233,7 @@ describe('the manifests', () => {
 })
 
 describe('a pod', () => {
-  test('runs recover-quorum once before starting if its volume has the marker file', async () => {
+  test('runs recover-quorum once before it starts the broker, if the marker file exists', async () => {
     await writeFile(join(directory, 'recover-quorum'), '--accept-loss\n')
     await configOf(0, (file) => `recover-quorum ${file} --accept-loss\n`)
     expect(await readdir(directory)).not.toContain('recover-quorum')

@@ -26,7 +26,7 @@ const values = (key: string): string[] =>
 
 test('systemd accepts the unit without warnings and rates it as well sandboxed', async () => {
   if (!toolPresent('systemd-analyze', 'gregor.service was not verified')) return
-  // The unit's executable must exist, so another program is substituted.
+  // systemd requires the unit's executable to exist, so substitute another program.
   const file = join(directory, 'gregor.service')
   await writeFile(file, unit.replace(/^ExecStart=\S+/m, `ExecStart=${process.execPath}`))
   const { code, stdout, stderr } = await run('systemd-analyze', ['verify', file])
@@ -40,7 +40,7 @@ test('the stop timeout is long enough for a clean shutdown', () => {
   expect(values('KillMode')).toEqual(['mixed'])
 })
 
-test('the example server.properties is valid, uses a directory that the unit can write to, and serves /readyz at the address that the unit polls', async () => {
+test('the example server.properties is valid, and matches the writable directory and the /readyz address in the unit', async () => {
   const config = readNodeConfig('server.properties', await readFile(join(deploy, 'server.properties'), 'utf8'))
   expect(config.warnings).toEqual([])
   expect(config.logDirs).toEqual([`/var/lib/${values('StateDirectory')[0]}`])
@@ -70,7 +70,7 @@ describe('on a real systemd', () => {
   const show = async (property: string): Promise<string> =>
     (await systemd!.run('systemctl', 'show', '--property', property, '--value', 'gregor')).stdout.trim()
 
-  test('start returns once clients are served, and stop shuts down cleanly', async () => {
+  test('`systemctl start` returns once the broker serves clients, and `systemctl stop` shuts it down cleanly', async () => {
     if (systemd === undefined) return
     expect(await systemd.run('systemctl', 'start', 'gregor')).toEqual({ code: 0, stdout: '', stderr: '' })
     const asked = await systemd.run('curl', '--silent', 'http://127.0.0.1:9644/readyz')
@@ -88,7 +88,7 @@ describe('on a real systemd', () => {
     await systemd.run('systemctl', 'stop', 'gregor')
   }, 60_000)
 
-  test('several brokers start, reload one at a time and stop as one service', async () => {
+  test('several brokers start and stop as one service, and a reload restarts them one at a time', async () => {
     if (systemd === undefined) return
     const file = '/etc/gregor/server.properties'
     await systemd.run('sed', '-i', '$ a gregor.processes=2', file)
@@ -107,7 +107,7 @@ describe('on a real systemd', () => {
     await systemd.run('sed', '-i', '/^gregor.processes/d', file)
   }, 60_000)
 
-  test('start fails immediately if the broker exits before serving, and systemd retries it', async () => {
+  test('`systemctl start` fails immediately if the broker exits during startup, and systemd restarts the broker', async () => {
     if (systemd === undefined) return
     await systemd.run('sed', '-i', 's/^node.id=1$/node.id=one/', '/etc/gregor/server.properties')
     const { code, stderr } = await systemd.run('systemctl', 'start', 'gregor')

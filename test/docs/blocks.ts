@@ -5,16 +5,19 @@ export interface Block {
   readonly line: number
   readonly text: string
   /**
-   * From `<!-- background until: TEXT -->`. The block keeps running, and the next block starts once TEXT is printed.
+   * Set by `<!-- background until: TEXT -->`. The block keeps running, and the next block starts once TEXT is printed.
    */
   readonly backgroundUntil: string | undefined
-  /** From `<!-- elsewhere: WHERE -->`. The block needs something that this machine may not have. */
+  /**
+   * Set by `<!-- elsewhere: WHERE -->`. The block is skipped, because it needs something that this machine may not
+   * have.
+   */
   readonly elsewhere: string | undefined
-  /** From `<!-- exit code: N -->`. Defaults to 0. */
+  /** Set by `<!-- exit code: N -->`. Defaults to 0. */
   readonly exitCode: number
   /**
-   * The expected output, from the `text` block directly below. An ellipsis matches any text. On a line of its own, it
-   * matches any number of lines.
+   * The expected output, from the `text` block directly below. An ellipsis matches any text. An ellipsis on its own
+   * line matches any number of lines.
    */
   readonly output: string | undefined
 }
@@ -49,7 +52,7 @@ function outputBelow(lines: readonly string[], end: number): string | undefined 
   return lines.slice(end + 3, lines.indexOf('```', end + 3)).join('\n')
 }
 
-/** Converts `Block.output` into a pattern for the block's actual output. */
+/** Converts `Block.output` into a pattern that the block's actual output must match. */
 export function outputPattern(output: string): RegExp {
   const anyText = (line: string): string => line.split('…').map(escaped).join('[^\\n]*')
   const parts = output.split('\n').map((line) => (line === '…' ? '(?:[^\\n]*\\n)*?' : `${anyText(line)}\\n`))

@@ -7,7 +7,10 @@ import { packageDirectories, repository } from '../support/sources.ts'
 import { type Block, blocksOf, outputPattern } from './blocks.ts'
 import { type Session, openSession } from './session.ts'
 
-/** For each `<!-- elsewhere: … -->` marker: why this suite skips such blocks, and which test covers them instead. */
+/**
+ * Maps each `<!-- elsewhere: … -->` marker to the reason why this suite skips such blocks, and to the test that covers
+ * them instead.
+ */
 const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: string }>> = {
   package: { why: 'installs from a registry', by: 'test/package/package.test.ts' },
   clients: { why: 'needs third-party clients', by: 'test/interop/client-examples.test.ts' },

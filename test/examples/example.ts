@@ -20,7 +20,7 @@ export interface ExampleOptions {
   readonly name: string
   readonly bootstrap: string
   readonly port: number
-  /** Defaults to the command behind `npm start`. Running npm itself would hide the exit code. */
+  /** Defaults to the command that `npm start` runs. Running npm itself would hide the exit code. */
   readonly command?: readonly string[]
 }
 
@@ -59,7 +59,7 @@ function startCommand(directory: string): string[] {
   return scripts.start.split(' ')
 }
 
-/** Returns the first message that the page receives and `wanted` accepts. Throws on timeout. */
+/** Returns the first message to the page for which `wanted` returns true. Throws on timeout. */
 export async function messageToPage<Message>(url: string, wanted: (message: Message) => boolean): Promise<Message> {
   const response = await fetch(url, { signal: AbortSignal.timeout(30_000) })
   let text = ''

@@ -9,7 +9,7 @@ import { type Example, type ExampleOptions, messageToPage, startExample } from '
 
 let cluster: TestCluster
 const started: Example[] = []
-/** This example takes 30 seconds, so it runs concurrently with the others. */
+/** This example takes 30 seconds, so it runs concurrently with the other examples. */
 let exactlyOnce: Example
 
 beforeAll(async () => {
@@ -93,7 +93,7 @@ test('recommendations: suggests films that the same visitors viewed', async () =
   await expectCleanStop(site)
 }, 60_000)
 
-test('measurements: shows per-second values from this machine and from others', async () => {
+test('measurements: shows per-second values from this machine and from other machines', async () => {
   const chart = await startPage('measurements')
   interface Second {
     readonly key: string

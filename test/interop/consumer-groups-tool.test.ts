@@ -58,7 +58,7 @@ afterAll(async () => {
 
 const reads = ({ lines }: Program): number => lines.filter((line) => line.startsWith('read ')).length
 
-/** Returns the tool's stdout and stderr together, because it reports errors on either. */
+/** Returns the tool's stdout and stderr together, because the tool may report errors on either stream. */
 async function groups(...args: string[]): Promise<string> {
   const tool = 'org.apache.kafka.tools.consumer.group.ConsumerGroupCommand'
   // The tool's default timeout of five seconds is too short for a busy machine.
@@ -79,7 +79,7 @@ const offsets = (table: string): string[] =>
 const all = (offset: number): string[] =>
   protocols.flatMap((group) => [0, 1].map((index) => `${group} ${index} ${offset}`))
 
-/** Returns the same offsets as read by another client. */
+/** Reads the same offsets with another client. */
 async function storedOffsets(): Promise<string[]> {
   const topics = ['orders']
   const found = await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>

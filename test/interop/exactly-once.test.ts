@@ -92,7 +92,7 @@ describe('the Java clients', () => {
         )
         expect(copiers.failures()).toEqual([])
       }
-      // Each kill happens while the previously written records are being copied.
+      // Each process is killed while the most recently written records are still being copied.
       for (let bounce = 0; bounce < bounces; bounce++) {
         await feed(slice)
         const turn = Math.floor(bounce / 2)

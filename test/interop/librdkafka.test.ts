@@ -1,4 +1,4 @@
-// Tests librdkafka, on which many Python, .NET, Go and C++ clients are built, through PyPI's confluent-kafka wheel.
+// Tests librdkafka through PyPI's confluent-kafka wheel. Many Python, .NET, Go and C++ clients are built on librdkafka.
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { killBroker, type TestCluster, startTestCluster } from '../support/cluster.ts'
@@ -53,7 +53,7 @@ describe('librdkafka', () => {
   })
 
   test.each(['range', 'cooperative-sticky'])(
-    'members of a %s group switch to the consumer protocol one at a time and back again, and read and commit every record once',
+    'members of a %s group switch to the consumer protocol and back, one at a time, and every record is read and committed once',
     async (strategy) => {
       expect(await script('rolling_switch.py', strategy)).toEqual({
         steps: [true, true, true, true, true, true, true],
@@ -66,7 +66,7 @@ describe('librdkafka', () => {
     }
   )
 
-  test('clients that connect while all brokers restart get the offsets of every partition', async () => {
+  test('clients that connect during a full cluster restart get the offsets of every partition', async () => {
     await script('watermarks.py', 'create')
     const ids = cluster.layout.brokers.map(({ id }) => id)
     await Promise.all(ids.map((id) => killBroker(cluster, id)))

@@ -35,7 +35,7 @@ afterAll(async () => {
 const quorum = (...args: string[]) =>
   runKafkaTool('org.apache.kafka.tools.MetadataQuorumCommand', ['--bootstrap-server', cluster.bootstrap, ...args])
 
-/** Rows of `describe --replication`: node, directory, status. */
+/** Returns the node, directory and status from each row of `describe --replication`. */
 async function replicas(): Promise<string[][]> {
   const { stdout } = await quorum('describe', '--replication')
   const [, ...rows] = stdout.trim().split('\n')

@@ -1,4 +1,4 @@
-// Migrates an Apache Kafka cluster to Gregor in place, and back again. Each test continues from the previous one.
+// Migrates an Apache Kafka cluster to Gregor in place, and back again. Each test continues from the previous test.
 import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -30,7 +30,10 @@ const fileOf = (id: number): string => join(homeOf(id), 'server.properties')
 const kafkaDirs = (): string[] => ids.flatMap((id) => ['a', 'b'].map((disk) => join(homeOf(id), disk)))
 const migrate = (file: string, ...flags: string[]) =>
   run(process.execPath, [gregor, 'migrate', '--from', file, ...flags])
-/** On node 2, Gregor's directories are inside Kafka's, as they are when a log directory is the root of a volume. */
+/**
+ * On node 2, Gregor's directories are inside Kafka's directories. This layout is used when a log directory is the root
+ * of a volume.
+ */
 const inside = '__cluster_metadata-0.gregor-future'
 const kafkaChecksums = async () =>
   (await Promise.all(kafkaDirs().map(directoryChecksums))).map((sums) =>
@@ -135,7 +138,7 @@ beforeAll(async () => {
     'broker.heartbeat.interval.ms': '300',
     // Kafka exits if it cannot register in time, and three JVMs start slowly on a busy machine.
     'initial.broker.registration.timeout.ms': String(timeoutMs),
-    // This makes the imported metadata consist of a snapshot plus the log after it.
+    // Force frequent snapshots, so that the imported metadata consists of both a snapshot and a log.
     'metadata.log.max.record.bytes.between.snapshots': '5000',
     // The last node to stop has no quorum left to approve a controlled shutdown.
     'controlled.shutdown.enable': String(id !== 1)

@@ -67,8 +67,8 @@ function librdkafka(group: string, topic: string, ...settings: string[]): Member
 }
 
 /**
- * The other clients use the range assignor, which kafkajs lacks. kafkajs always encodes the version 0 format, whatever
- * version it is given.
+ * The other clients use the range assignor, which kafkajs does not provide. kafkajs always encodes the version 0
+ * format, regardless of the version number.
  */
 const range: PartitionAssigner = ({ cluster: known }): Assigner => ({
   name: 'range',
@@ -126,8 +126,8 @@ async function produce(topic: string, round: number): Promise<string[]> {
 }
 
 /**
- * Checks that the members share all partitions and read each record once. When the first member leaves, the rest must
- * take over.
+ * Checks that the members share all partitions and read each record once. When the first member leaves, the remaining
+ * members must take over its partitions.
  */
 async function shareAndLeave(topic: string, members: readonly Member[]): Promise<void> {
   const [first, ...others] = members

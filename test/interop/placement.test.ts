@@ -1,5 +1,5 @@
-// Keys must map to the same partitions as in Apache Kafka, and a cluster migrated by the second release must recover
-// its state.
+// Keys must map to the same partitions as in Apache Kafka. A cluster that was migrated by the second release must
+// recover its misplaced state.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -110,7 +110,7 @@ upgrading(
     await workload.runInSecondRelease()
     await stop()
 
-    // The first response to a client already has the recovered state.
+    // The state must be recovered before the first response to a client.
     const { lines, errors } = start(join(repository, 'bin/gregor.cjs'))
     await workload.checkGroups()
     await workload.runAfterUpgrade()

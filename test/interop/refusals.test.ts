@@ -1,6 +1,6 @@
-// An unauthorized client must get the same response as from Apache Kafka. Every API is checked in the oldest and newest
-// version that both brokers support, for existing and missing topics. The client has either no permissions, or all
-// required permissions but one.
+// An unauthorized client must get the same response from Gregor as from Apache Kafka. Every API is checked in the
+// oldest and newest version that both brokers support, for existing and missing topics. The client either has no
+// permissions, or is missing exactly one required permission.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { ConfigResourceType } from '@gregor/config'
 import { ApiKey } from '@gregor/protocol'
@@ -18,7 +18,7 @@ const topic = 'flights'
 const served = [...new Harness().registry].map(({ api }) => api)
 type ServedApi = (typeof served)[number]
 
-/** Yields the permission sets that lack something the request needs. */
+/** Yields the permission sets that are insufficient for the request. */
 function* lackingFor(one: Case): Generator<readonly Permission[]> {
   if (one.needs.length > 0) yield []
   for (const permissions of waysOf(one)) {
@@ -48,7 +48,8 @@ let kafka: Side
 let versions: ReadonlyMap<number, ServedApi['versions']>
 beforeAll(async () => {
   const settings = settingsFor([...users.values()])
-  // Both brokers are assigned to variables, so that each can be stopped even if the other fails to start.
+  // Assign each broker to its variable as soon as it starts, so that it can be stopped even if the other broker fails
+  // to start.
   const starts = await Promise.allSettled([
     startKafkaBroker(settings).then((started) => (broker = started)),
     startTestCluster({ brokers: 1, settings }).then((started) => (cluster = started))
@@ -94,7 +95,7 @@ function* questionsFor({ topicId }: Side, api: ServedApi): Generator<Question> {
 
 /**
  * AlterConfigs cannot set logger levels. Apache Kafka reports this error to every client, whereas Gregor reveals
- * nothing about a config unless the client may change it.
+ * nothing about a config unless the client is allowed to change it.
  */
 function asksForLoggers(api: ServedApi, { resources }: Message): boolean {
   const [resource] = (resources ?? []) as readonly Message[]

@@ -105,7 +105,7 @@ test('a client without credentials gets an authentication error', async () => {
   expect(stdout + stderr).toContain('SASL')
 })
 
-test('kafka-configs adds and removes a user, and the user can authenticate at another broker after the first broker dies', async () => {
+test('kafka-configs adds and removes a user, who can authenticate with another broker after the first broker dies', async () => {
   const admin = ['--bootstrap-server', cluster.bootstrap, '--command-config', await clientFile('SCRAM-SHA-512')]
   const users = ['--entity-type', 'users', '--entity-name', 'alice']
   const config = (...args: string[]) => runKafkaTool('kafka.admin.ConfigCommand', [...admin, ...users, ...args])
@@ -120,7 +120,7 @@ test('kafka-configs adds and removes a user, and the user can authenticate at an
   await cluster.ready(60_000)
 }, 180_000)
 
-test('kafka-delegation-tokens creates a token that authenticates its owner until the tool expires the token', async () => {
+test('kafka-delegation-tokens creates a token that works for authentication until the tool expires it', async () => {
   const admin = ['--bootstrap-server', cluster.bootstrap, '--command-config', await clientFile('SCRAM-SHA-512')]
   const tokens = (...args: string[]) =>
     runKafkaTool('org.apache.kafka.tools.DelegationTokenCommand', [...admin, ...args])

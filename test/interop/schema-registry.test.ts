@@ -35,11 +35,14 @@ test.each([
   [SchemaType.AVRO, '{"type":"record","name":"Stop","namespace":"rail","fields":[{"name":"name","type":"string"}]}'],
   [SchemaType.JSON, '{"type":"object","properties":{"name":{"type":"string"}}}'],
   [SchemaType.PROTOBUF, 'syntax = "proto3"; package rail; message Stop { string name = 1; }']
-] as const)('the kafkajs registry client registers %s twice, and a second client decodes it', async (type, schema) => {
-  const client = () => new SchemaRegistry({ host: urlOf(cluster) })
-  const subject = `stops-${type}`
-  const { id } = await client().register({ type, schema }, { subject })
-  expect(await client().register({ type, schema }, { subject })).toEqual({ id })
-  expect(await client().getRegistryIdBySchema(subject, { type, schema })).toBe(id)
-  expect(await client().decode(await client().encode(id, { name }))).toMatchObject({ name })
-})
+] as const)(
+  'the kafkajs registry client registers %s twice, and a second client decodes the records',
+  async (type, schema) => {
+    const client = () => new SchemaRegistry({ host: urlOf(cluster) })
+    const subject = `stops-${type}`
+    const { id } = await client().register({ type, schema }, { subject })
+    expect(await client().register({ type, schema }, { subject })).toEqual({ id })
+    expect(await client().getRegistryIdBySchema(subject, { type, schema })).toBe(id)
+    expect(await client().decode(await client().encode(id, { name }))).toMatchObject({ name })
+  }
+)

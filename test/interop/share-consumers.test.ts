@@ -33,15 +33,15 @@ interface QueueOptions {
 
 let made = 0
 
-/** A new topic, and a share group of the same name. */
+/** Creates a topic and a share group with the same name. */
 async function newQueue(version: KafkaVersion, { group, topic, partitions }: QueueOptions = {}) {
   const name = `queue-${made++}`
   await Promise.all([queues.createTopic(name, topic, partitions), queues.configureGroup(name, group)])
   const join = (config: object = {}, topics = [name]) => jvms.get(version)!.join(name, topics, config)
   const send = (...records: (string | Message)[]) => queues.send(name, ...records)
   /**
-   * Returns the group's remaining records. It sends a marker record, and collects everything that a new member receives
-   * before the marker.
+   * Returns the records that the group has not finished. To find them, this function sends a marker record, and
+   * collects everything that a new member receives before the marker.
    */
   const left = async () => {
     await send('end')
@@ -73,7 +73,7 @@ async function transact(topic: string, value: string, end: 'commit' | 'abort'): 
   await producer.disconnect()
 }
 
-/** The first records of a topic, as `kcat -f` formats them. */
+/** Returns the first records of a topic, formatted by `kcat -f`. */
 async function kcat(topic: string, format: string, ...end: string[]): Promise<string[]> {
   const read = ['-b', cluster.bootstrap, '-C', '-q', '-t', topic, '-o', 'beginning', '-f', `${format}\\n`]
   return (await runOk('kcat', [...read, ...end])).stdout.trim().split('\n')
@@ -131,7 +131,7 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     expect(await queue.left()).toEqual([])
   })
 
-  test.concurrent('loses a record whose lock has expired, and gets an error for it', async () => {
+  test.concurrent('gets an error when it acknowledges a record whose lock has expired', async () => {
     const queue = await newQueue(version, { group: { 'share.record.lock.duration.ms': '1000' } })
     await queue.send('slow')
     const [first, second] = await Promise.all([queue.join(), queue.join()])
@@ -142,7 +142,7 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     await Promise.all([first.close(), second.close()])
   })
 
-  test.concurrent('receives a repeatedly released record five times, and the batches shrink to half and then to single records', async () => {
+  test.concurrent('receives each released record five times, in batches that shrink as the delivery limit approaches', async () => {
     const queue = await newQueue(version)
     await queue.send(...numbers(4))
     const member = await queue.join()
@@ -152,7 +152,7 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     expect(await queue.left()).toEqual([])
   })
 
-  test.concurrent('follows a reassigned partition and is notified that its locks are lost', async () => {
+  test.concurrent('keeps reading after a partition is reassigned, and is notified that its locks are lost', async () => {
     const topic = `moving-${version}`
     const on = (broker: number) => [{ partition: 0, replicas: [broker] }]
     await queues.admin.createTopics({ topics: [{ topic, replicaAssignment: on(1) }] })
@@ -168,11 +168,11 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     expect(values(await finish(member, has('held')))).toEqual(['held'])
   })
 
-  test.concurrent('shares two partitions with two other members, and each record is processed once', async () => {
+  test.concurrent('shares two partitions with two other members without processing any record twice', async () => {
     const queue = await newQueue(version, { partitions: 2 })
     const members = await Promise.all([1, 2, 3].map(() => queue.join(limitedTo(10))))
     await queue.send(...numbers(200).map((value) => ({ value, partition: Number(value) % 2 })))
-    // No member acknowledges until all three hold records, so two of them must share a partition.
+    // No member acknowledges until all three members hold records, so two members must be reading the same partition.
     const held = await Promise.all(members.map((member) => member.take()))
     const done = held.flat()
     const accept = (record: Delivery) => (done.push(record), 'ACCEPT' as const)
@@ -237,7 +237,7 @@ describe('KafkaShareConsumer on different log contents', () => {
     await latecomer.close()
   })
 
-  test.concurrent('reads a topic that is created later, and partitions that are added to it', async () => {
+  test.concurrent('reads a topic that is created after the subscription, including partitions that are added later', async () => {
     await queues.configureGroup('early')
     const member = await jvms.get('4.4')!.join('early', ['late'], { 'allow.auto.create.topics': false })
     expect(await member.poll()).toEqual([])
@@ -251,7 +251,7 @@ describe('KafkaShareConsumer on different log contents', () => {
     expect(await finish(member, has('second'))).toMatchObject([{ partition: 1 }])
   })
 
-  test.concurrent('continues if records are deleted while it holds them', async () => {
+  test.concurrent('continues if records are deleted while it holds their locks', async () => {
     const queue = await newQueue('4.4')
     await queue.send('a', 'b', 'c')
     const member = await queue.join()
@@ -318,8 +318,8 @@ describe('an unmodified KafkaShareConsumer', () => {
     await queues.admin.createTopics({ topics: topics.map((topic) => ({ topic, replicaAssignment })) })
     const queue = await newQueue('4.4', { group: { 'share.topic.priority': 'urgent,normal' } })
     const member = await queue.join(limitedTo(1), topics)
-    // Once the member has received a record from each topic, it owns both partitions. It does not fetch again while it
-    // holds the last record.
+    // Once the member has received a record from each topic, it is assigned both partitions. The member does not fetch
+    // again until it has acknowledged the last record.
     for (const topic of topics) await queues.send(topic, 'ready')
     await member.work(atLeast(2))
     await queues.send('urgent', 'kept')
@@ -331,7 +331,7 @@ describe('an unmodified KafkaShareConsumer', () => {
     expect([1, 2, 3]).toContain(records.filter(({ topic }) => topic === 'normal').length)
   })
 
-  test.concurrent('causes records to be dead-lettered when they are rejected, reach the delivery limit or expire', async () => {
+  test.concurrent('has its records dead-lettered when they are rejected, reach the delivery limit or expire', async () => {
     await queues.createTopic('dlq.jobs', { 'errors.deadletterqueue.group.enable': 'true' })
     const queue = await newQueue('4.4', {
       group: {
@@ -367,7 +367,7 @@ describe('an unmodified KafkaShareConsumer', () => {
   })
 })
 
-test("librdkafka's share consumer accepts, releases and rejects", async () => {
+test("librdkafka's share consumer accepts, releases and rejects records", async () => {
   const queue = await newQueue('4.4')
   await queue.send('accept', 'release', 'reject')
   const script = fileURLToPath(new URL('librdkafka/share_consumer.py', import.meta.url))

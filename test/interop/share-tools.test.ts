@@ -29,7 +29,7 @@ afterAll(async () => {
   await rm(directory, { recursive: true, force: true })
 })
 
-/** Returns a tool's stdout and stderr together, because it reports errors on either. */
+/** Returns a tool's stdout and stderr together, because a tool may report errors on either stream. */
 async function tool(name: string, line: string, version: KafkaVersion = '4.4'): Promise<string> {
   const args = ['--bootstrap-server', cluster.bootstrap, ...line.split(' ')]
   const { stdout, stderr } = await tryKafkaTool(name, args, { version })
@@ -121,7 +121,7 @@ describe('a share group with a member', () => {
     expect(await tool(`${tools}.consumer.group.ConsumerGroupCommand`, '--list')).toBe('')
   })
 
-  test("kafka-configs sets, shows and deletes group configs, including Gregor's own, and out-of-range values are rejected", async () => {
+  test("kafka-configs sets, shows and deletes group configs, including Gregor's own configs, and rejects out-of-range values", async () => {
     const configs = (line: string) =>
       tool('kafka.admin.ConfigCommand', `--entity-type groups --entity-name workers ${line}`, '4.3')
     const shows = (text: string) => async () => (await configs('--describe --all')).includes(text)
@@ -140,7 +140,7 @@ describe('a share group with a member', () => {
       readonly key: { readonly type: number; readonly data: object }
       readonly value: { readonly data: object } | null
     }
-    /** All records of an internal topic. */
+    /** Returns all records of an internal topic, as printed by the formatter. */
     async function formatted(topic: string, formatter: string): Promise<Formatted[]> {
       const ends = await queues.admin.fetchTopicOffsets(topic)
       const count = ends.reduce((sum, { low, high }) => sum + Number(high) - Number(low), 0)
@@ -210,7 +210,7 @@ describe('a share group with a member', () => {
       expect(await startOffsets()).toEqual(stored)
     })
 
-    test('the next member receives the records that were finished before the reset', async () => {
+    test('after a reset, the next member receives the finished records again', async () => {
       const next = await members.join('workers', ['orders'])
       const polls = await next.work((seen) => seen.length >= 4)
       await next.close()
@@ -226,7 +226,7 @@ describe('a share group with a member', () => {
   })
 })
 
-test.each(kafkaVersions)('kafka-console-share-consumer %s releases, rejects and accepts', async (version) => {
+test.each(kafkaVersions)('kafka-console-share-consumer %s releases, rejects and accepts records', async (version) => {
   const name = `console-${version}`
   await Promise.all([queues.createTopic(name), queues.configureGroup(name)])
   const consume = async (options: string) => {

@@ -9,7 +9,10 @@ import { repository } from '../support/sources.ts'
 
 const gregor = join(repository, 'node_modules/.bin/gregor')
 const types = ['uncompressed', 'gzip', 'snappy', 'lz4', 'zstd']
-/** lz4 appears at two levels, because one uses the library's compressor and the other uses Gregor's own. */
+/**
+ * lz4 is tested at two levels, because one level uses the library's compressor and the other uses Gregor's own
+ * compressor.
+ */
 const topics = [
   ...types.map((type) => ({ type, level: [] })),
   { type: 'lz4', level: ['-c', 'compression.lz4.level=12'] }

@@ -29,7 +29,7 @@ const coordinators: readonly { topic: string; prefix: string; codec: Codec; type
   { topic: '__share_group_state', prefix: 'share', codec: shareStateCodec, types: 2 }
 ]
 
-/** Record types of streams groups, and a cache that only Kafka 4.0 writes. */
+/** The record types of streams groups, and a cache record that only Kafka 4.0 writes. */
 const ignoredTypes = /^(?:Streams|ConsumerGroupPartitionMetadata)/
 
 /** Fields that Gregor skips when reading and never writes. */
@@ -71,7 +71,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
         const record = codec.decode(key, prefixed(version, body))
         if (ignoredTypes.test(schema.name)) return expect(record).toBeUndefined()
         const written = codec.encode(record as never)
-        // Gregor writes offsets with the key type that replaced the legacy one.
+        // Gregor always writes offsets with the current key type instead of the legacy key type.
         const name = schema.name.replace(/^Legacy/, '')
         expect(written.key).toEqual(prefixed(named(name).apiKey, keyBody))
         const read = await kafka.read(classOf(name), written.value!.readInt16BE(), written.value!.subarray(2))
@@ -130,7 +130,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
       const offsets = new Map(Object.entries({ 'a-b.c-7': large, 'orders-0': Offset(0) }))
       const ofOffsets = await rewritten('offsets', checkpoints.formatOffsetCheckpoint(offsets))
       expect(ofOffsets.read).toMatch(/^#checksum-0=\d+ a-b.c-7=1099511627776 orders-0=0$/)
-      // Kafka lists only its own partitions, so its files never have Gregor's checksum.
+      // Kafka writes entries only for its own partitions, so its files never contain Gregor's checksum entry.
       const ofKafka = await rewritten('offsets', `0\n2\na-b.c 7 ${large}\norders 0 0\n`)
       expect(checkpoints.parseOffsetCheckpoint(String(ofKafka.file))).toEqual(offsets)
 
@@ -150,7 +150,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
   )
 
   test(
-    "reads Gregor's producer snapshots and transaction indexes, and writes ones that Gregor reads",
+    "reads Gregor's producer snapshots and transaction indexes, and writes both in a format that Gregor reads",
     async () => {
       const timestampMs = TimestampMs(1_700_000_000_000)
       const batches = [10, 20].map((lastSequence) => ({

@@ -73,14 +73,17 @@ function createWriter() {
   }
 }
 
-/** Returns the expected word counts of the topic "lines". */
+/** Returns the expected word counts for the topic "lines". */
 async function expectedCounts(): Promise<string[]> {
   const lines = await readAll(cluster.layout, 'lines', { partitions })
   const words = lines.flatMap(({ value }) => value!.split(' '))
   return vocabulary.flatMap((word) => words.filter((each) => each === word).map((_, index) => `${word} ${index + 1}`))
 }
 
-/** Returns whether the repartition topic is almost empty. Only Streams' DeleteRecords requests can empty it. */
+/**
+ * Returns whether the repartition topic is almost empty. Only DeleteRecords requests from Kafka Streams can empty the
+ * topic.
+ */
 async function isPurged(): Promise<boolean> {
   const offsets = await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
     admin.fetchTopicOffsets('word-count-by-word-repartition')

@@ -25,7 +25,7 @@ let cluster: TestCluster
 let leader: RawClient
 const open: RawClient[] = []
 beforeAll(async () => {
-  // Disabling verification, which brokers lacked before KIP-890, lets the test create a hanging transaction.
+  // Disable partition verification (KIP-890), so that the test can create a hanging transaction.
   cluster = await startTestCluster({ settings: { 'transaction.partition.verification.enable': 'false' } })
   leader = await dial(2)
   const assignments = [{ partitionIndex: 0, brokerIds: [2, 3, 1] }]

@@ -44,7 +44,7 @@ async function makeTopics(...topics: readonly string[]): Promise<void> {
   })
 }
 
-/** The output of `transactions.py` after it has copied this many records exactly once. */
+/** The expected output of `transactions.py` after it has copied `copied` records exactly once. */
 const right = (copied: number) => ({
   committed: 160,
   abortedSeen: 0,
@@ -58,7 +58,7 @@ describe('transactions', () => {
     expect(await librdkafka(300)).toEqual(right(300))
   })
 
-  test('librdkafka transactions survive when brokers are killed one at a time', async () => {
+  test('librdkafka transactions complete correctly while brokers are killed one at a time', async () => {
     const copied = librdkafka(600)
     const progress = { done: false }
     void copied.catch(() => {}).finally(() => (progress.done = true))

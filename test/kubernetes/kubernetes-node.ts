@@ -6,11 +6,14 @@ import { run, runOk, type RunResult } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
-/** The timeout for every wait. It is reached only if something hangs. */
+/** The timeout for all waits. It expires only if something hangs. */
 export const TIMEOUT_MS = 400_000
 const namespaces = ['--net', '--mount', '--uts', '--pid', '--fork', '--mount-proc', '--kill-child']
 
-/** A real single-node Kubernetes cluster in its own Linux namespaces, with the image `gregor:local`. It needs root. */
+/**
+ * A real single-node Kubernetes cluster that runs in its own Linux namespaces and has the image `gregor:local`.
+ * Requires root.
+ */
 export class KubernetesNode {
   readonly directory: string
   readonly #program: Program
@@ -26,7 +29,7 @@ export class KubernetesNode {
 
   static async start(): Promise<KubernetesNode> {
     const directory = await mkdtemp(join(tmpdir(), 'gregor-k8s-'))
-    // The node has no registry, so the pause image is built here. It keeps a pod's namespaces open.
+    // The node has no registry, so build the pause image locally. The pause container keeps a pod's namespaces open.
     const input = 'FROM gregor:local\nENTRYPOINT ["sleep", "infinity"]\n'
     await runOk('docker', ['build', '--tag', 'gregor:pause', '-'], { input, timeoutMs: TIMEOUT_MS })
     await runOk('docker', ['save', '--output', join(directory, 'images.tar'), 'gregor:local', 'gregor:pause'], {
@@ -44,7 +47,7 @@ export class KubernetesNode {
     return node
   }
 
-  /** Runs kubectl with the space-separated words of `line`. Returns its output, or rejects if it fails. */
+  /** Runs kubectl with the space-separated arguments in `line`. Returns the output, or rejects if kubectl fails. */
   async kubectl(line: string, { input = '' }: { input?: string } = {}): Promise<string> {
     return (await runOk('nsenter', this.#arguments(line), { input, timeoutMs: TIMEOUT_MS })).stdout
   }
@@ -59,7 +62,7 @@ export class KubernetesNode {
     )
     await this.#program.kill()
     await rm(this.directory, { recursive: true, force: true, maxRetries: 10 })
-    // Control groups are not part of any namespace, so they outlive the killed containers.
+    // Control groups are not removed with the namespaces, so they outlive the killed containers.
     for (const controller of ['', ...(await readdir('/sys/fs/cgroup'))]) {
       for (const id of containers) await rmdir(join('/sys/fs/cgroup', controller, 'k8s.io', id)).catch(() => {})
     }

@@ -25,7 +25,7 @@ async function writeBatch(): Promise<void> {
   acknowledged.push(...records)
 }
 
-/** A repeated `produce` command can write duplicates, so the records are compared as sets. */
+/** A retried `produce` command can write duplicates, so the records are compared as sets. */
 async function expectAllRecords(): Promise<void> {
   const output = await retry('reading', () => client('consume orders'), 500)
   const found = new Set(output.trimEnd().split('\n'))

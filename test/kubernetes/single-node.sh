@@ -17,7 +17,7 @@ ip link set cni0 up
 ip route add default dev cni0
 for directory in /run /var/lib /var/log /opt; do mount -t tmpfs tmpfs "$directory"; done
 mkdir -p /opt/cni
-# The kubelet changes these kernel settings, which apply to the whole host, so it gets copies of them.
+# The kubelet changes these kernel settings, which apply to the whole host. Give the kubelet copies of them instead.
 for setting in vm/{overcommit_memory,panic_on_oom} kernel/{panic,panic_on_oops,keys/root_maxkeys,keys/root_maxbytes}; do
   cat "/proc/sys/$setting" >"/run/${setting##*/}"
   mount --bind "/run/${setting##*/}" "/proc/sys/$setting"

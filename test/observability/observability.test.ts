@@ -178,7 +178,7 @@ describe('a healthy cluster', () => {
   })
 })
 
-test('a queue without workers raises an alert when its records get old, even after the oldest records are deleted', async () => {
+test('a queue without workers triggers an alert as its records age, even after the oldest records are deleted', async () => {
   const kafka = kafkaClient(cluster.bootstrap)
   const configEntries = [{ name: 'retention.ms', value: '36000000' }]
   await withAdmin(kafka, (admin) => admin.createTopics({ topics: [{ topic: 'old', numPartitions: 1, configEntries }] }))

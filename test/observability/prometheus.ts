@@ -29,7 +29,10 @@ export interface ActiveAlert {
   readonly labels: Readonly<Record<string, string>>
 }
 
-/** A Prometheus that scrapes a cluster's brokers with the deployed files, but with shorter intervals. */
+/**
+ * A Prometheus server that scrapes a cluster's brokers. It uses the config files in deploy/, but with shorter
+ * intervals.
+ */
 export interface TestPrometheus {
   /** Runs an instant query. Rejects if the query is invalid. */
   query(expression: string): Promise<readonly Sample[]>
@@ -40,7 +43,7 @@ export interface TestPrometheus {
 }
 
 /**
- * Returns the path of a Prometheus program: the copy from `scripts/install/prometheus.sh`, or else the installed one.
+ * Returns the path of a Prometheus program. Prefers the copy from `scripts/install/prometheus.sh` to the system's copy.
  */
 export function program(name: 'prometheus' | 'promtool'): string {
   const own = join(repository, '.tmp', 'prometheus', 'usr', 'bin', name)
@@ -112,8 +115,8 @@ export async function startPrometheus(layout: LocalClusterLayout): Promise<TestP
 }
 
 /**
- * Writes the deployed files for these brokers, with a two-second scrape interval and alerts that fire after four
- * seconds.
+ * Writes a copy of the config files in deploy/ for these brokers. The scrape interval is two seconds, and alerts fire
+ * after four seconds.
  */
 async function writeTestConfig(directory: string, layout: LocalClusterLayout): Promise<void> {
   const targets = layout.brokers.map(({ adminPort }) => `'${layout.host}:${adminPort}'`)

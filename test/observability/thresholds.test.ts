@@ -1,4 +1,5 @@
-// Feeds the same values to Prometheus, `gregor doctor` and the console, one on each side of every alert's threshold.
+// Feeds the same values to Prometheus, `gregor doctor` and the console. Each alert is tested with one value on each
+// side of its threshold.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -69,9 +70,9 @@ const withTier = (change: object): Partial<Facts> => {
 }
 
 interface Case {
-  /** One value that must not raise the alert and one that must. Defaults to 0 and 1. */
+  /** A value that must not trigger the alert, and a value that must trigger it. Defaults to 0 and 1. */
   readonly values?: readonly [quiet: number, raised: number]
-  /** Returns one state in two forms: as Prometheus samples and as facts. */
+  /** Returns the same cluster state both as Prometheus samples and as facts for the health engine. */
   readonly at: (value: number) => readonly [Series[], Partial<Facts>]
 }
 
@@ -267,7 +268,7 @@ test('every alert has a case', () => {
   expect(Object.keys(cases).sort()).toEqual(alerted.sort())
 })
 
-test('Prometheus fires each alert only beyond its threshold', async () => {
+test('Prometheus fires each alert only when its threshold is crossed', async () => {
   const tests = samples.map(({ id, value, isRaised, state: [series] }) => ({
     name: `${id} at ${value}`,
     interval: '1m',

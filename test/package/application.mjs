@@ -1,5 +1,5 @@
-// An application with an embedded broker. It writes and reads a record and stops the broker. It then prints the record
-// and any resources that the broker leaked. Its arguments are a directory and a free port.
+// An application with an embedded broker. The application writes and reads a record, and stops the broker. It then
+// prints the record and any resources that the broker leaked. The arguments are a directory and a free port.
 import { join } from 'node:path'
 import process from 'node:process'
 import { startBroker } from 'gregor'

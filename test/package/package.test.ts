@@ -61,7 +61,7 @@ async function install(name: string, ...packages: readonly string[]): Promise<st
   return into
 }
 
-/** Starts a cluster with `gregor dev`, writes and reads a record, and stops it as Ctrl-C does. */
+/** Starts a cluster with `gregor dev`, writes and reads a record, and stops the cluster as Ctrl-C would. */
 async function useCluster(command: string, ...args: readonly string[]): Promise<void> {
   const [kafka, rpc, other] = [await freePortRange(3), await freePortRange(3), await freePortRange(3)]
   const ports = ['--port', `${kafka}`, '--rpc-port', `${rpc}`, '--admin-port', `${other}`]
@@ -81,7 +81,7 @@ async function useCluster(command: string, ...args: readonly string[]): Promise<
   expect(await ended).toEqual([0, null])
 }
 
-/** The console's files and the schema worker must be found wherever the package is installed. */
+/** Checks that the installed package can find the console's files and the schema worker. */
 async function useHttp(url: string): Promise<void> {
   expect((await http(`${url}/console/`)).text).toContain('<script')
   expect((await http(`${url}/subjects/a/versions`, { json: { schema: '"string"' } })).json).toMatchObject({ id: 1 })
@@ -144,7 +144,7 @@ describe('gregor dev', () => {
 })
 
 describe('an embedded broker', () => {
-  /** The current Node version, plus the versions that npm provides as Linux packages. */
+  /** The current Node version, plus the Node versions that are available as npm packages for Linux. */
   const versions = process.platform === 'linux' ? ['', '22', '24', '26'] : ['']
 
   test.each(versions)(

@@ -108,7 +108,7 @@ procedure(
     await site.start(4)
     await site.kill(3)
     const voter = `--controller-id 3 --controller-directory-id ${await directoryId(site.broker(3))}`
-    // The tool does not retry a request during a controller change.
+    // The tool does not retry requests during a controller change, so wait for a controller first.
     await retry('electing a controller', () => site.gregor('configs set topic orders segment.ms=604800001'))
     await site.kafka('kafka-metadata-quorum', `remove-controller ${voter}`)
     const addition = `--command-config ${site.broker(4).propertiesFile} add-controller`

@@ -21,14 +21,14 @@ function logOf(site: Site, id: number, topic: string): string {
   return paths.find((path) => existsSync(path))!
 }
 
-/** Moves the replica on the first broker in `replicas` to one of that broker's log directories. */
+/** Takes the first broker in `replicas`, and moves its replica to the given log directory. */
 async function moveToDisk(site: Site, topic: string, replicas: readonly number[], disk: string): Promise<void> {
   const file = await site.reassignment([topic], replicas, [disk, ...replicas.slice(1).map(() => 'any')])
   await site.kafka('kafka-reassign-partitions', `${file} --execute`)
   await site.untilMoved(file)
 }
 
-/** Flips a bit in the first batch of a stopped broker's log. The scrub finds it after the next start. */
+/** Flips a bit in the first batch of a stopped broker's log. The scrubber finds the corruption after the next start. */
 async function damage(log: string): Promise<void> {
   const file = await open(join(log, '00000000000000000000.log'), 'r+')
   const { buffer } = await file.read(Buffer.alloc(1), 0, 1, 1000)
@@ -200,7 +200,7 @@ describe('two log dirs', () => {
 
   procedure(
     ['move-replicas-off-a-disk', 'disk-short.md'],
-    'a log dir is emptied and taken out of use',
+    'a log dir is emptied and removed from the broker',
     async (stage) => {
       const { site, orders, killAfterwards } = stage
       const [kept, emptied] = [firstDisk(site, 3), secondDisk(site, 3)]
@@ -238,7 +238,7 @@ describe('two log dirs', () => {
 
   procedure(
     ['no-active-controller.md'],
-    'all voters continue with what is left of their metadata logs',
+    'all voters restart with the remaining data of their corrupted metadata logs',
     async ({ site }) => {
       const voters = [1, 2, 3]
       const logOfVoter = (id: number): string => join(firstDisk(site, id), 'metadata')

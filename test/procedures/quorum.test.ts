@@ -60,7 +60,9 @@ async function write(): Promise<void> {
   written.push(...values)
 }
 
-/** Returns the sorted, distinct values of a topic, because a retrying producer may write a value twice. */
+/**
+ * Returns the sorted values of a topic. Duplicates are removed, because a retrying producer may write a value twice.
+ */
 async function read(topic: string): Promise<string[]> {
   const lines = await succeed(['consume', topic])
   return [...new Set(lines.trim().split('\n'))].toSorted()
@@ -235,7 +237,7 @@ test(
 )
 
 test(
-  'recover-quorum on a lagging dedicated controller uses the newer metadata of running brokers',
+  'recover-quorum on a lagging dedicated controller uses the newer metadata from the running brokers',
   async () => {
     const controllers = [1, 2, 3]
     const settings = ({ id, rpcPort }: LocalBrokerLayout) => ({

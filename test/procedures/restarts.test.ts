@@ -15,7 +15,7 @@ import { retry } from './support/client.ts'
 import { proceduresOn } from './support/procedure.ts'
 import { gregorCommand, type Site } from './support/site.ts'
 
-/** The voters, with the active controller last. */
+/** Returns the voters, with the active controller last. */
 async function restartOrder(site: Site): Promise<number[]> {
   const controller = await retry('finding the active controller', () => activeController(site.cluster.layout))
   return [...[1, 2, 3].filter((id) => id !== controller), controller]
@@ -28,7 +28,7 @@ describe('one version', () => {
 
   procedure(
     ['configure-a-broker', 'restart-and-upgrade', 'read-from-the-nearest-replica', 'memory-high.md', 'replica-lag.md'],
-    'a rolling restart under load applies new limits, and racks from a config provider',
+    'a rolling restart under load applies new limits, and reads the racks from a config provider',
     async ({ site, orders, createTopic }) => {
       const hostFile = join(site.cluster.layout.folder, 'host.properties')
       writeFileSync(hostFile, 'rack1=zone-1\nrack2=zone-2\nrack3=zone-3\n')
@@ -77,17 +77,21 @@ describe('one version', () => {
     }
   )
 
-  procedure(['no-active-controller.md'], 'a second voter is started, and then the third', async ({ site }) => {
-    await site.kill(1, 2)
-    await site.untilReported('doctor', /controller/)
-    await site.start(1)
-    await retry('changing a config', () => site.gregor('configs set topic orders segment.ms=604800001'))
-    await site.start(2)
-  })
+  procedure(
+    ['no-active-controller.md'],
+    'the quorum recovers when two stopped voters are started one after the other',
+    async ({ site }) => {
+      await site.kill(1, 2)
+      await site.untilReported('doctor', /controller/)
+      await site.start(1)
+      await retry('changing a config', () => site.gregor('configs set topic orders segment.ms=604800001'))
+      await site.start(2)
+    }
+  )
 
   procedure(
     ['several-active-controllers.md', 'broker-fenced.md'],
-    'a frozen controller is replaced, and restarted',
+    'a frozen controller is replaced and then restarted',
     async ({ site, orders, killAfterwards }) => {
       const [other, , frozen] = (await restartOrder(site)) as [number, number, number]
       site.cluster.process(frozen).signal('SIGSTOP')

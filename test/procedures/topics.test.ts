@@ -1,4 +1,4 @@
-// Runbooks whose remedy changes a topic, a transaction, a queue or the bucket.
+// Tests the runbooks that fix a problem by changing a topic, a transaction, a queue or the bucket.
 import { afterAll, describe, expect } from '@jest/globals'
 import { listAll } from '@gregor/tier'
 import { bodyOf } from '@gregor/tier/bucket'
@@ -13,7 +13,10 @@ import { beginTransaction } from './support/transaction.ts'
 describe('replicas', () => {
   const procedure = proceduresOn()
 
-  /** Leaves a partition without a leader. Only broker 2 is running, and it lacks the records that `write` wrote. */
+  /**
+   * Leaves a partition without a leader. Afterwards only broker 2 is running, and it is missing the records from
+   * `write`.
+   */
   async function loseInSyncReplicas({ site }: Stage, ledger: Ledger, write: () => Promise<void>): Promise<void> {
     await site.untilInSync()
     await site.stop(2)

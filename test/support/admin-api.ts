@@ -18,8 +18,8 @@ interface OpenApi {
 
 export const openApiText = readFileSync(join(repository, 'docs/reference/openapi.json'), 'utf8')
 
-// The OpenAPI file allows extra fields, because later releases may add some. This release must send only documented
-// fields.
+// The OpenAPI file allows extra fields, so that later releases can add fields. The tests are stricter, because this
+// release must send only documented fields.
 const openApi = JSON.parse(openApiText, (_key, value: { type?: unknown; properties?: unknown } | null) =>
   value?.type === 'object' && value.properties !== undefined ? { additionalProperties: false, ...value } : value
 ) as OpenApi

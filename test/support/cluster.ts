@@ -15,7 +15,7 @@ import { SecuredCluster } from './secured-cluster.ts'
 export interface TestCluster extends LocalCluster {
   /** The brokers' output so far. */
   readonly output: readonly { readonly broker: number; readonly line: string }[]
-  /** Stops the processes and removes the directory. With `keep`, it first prints the end of the brokers' output. */
+  /** Stops the processes and removes the directory. */
   dispose(): Promise<void>
 }
 
@@ -106,7 +106,7 @@ export async function killBroker(cluster: LocalCluster, id: number): Promise<voi
   await cluster.process(id).ended
 }
 
-/** Returns the id of the node that reports being the active controller. */
+/** Returns the id of the node that reports itself as the active controller. */
 export async function activeController(layout: LocalClusterLayout): Promise<number> {
   for (const { id, adminPort } of layout.brokers) {
     const text = await (await fetch(`http://${layout.host}:${adminPort}/metrics`)).text()

@@ -33,7 +33,7 @@ import { rawClient } from './raw-client.ts'
 /** Connections to real or simulated brokers. */
 export interface Transport {
   readonly brokers: readonly number[]
-  /** Undefined if the broker did not respond. */
+  /** Resolves with undefined if the broker did not respond. */
   send<Request, RequestInput, Response, ResponseInput>(
     broker: number,
     api: Api<Request, RequestInput, Response, ResponseInput>,
@@ -76,14 +76,14 @@ const alsoRetried: ReadonlySet<number> = new Set([
 ])
 
 /**
- * Uses groups, transactions and share groups on one topic, one request at a time. It retries the errors that a Kafka
- * client retries, and throws on any other error. Unlike a client library, it keeps a transaction open while brokers are
- * replaced.
+ * A client for groups, transactions and share groups on one topic, which sends one request at a time. It retries the
+ * same errors as a Kafka client, and throws on any other error. Unlike a client library, this client keeps a
+ * transaction open while brokers are replaced.
  */
 export class CoordinatorClient {
   readonly topic: string
   readonly #transport: Transport
-  /** The broker that last served a target. */
+  /** Maps each target to the broker that last served it. */
   readonly #brokers = new Map<string, number>()
 
   constructor(transport: Transport, topic: string) {
@@ -128,7 +128,9 @@ export class CoordinatorClient {
     await this.request({ group }, OffsetCommitApi, 8, message)
   }
 
-  /** Waits for any open transactions that contain offsets of the group. */
+  /**
+   * Returns the group's committed offsets. First waits for any open transaction that contains offsets for the group.
+   */
   async offsetsOf(group: string, partitionIndexes = [0, 1]): Promise<Offsets> {
     const groups = [{ groupId: group, topics: [{ name: this.topic, topicId: ZERO_TOPIC_ID, partitionIndexes }] }]
     const response = await this.request({ group }, OffsetFetchApi, 8, { groups, requireStable: true })
@@ -145,7 +147,7 @@ export class CoordinatorClient {
     await this.request({ group }, AlterShareGroupOffsetsApi, 0, message)
   }
 
-  /** Returns the start offsets of the partitions that the share group knows. */
+  /** Returns the start offset of each partition for which the share group has state. */
   async shareOffsetsOf(group: string): Promise<Offsets> {
     const message = { groups: [{ groupId: group, topics: null }] }
     const { groups } = await this.request({ group }, DescribeShareGroupOffsetsApi, 0, message)
@@ -249,7 +251,7 @@ export class CoordinatorClient {
     return [{ name: this.topic, topicId: ZERO_TOPIC_ID, partitions }]
   }
 
-  /** Returns -1 if the broker `via` does not know the target's location. */
+  /** Looks up the target's broker by querying the broker `via`. Returns -1 if the location is unknown. */
   async #find(target: Target, via: number): Promise<number> {
     if (target === 'leader') {
       const message = { topics: [{ name: this.topic, topicId: ZERO_TOPIC_ID }], allowAutoTopicCreation: false }
@@ -263,7 +265,7 @@ export class CoordinatorClient {
   }
 }
 
-/** The first error code at any depth of a response. */
+/** Returns the first error code in a response, including error codes in nested fields. */
 function firstError(value: unknown): number | undefined {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return undefined
   for (const [name, field] of Object.entries(value)) {

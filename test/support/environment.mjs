@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { setImmediate as turn } from 'node:timers/promises'
 import { TestEnvironment } from 'jest-environment-node'
 
-/** More event-loop iterations than any shutdown needs. */
+/** An upper bound on the number of event-loop iterations that a shutdown needs. */
 const turnsMax = 1000
 
 /** The AsyncLocalStorage instances that were used since the previous test file. */
@@ -25,8 +25,8 @@ export default class extends TestEnvironment {
 
   async teardown() {
     await super.teardown()
-    // Jest creates an AsyncLocalStorage per file and leaves it enabled. Node 20 and 22 visit every enabled instance for
-    // each new promise.
+    // Jest creates an AsyncLocalStorage per file and leaves it enabled. On Node 20 and 22, each enabled instance slows
+    // down the creation of every promise.
     for (const storage of used) storage.disable()
     used.clear()
     for (let count = 0; process.getActiveResourcesInfo().includes('Immediate'); count++) {

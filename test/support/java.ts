@@ -16,7 +16,7 @@ const directory = fileURLToPath(new URL('../../.tmp/java/', import.meta.url))
 const sources = fileURLToPath(new URL('../interop/java/', import.meta.url))
 const jars = join(directory, 'libs', '*')
 
-/** Apache Kafka versions. Most tests use the first, and the share group tests use both. */
+/** The Apache Kafka versions under test. Most tests use only the first version, and the share group tests use both. */
 export const kafkaVersions = ['4.3', '4.4'] as const
 export type KafkaVersion = (typeof kafkaVersions)[number]
 /** Contains the jars listed in pom-4.4.xml. */
@@ -38,8 +38,8 @@ async function sourceFiles(): Promise<string[]> {
 let classes = ''
 
 /**
- * Compiles the programs if necessary. Call this before starting a program. Test files can call it concurrently, because
- * the class directory is created atomically and the first build to finish wins.
+ * Compiles the programs if necessary. Call this before starting a program. Test files can call this function
+ * concurrently, because the class directory is created atomically by the first build that finishes.
  */
 export async function compileJava(): Promise<void> {
   classes = await classesDirectory()
@@ -52,8 +52,8 @@ export async function compileJava(): Promise<void> {
   })
 }
 
-// These options favor low memory and fast startup, because the programs mostly wait and several run alongside the
-// brokers.
+// These options favor low memory use and fast startup, because the programs are mostly idle and several of them run
+// alongside the brokers.
 const options = [
   '-Xmx256m',
   '-XX:+UseSerialGC',

@@ -16,7 +16,7 @@ export interface KafkaBroker {
   dispose(): Promise<void>
 }
 
-/** Starts a single-node Kafka cluster. The settings choose the protocol of the listener named PLAINTEXT. */
+/** Starts a single-node Kafka cluster. `settings` determines the security protocol of the listener named PLAINTEXT. */
 export async function startKafkaBroker(settings: Readonly<Record<string, string>>): Promise<KafkaBroker> {
   const directory = await mkdtemp(join(tmpdir(), 'gregor-kafka-'))
   const [port, controllerPort] = (await freePorts(2)) as [number, number]

@@ -73,7 +73,10 @@ function isIn(range: string | undefined, version: number): boolean {
 export const versionsOf = ({ validVersions }: Schema): number[] =>
   Array.from({ length: 20 }, (_, version) => version).filter((version) => isIn(validVersions, version))
 
-/** Returns random values for all fields of a version. Number lists are ascending, like Kafka's partition lists. */
+/**
+ * Returns random values for all fields of a message version. Lists of numbers are in ascending order, like Kafka's
+ * partition lists.
+ */
 export function randomFields(schema: Schema, version: number, random: Random): Fields {
   const structOf = (fields: readonly Field[]): Fields =>
     Object.fromEntries(

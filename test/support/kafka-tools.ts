@@ -12,7 +12,7 @@ const tools = fileURLToPath(new URL('../interop/java/Tools.java', import.meta.ur
 // These options reduce JIT and GC work, because most programs are short-lived.
 export const jvmOptions = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
 
-/** All tools of one test file and Kafka version share a JVM, which starts on first use. */
+/** The tools in a test file share one JVM per Kafka version. Each JVM starts on first use. */
 const jvms: Partial<Record<KafkaVersion, { readonly running: Program; asked: number }>> = {}
 afterAll(() => Promise.all(Object.values(jvms).map(({ running }) => running.kill())))
 
@@ -42,7 +42,7 @@ export async function tryKafkaTool(
   return { code: Number(code), stdout: decode(stdout), stderr: decode(stderr) }
 }
 
-/** Like `tryKafkaTool`, but rejects with the tool's output if it fails. */
+/** Like `tryKafkaTool`, but rejects if the tool fails. The error contains the tool's output. */
 export async function runKafkaTool(tool: string, args: readonly string[], input = ''): Promise<RunResult> {
   const result = await tryKafkaTool(tool, args, { input })
   if (result.code === 0) return result

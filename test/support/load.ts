@@ -9,9 +9,9 @@ export interface Load {
   readonly acknowledged: ReadonlyMap<string, true>
   /** All values that were sent, in send order. */
   readonly sent: readonly string[]
-  /** Positions that have been read. */
+  /** The positions (`partition/offset`) of the records that have been read. */
   readonly consumed: ReadonlySet<string>
-  /** The longest time in which no write was acknowledged. */
+  /** The longest interval without an acknowledged write. */
   readonly pauseMs: number
   /** Sends that failed despite the client's retries. */
   readonly failures: readonly string[]

@@ -42,7 +42,7 @@ export class ManualTime implements Clock, Scheduler {
     this.nowMs = endMs
   }
 
-  /** If a timer is due by `endMs`, advances the clock to it and runs it. */
+  /** If a timer is due by `endMs`, advances the clock to the timer's due time and runs the timer. */
   protected runNext(endMs: number): boolean {
     let next: SetTimer | undefined
     for (const timer of this.#timers) {

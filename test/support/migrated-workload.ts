@@ -5,7 +5,8 @@ import { expect } from '@jest/globals'
 import type { CoordinatorClient, Offsets, Producer } from './coordinator-client.ts'
 
 /**
- * What each group does under the second release, and its expected final offsets. In Kafka, the offsets were 7 and 8.
+ * What each group does while the second release is running, and the group's expected final offsets. In Kafka, the
+ * offsets were 7 and 8.
  */
 const groupFates = {
   untouched: { 0: 7, 1: 8 },
@@ -17,7 +18,10 @@ const groupFates = {
   'offset-deleted': { 1: 8 }
 }
 
-/** In Kafka, every producer commits offset 3. Unless it is idle, it also leaves a transaction with offset 5 open. */
+/**
+ * In Kafka, every producer commits offset 3. Every producer that is not idle also leaves a transaction open, which
+ * contains offset 5.
+ */
 const producerFates = {
   idle: { values: ['first', 'last'], offset: 3 },
   committing: { values: ['first', 'open'], offset: 5 },
@@ -42,8 +46,8 @@ function namesOf<Fate extends string>(fates: Record<Fate, unknown>, kind: string
 
 /**
  * Groups, transactions and share groups in a cluster that the second release migrated from Kafka. That release looked
- * up about half of them in the wrong partition. The tests expect the results that a cluster without that bug would
- * give.
+ * in the wrong partition for about half of this state. The tests expect the same results as from a cluster without that
+ * bug.
  */
 export class MigratedWorkload {
   readonly #client: CoordinatorClient
@@ -52,7 +56,7 @@ export class MigratedWorkload {
   readonly #shareGroups: [string, keyof typeof shareFates][]
   readonly #instances = new Map<string, Producer>()
 
-  /** Creates `count` names for each scenario, and four times as many for groups. */
+  /** Creates `count` names for each scenario. Group scenarios get four times as many names. */
   constructor(client: CoordinatorClient, count: number) {
     this.#client = client
     this.#groups = namesOf(groupFates, 'readers', 4 * count)
@@ -115,7 +119,7 @@ export class MigratedWorkload {
     }
   }
 
-  /** Continues or restarts the producers that have run since the migration. */
+  /** Runs each producer's remaining steps after the upgrade, according to its scenario. */
   async runAfterUpgrade(): Promise<void> {
     const client = this.#client
     for (const [id, fate] of this.#producers) {
@@ -149,7 +153,7 @@ export class MigratedWorkload {
     expect(await client.listGroups()).toEqual([...groups, ...this.#producers.map(([id]) => groupOf(id))].sort())
   }
 
-  /** Returns whether each transactional id remains in only one partition. */
+  /** Returns true if no transactional id is stored in more than one partition. */
   async hasNoDuplicates(): Promise<boolean> {
     return (await this.#client.listTransactionalIds()).length === this.#producers.length
   }

@@ -6,18 +6,18 @@ import { until } from './until.ts'
 export interface Network {
   /** The prefix that runs a command inside the namespace. */
   readonly inside: readonly string[]
-  /** All processes in the namespace must be stopped first. */
+  /** Stop all processes in the namespace before calling this method. */
   stop(): Promise<void>
 }
 
-/** Returns whether this process may create a network namespace. If not, it prints which checks are skipped. */
+/** Returns whether this process is allowed to create a network namespace. If not, prints which checks are skipped. */
 export function networkPossible(unchecked: string): boolean {
   if (spawnSync('unshare', ['--net', 'ip', 'link', 'set', 'lo', 'up']).status === 0) return true
   console.info(`no network can be made here, which takes root, unshare and ip: ${unchecked}`)
   return false
 }
 
-/** The namespace has addresses of `family` only. */
+/** Creates a network namespace that has only addresses of the given family. */
 export async function startNetwork(family: 'IPv4' | 'IPv6'): Promise<Network> {
   const other = family === 'IPv4' ? '-6' : '-4'
   const keeper = spawn(

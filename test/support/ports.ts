@@ -5,14 +5,18 @@ import { PROCESSES_MAX } from '@gregor/config'
 import { portProblem } from '@gregor/server'
 
 /*
- * Test files run in parallel, and a port looks free to all of them while its broker is starting or dead. Each file
- * therefore takes ports only from its own blocks. A file reserves a block by listening on the block's first port.
+ * Test files run in parallel, and a port appears to be free while its broker is starting or stopped. To avoid
+ * conflicts, each file takes ports only from the blocks that it has reserved. A file reserves a block by listening on
+ * the block's first port.
  */
 
 /** The range lies below the ports in docker-compose.yml and below the kernel's ephemeral ports. */
 const lowest = 20_000
 const highest = 29_000
-/** The processes of one host count up from a base port. Base ports that are this far apart cannot collide. */
+/**
+ * The processes of one host use consecutive ports, starting at a base port. The ports of two hosts cannot collide if
+ * their base ports are this far apart.
+ */
 const blockSize = PROCESSES_MAX
 const triesMax = 10_000
 
@@ -69,8 +73,9 @@ export async function freePorts(count: number): Promise<number[]> {
 }
 
 /**
- * Returns the first port of a listener for `count` processes of one `gregor server`. Such ranges are kept far apart,
- * because with two nearby listeners the processes use every second or third port (port-step.ts).
+ * Reserves ports for one listener of a `gregor server` with `count` processes, and returns the first port. These ranges
+ * are kept far apart. If two listeners had nearby ports, the processes would use every second or third port
+ * (port-step.ts).
  */
 export async function freePortsOfHost(count: number): Promise<number> {
   for (;;) {
@@ -81,10 +86,10 @@ export async function freePortsOfHost(count: number): Promise<number> {
 
 /** By default, a broker listens for other nodes on its client port plus this offset. */
 const PEER_PORT_OFFSET = 10_000
-/** On Linux, an outgoing connection can take any port from this one upward at any time. */
+/** On Linux, the kernel can assign this port and all higher ports to outgoing connections at any time. */
 const FIRST_EPHEMERAL_PORT = 32_768
 
-/** Returns a client port for a broker that derives its inter-node port from it. Both ports are free. */
+/** Returns a free client port whose derived inter-node port is also free. */
 export async function freePortWithPeerPort(): Promise<number> {
   for (;;) {
     const { next } = await claimBlock(FIRST_EPHEMERAL_PORT - PEER_PORT_OFFSET - blockSize)

@@ -4,13 +4,13 @@ import { createInterface } from 'node:readline'
 
 /** A child process with line-based input and output. */
 export interface Program {
-  /** The lines on its stdout so far. */
+  /** The lines that the process has written to stdout so far. */
   readonly lines: readonly string[]
-  /** The lines on its stderr so far. */
+  /** The lines that the process has written to stderr so far. */
   readonly errors: readonly string[]
   readonly pid: number | undefined
   readonly running: boolean
-  /** Writes a line to its input. */
+  /** Writes a line to the standard input of the process. */
   tell(line: string): void
   signal(signal: NodeJS.Signals): void
   /** Sends SIGKILL and waits for the process to exit. */

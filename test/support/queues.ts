@@ -9,7 +9,7 @@ type Configs = Readonly<Record<string, string>>
 
 const GROUP_RESOURCE = 32
 
-/** Broker settings that assign partitions immediately and allow short locks. */
+/** Broker settings with which share groups assign partitions immediately and allow short locks. */
 export const quickShareSettings: Configs = {
   'group.share.min.heartbeat.interval.ms': '200',
   'group.share.heartbeat.interval.ms': '200',
@@ -47,8 +47,8 @@ export class Queues {
   }
 
   /**
-   * The group starts at the earliest record unless `configs` overrides that. Resolves when every broker has the
-   * configs.
+   * Sets the group's configs, and resolves when every broker has them. The group starts at the earliest record unless
+   * `configs` specifies otherwise.
    */
   async configureGroup(group: string, configs: Configs = {}): Promise<void> {
     const wanted = { 'share.auto.offset.reset': 'earliest', ...configs }

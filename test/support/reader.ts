@@ -8,8 +8,8 @@ import type { TestCluster } from '@gregor/testing'
 import { type RawClient, rawClient } from './raw-client.ts'
 
 /*
- * Reads partitions with raw Fetch requests. The kafkajs 2.2.4 consumer is unusable when brokers die, because after some
- * disconnects its fetch loop spins without yielding to the event loop and hangs the test.
+ * Reads partitions with raw Fetch requests. The kafkajs 2.2.4 consumer cannot be used in tests that kill brokers. After
+ * some disconnects, its fetch loop spins without yielding to the event loop, which hangs the test.
  */
 
 /** The addresses of the brokers. */
@@ -132,9 +132,9 @@ export async function readAll(
   return all.flat()
 }
 
-/** Reads a topic as it grows, until it is stopped. */
+/** Follows a topic until the reader is stopped. */
 export interface TailReader {
-  /** `partition/offset` of every record that was read. */
+  /** The `partition/offset` of every record that was read. */
   readonly positions: ReadonlySet<string>
   stop(): Promise<void>
 }

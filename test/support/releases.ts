@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { repository } from './sources.ts'
 
-/** The commits of the released versions. The current version must be able to open their data. */
+/** The commits of the released versions. The current version must be able to open the data of each release. */
 const commits = {
   first: '81df01332090cbc4b8e058e5f988dd55936e3200',
   second: 'b19deae71bd0f8bb295eb879b5d7703b0c242aa8'

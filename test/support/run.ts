@@ -15,7 +15,7 @@ export interface RunOptions {
   readonly cwd?: string
 }
 
-/** Runs a program to completion, and kills it on timeout. Rejects if it cannot be started. */
+/** Runs a program to completion, or kills it on timeout. Rejects if the program cannot be started. */
 export async function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
   const child = spawn(command, args, {
     stdio: ['pipe', 'pipe', 'pipe'],
@@ -32,7 +32,7 @@ export async function run(command: string, args: readonly string[], options: Run
   return { code, ...output }
 }
 
-/** Like `run`, but rejects with the program's output if it fails. */
+/** Like `run`, but rejects if the program fails. The error contains the program's output. */
 export async function runOk(command: string, args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
   const result = await run(command, args, options)
   if (result.code === 0) return result

@@ -15,7 +15,7 @@ export interface TestStore extends Seaweed {
 export const bucketOf = (settings: Readonly<Record<string, string>>): S3Bucket =>
   openS3Bucket(parseBrokerConfig(new Map(Object.entries(settings))).config.values, { environment: {} })
 
-/** Starts a store. Its `settings` also make brokers upload and delete almost immediately. */
+/** Starts an object store. The returned `settings` also make brokers upload and delete objects almost immediately. */
 export async function startTestStore(): Promise<TestStore> {
   const seaweed = await startSeaweed(freePorts)
   const bucket = bucketOf(seaweed.settings)

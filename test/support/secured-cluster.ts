@@ -15,8 +15,8 @@ export const securedByRequest = process.env['SECURED'] === '1'
 const user = { name: 'test', password: 'secret' }
 
 /**
- * Secures a cluster transparently to its clients. The brokers use TLS among themselves and have a SASL_SSL listener.
- * Clients connect to a proxy in this process, which authenticates on their behalf.
+ * Secures a cluster without requiring any change to its clients. The brokers use TLS among themselves and have a
+ * SASL_SSL listener. Clients connect to a proxy in this process, which authenticates on their behalf.
  */
 export class SecuredCluster {
   readonly #authority = new CertificateAuthority()
@@ -35,7 +35,7 @@ export class SecuredCluster {
         broker.setNoDelay(true)
         let loggedIn = false
         client.on('error', () => {}).once('close', () => broker.destroy())
-        // A reset makes the broker look unreachable. kafkajs tries another broker only in that case.
+        // Reset the connection so that the broker appears unreachable. Otherwise kafkajs would not try another broker.
         broker.on('error', () => {}).once('close', () => (loggedIn ? client.destroy() : client.resetAndDestroy()))
         logIn(broker).then(
           () => {

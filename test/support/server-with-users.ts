@@ -12,7 +12,7 @@ import { aclFor, authorizer } from '../../packages/broker/kafka-api/test/support
 import { type RawClient, rawClient } from './raw-client.ts'
 import { until } from './until.ts'
 
-/** A user who is allowed certain operations on all resources, and nothing else. */
+/** A user who is allowed to perform only the listed operations, on all resources. */
 export interface TestUser {
   readonly name: string
   readonly permissions: readonly Permission[]
@@ -41,7 +41,7 @@ export function settingsFor(users: readonly TestUser[]): Readonly<Record<string,
   }
 }
 
-/** A broker with a topic, a group that has read it, and ACLs for its users. */
+/** A broker with a topic, a group that has read the topic, and ACLs for the test users. */
 export class ServerWithUsers {
   readonly #port: number
   readonly #clients = new Map<string, Promise<RawClient>>()
@@ -106,7 +106,10 @@ export class ServerWithUsers {
     if (failed !== undefined) throw new Error(`CreateAcls: ${failed.errorMessage}`)
   }
 
-  /** Creates a topic, and returns its id once it is usable and the group and transaction coordinators exist. */
+  /**
+   * Creates a topic and returns its id. Waits until the topic is usable and the group and transaction coordinators
+   * exist.
+   */
   async #createTopic(name: string): Promise<string> {
     const topic = { name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }
     await this.ask(CreateTopicsApi, { version: 5, message: { topics: [topic], timeoutMs: 10_000 } })

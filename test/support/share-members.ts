@@ -41,7 +41,7 @@ export class ShareMember {
     return records
   }
 
-  /** Acknowledges the records of the last poll in order, starting with the first unacknowledged one. */
+  /** Acknowledges the records from the last poll in order, starting with the first unacknowledged record. */
   acknowledge(...types: readonly AcknowledgeType[]): Promise<void> {
     return this.#call('acknowledge', { types })
   }
@@ -94,7 +94,7 @@ export class ShareMember {
 export const tries = (records: readonly Delivery[]): string[] =>
   records.map(({ value, deliveryCount }) => `${value}#${deliveryCount}`)
 
-/** One JVM with any number of share consumers (test/interop/java/ShareMembers.java). Call `compileJava` first. */
+/** A JVM that runs any number of share consumers (test/interop/java/ShareMembers.java). Call `compileJava` first. */
 export class ShareMembers {
   readonly #jvm: Program
   readonly #bootstrap: string
@@ -108,7 +108,8 @@ export class ShareMembers {
   }
 
   /**
-   * Creates a member that acknowledges explicitly unless `config` overrides that. It joins the group on its first poll.
+   * Creates a member, which joins the group on its first poll. The member uses explicit acknowledgements unless
+   * `config` specifies otherwise.
    */
   async join(group: string, topics: readonly string[], config: object = {}): Promise<ShareMember> {
     const member = this.#members++

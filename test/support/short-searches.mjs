@@ -1,4 +1,4 @@
-// Replaces fast-check in the quick suites, and runs a tenth of the cases that each property requests.
+// Replaces fast-check in the quick suites, so that each property runs only a tenth of its cases.
 import fastCheck from '../../node_modules/fast-check/lib/fast-check.js'
 
 export * from '../../node_modules/fast-check/lib/fast-check.js'

@@ -7,7 +7,7 @@ import { type ClientConnection, type ClientWorld, type SeededRandom, Violation }
 export function socketWorld(options: {
   readonly layout: LocalClusterLayout
   readonly random: SeededRandom
-  /** Called for a response that no client should get. */
+  /** Called when a client receives a response that violates the protocol. */
   readonly complain: (message: string) => void
 }): ClientWorld {
   const { layout, random, complain } = options

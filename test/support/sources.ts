@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 /** The root of the repository. */
 export const repository = fileURLToPath(new URL('../..', import.meta.url))
 
-/** A source file of a package, without generated code. */
+/** A hand-written source file of a package. */
 export interface SourceFile {
   /** The path relative to the repository root. */
   readonly path: string

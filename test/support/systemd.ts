@@ -9,8 +9,9 @@ import { until } from './until.ts'
 const systemd = '/lib/systemd/systemd'
 
 /**
- * Runs as process 1 of a minimal host with its own namespaces, including the network. The repository is mounted at
- * /opt/gregor, and nothing else on the real host is writable. $1 is the repository and $2 the directory of the units.
+ * This script runs as PID 1 of a minimal host that has its own namespaces, including a network namespace. The
+ * repository is mounted at /opt/gregor, and nothing else on the real host is writable. $1 is the repository, and $2 is
+ * the directory that contains the units.
  */
 const boot = `
 set -e
@@ -41,7 +42,7 @@ export interface Systemd {
   stop(): Promise<void>
 }
 
-/** Returns whether this process may start systemd. If not, it prints which checks are skipped. */
+/** Returns whether this process is able to start systemd. If not, prints which checks are skipped. */
 export function systemdPossible(unchecked: string): boolean {
   if (process.getuid?.() === 0 && existsSync(systemd)) return true
   console.info(`no systemd can be started here, which takes root: ${unchecked}`)

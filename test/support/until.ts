@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 
 /**
- * Waits until `condition` returns a truthy value, and returns that value. On timeout it throws an error that names
+ * Waits until `condition` returns a truthy value, and returns that value. On timeout, throws an error that includes
  * `what`.
  */
 export async function until<Value>(

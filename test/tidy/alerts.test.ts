@@ -6,7 +6,7 @@ import { repository } from '../support/sources.ts'
 
 const ids = Object.keys(conditions) as ConditionId[]
 
-/** Most rules end with their threshold. These patterns find the threshold in the remaining rules. */
+/** Most rules end with their threshold. For the other rules, these patterns extract the threshold. */
 const thresholdPatterns: Readonly<Record<string, RegExp>> = {
   GregorDiskFills: /, (\d+) \* 3600\) < 0$/m,
   GregorTransactionHangs: /for: (\d+)m$/m
@@ -35,16 +35,16 @@ test('the alert rules and the health conditions have the same names, thresholds,
   expect(rules.toSorted(byName)).toEqual(expected.toSorted(byName))
 })
 
-test('every runbook that a condition names exists', () => {
+test('every runbook that a condition refers to exists', () => {
   const runbooks = ids.flatMap((id) => runbookOf(id) ?? [])
   expect(runbooks.filter((name) => !existsSync(join(repository, 'docs/runbooks', `${name}.md`)))).toEqual([])
 })
 
-test("a condition's description shows the threshold, if there is one", () => {
+test("a condition's description includes the condition's threshold", () => {
   expect(ids.filter((id) => conditions[id].when.includes('{}') !== conditions[id].threshold > 0)).toEqual([])
 })
 
-// The recorder does not import the table, because every broker loads the recorder at startup.
+// The recorder does not import the table of conditions, because every broker loads the recorder at startup.
 test.each([
   ['slowFlushes', 'flush-slow'],
   ['lateTurns', 'event-loop-delayed']

@@ -10,7 +10,7 @@ const named = [...sourceFiles(), ...testFiles()].flatMap(({ path, text }) =>
   [...text.matchAll(/\b(?!S3\b)[BCELOPQRST]\d{1,2}\b/g)].map(([code]) => ({ path, code }))
 )
 
-test('every rule code, such as P14, used in a comment, test or planted bug is defined in docs/reference/codes.md', () => {
+test('docs/reference/codes.md defines every invariant code, such as P14, that appears in a comment, test or planted bug', () => {
   expect(defined.size).toBeGreaterThan(50)
   expect(named.filter(({ code }) => !defined.has(code))).toEqual([])
 })

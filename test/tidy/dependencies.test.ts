@@ -3,7 +3,10 @@ import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
 import { packageDirectories, repository, sourceFiles } from '../support/sources.ts'
 
-/** The packages of each group, lowest first. A package imports only packages listed before it (docs/internals/architecture.md). */
+/**
+ * The packages in each group, starting with the lowest layer. A package can import only packages that are listed before
+ * it (docs/internals/architecture.md).
+ */
 const groups = {
   shared: ['raft-ts', 'base', 'config', 'tls', 'protocol', 'schemas'],
   broker: ['rpc', 'log', 'metadata', 'controller', 'replication', 'tier', 'coordinator', 'share', 'kafka-api'],
@@ -40,14 +43,14 @@ describe('package dependencies', () => {
     expect(described(wrong)).toEqual([])
   })
 
-  test('client imports only shared packages', () => {
+  test('the client package imports only shared packages', () => {
     const wrong = imports.filter(
       ({ package: from, target }) => from === 'client' && groups.broker.some((layer) => isImportOf(layer, target))
     )
     expect(described(wrong)).toEqual([])
   })
 
-  test('only server imports cli', () => {
+  test('only the server package imports the cli package', () => {
     expect(
       described(imports.filter(({ package: from, target }) => from !== 'server' && isImportOf('cli', target)))
     ).toEqual([])
@@ -57,7 +60,7 @@ describe('package dependencies', () => {
     expect(directories.filter((directory) => './*' in (manifestOf(directory).exports ?? {}))).toEqual([])
   })
 
-  test('an imported package is declared as a dependency, and a declared one is imported', () => {
+  test('every imported package is declared as a dependency, and every declared dependency is imported', () => {
     const wrong = layers.flatMap((layer, index) => {
       const manifest = manifestOf(directories[index]!)
       const declared = new Set(Object.keys(manifest.dependencies ?? {}))

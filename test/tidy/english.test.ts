@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { repository, sourceFiles, testFiles } from '../support/sources.ts'
 
-/** Paraphrases that readers stumble over, each with the usual term. */
+/** Phrases that confuse readers, each with the usual term to use instead. */
 const phrases: readonly (readonly [avoid: RegExp, use: string])[] = [
   [/\banew\b/i, 'again'],
   [/\b(?:goes|went) on\b(?! (?:the|a|to the)\b)/i, 'continues'],

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals'
 import { seededRandom } from '../support/seeded-random.ts'
 import { repository } from '../support/sources.ts'
 
-/** The significance rule of `npm run bench -- --compare`. */
+/** The rule that `npm run bench -- --compare` uses to decide whether a change is significant. */
 const { hasMoved } = (await import(join(repository, 'scripts/bench/moved.mjs'))) as {
   hasMoved: (ratios: readonly number[]) => boolean
 }
@@ -21,7 +21,7 @@ test.each([
   expect(hasMoved(ratios)).toBe(expected)
 })
 
-test('rarely reports noise as a change, and usually detects a change of twice the noise', () => {
+test('rarely reports noise as a change, and usually detects a change that is twice as large as the noise', () => {
   const random = seededRandom()
   /** The sum of three uniform draws is nearly normal. It is scaled to a standard deviation of 1. */
   const noise = () => (random.int(1000) + random.int(1000) + random.int(1000)) / 500 - 3

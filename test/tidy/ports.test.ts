@@ -1,4 +1,4 @@
-// Tests the port allocator that other tests use. A bug in it would make those tests fail intermittently.
+// Tests the port allocator that other tests use. A bug in the allocator would make those tests fail intermittently.
 import { expect, test } from '@jest/globals'
 import { portProblem } from '@gregor/server'
 import { portStep } from '../../packages/apps/server/src/host/port-step.ts'
@@ -18,6 +18,6 @@ test('the processes of a host get consecutive ports', async () => {
   expect(portStep([listeners])).toBe(1)
 })
 
-test('a derived inter-node port lies below the ephemeral ports', async () => {
+test('a derived inter-node port is below the ephemeral port range', async () => {
   for (let count = 0; count < 5; count++) expect((await freePortWithPeerPort()) + 10_000).toBeLessThan(32_768)
 })

@@ -36,6 +36,6 @@ test('every procedure in docs/operate and every runbook has a test', () => {
   expect(pages.filter((page) => !followed.includes(page) && !Object.hasOwn(elsewhere, page))).toEqual([])
 })
 
-test('the tests name only sections and runbooks that exist', () => {
+test('the tests refer only to sections and runbooks that exist', () => {
   expect([...followed, ...Object.keys(elsewhere)].filter((page) => !pages.includes(page))).toEqual([])
 })

@@ -1,7 +1,10 @@
 import { describe, expect, test } from '@jest/globals'
 import { sourceFiles } from '../support/sources.ts'
 
-/** APIs that only adapters in an `io` directory may use. Each entry names what all other code must use instead. */
+/**
+ * APIs that may be used only by adapters in an `io` directory. Each entry also gives the alternative for all other
+ * code.
+ */
 const banned: readonly { readonly pattern: RegExp; readonly instead: string }[] = [
   { pattern: /\bDate\.now\(|\bnew Date\(\)/, instead: 'the Clock port' },
   { pattern: /\bperformance\.now\(/, instead: 'the Clock port' },
@@ -12,7 +15,7 @@ const banned: readonly { readonly pattern: RegExp; readonly instead: string }[] 
   { pattern: /(?:from |import\()'(?:@grpc\/grpc-js|level|prom-client|pino|pino-pretty)'/, instead: 'a port' }
 ]
 
-/** The entry points, which connect the adapters. */
+/** The entry points, which wire up the adapters. */
 const outermost = [
   /^packages\/apps\/server\/src\/dev\/command\.ts$/,
   /^packages\/apps\/server\/src\/server-command\.ts$/

@@ -33,7 +33,7 @@ const figures = {
 }
 
 describe('the scaling page', () => {
-  test('matches the stored measurements, as do its plots', () => {
+  test('has text and plots that match the stored measurements', () => {
     expect(benchScale('--check')).toEqual({ status: 0, errors: '' })
   })
 
@@ -65,15 +65,18 @@ describe('the scaling page', () => {
       expect(page).toContain('Not measured yet: `npm run bench -- scale --only producers`.')
     })
 
-    test.each(Object.entries(figures))('the plot of %s has each point once per line', (name, { points }) => {
-      const plot = readFileSync(join(directory, 'plots', `${name}.svg`), 'utf8')
-      expect(plot).not.toMatch(/NaN|undefined|Infinity/)
-      const lines = [...plot.matchAll(/<path d="([^"]*)"/g)].map(([, path]) => path!.match(/[ML]/g)!.length)
-      expect(lines.length).toBeGreaterThan(1)
-      expect(lines.filter((count) => count !== points.length)).toEqual([])
-      const opened = plot.match(/<(?:svg|g|text|title)\b/g)!.length
-      expect(plot.match(/<\/(?:svg|g|text|title)>/g)).toHaveLength(opened)
-    })
+    test.each(Object.entries(figures))(
+      'each line in the plot of %s has one point per measurement',
+      (name, { points }) => {
+        const plot = readFileSync(join(directory, 'plots', `${name}.svg`), 'utf8')
+        expect(plot).not.toMatch(/NaN|undefined|Infinity/)
+        const lines = [...plot.matchAll(/<path d="([^"]*)"/g)].map(([, path]) => path!.match(/[ML]/g)!.length)
+        expect(lines.length).toBeGreaterThan(1)
+        expect(lines.filter((count) => count !== points.length)).toEqual([])
+        const opened = plot.match(/<(?:svg|g|text|title)\b/g)!.length
+        expect(plot.match(/<\/(?:svg|g|text|title)>/g)).toHaveLength(opened)
+      }
+    )
 
     test('the check fails for a plot that was edited by hand or belongs to no experiment', () => {
       expect(benchScale('--check', '--out', directory).status).toBe(0)

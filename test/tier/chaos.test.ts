@@ -1,5 +1,5 @@
-// Injects every kind of bucket failure and kills brokers while they use the bucket. No acknowledged record may be lost,
-// and no object may be left behind.
+// Injects every kind of bucket failure, and kills brokers while they are using the bucket. No acknowledged record may
+// be lost, and no object may be leaked.
 import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
@@ -66,7 +66,7 @@ async function startAgain(id: number, { replicas } = { replicas: 3 }, of = topic
   await until('all replicas are in sync', isInSync, 60_000)
 }
 
-/** These faults are applied to requests in rotation. */
+/** These faults are applied to requests in round-robin order. */
 const hiccups: readonly Treatment[] = [
   pass,
   (passage) => pause(100).then(() => pass(passage)),
@@ -81,17 +81,20 @@ const hiccups: readonly Treatment[] = [
 ]
 const rareHiccups = [...hiccups, ...Array.from({ length: 30 }, () => pass)]
 
-/** Returns a function that counts the requests that were affected. */
+/**
+ * Applies the treatments to requests in round-robin order. Returns a function that reports the number of affected
+ * requests.
+ */
 function treatInTurn(treatments: readonly Treatment[]): () => number {
   let count = 0
   proxy.treat = (passage) => treatments[count++ % treatments.length]!(passage)
   return () => count
 }
 
-test('brokers serve clients while the bucket is missing, and use it once it exists', async () => {
+test('brokers serve clients while the bucket is missing, and start using the bucket once it exists', async () => {
   await until('the log names the cause', () => said(/cannot use the bucket: the bucket cold does not exist/))
   await writesGoOn()
-  // The marker is written twice, so the store reports to the broker that the marker already exists.
+  // The proxy sends the marker write twice, so the broker receives a response that the marker already exists.
   proxy.treat = twice
   await until('a broker has the bucket', () => said(/the bucket is ready/), 90_000)
 })
@@ -164,7 +167,7 @@ test('every acknowledged record is read once and in order while the bucket keeps
   proxy.treat = pass
 })
 
-/** Returns the written values once they exist only in the bucket. */
+/** Writes records, waits until they exist only in the bucket, and returns their values. */
 async function write(to: TieredTopic, name: string, count: number): Promise<string[]> {
   const values = Array.from({ length: count }, (_, index) => `${name} ${index}`.padEnd(300))
   const producer = kafkaClient(cluster.bootstrap).producer({ idempotent: true })
@@ -197,7 +200,10 @@ test('after an unclean election, readers see only one history, and retention del
   await until('its objects are gone', async () => (await unclean.objects()).length === 0, 60_000)
 })
 
-/** Returns the id of the killed broker. From then on, bucket requests fail intermittently. */
+/**
+ * Kills a broker at its first deletion request, and returns the broker's id. From then on, bucket requests fail
+ * intermittently.
+ */
 function killAtFirstDeletion(): Promise<number> {
   return new Promise<number>((resolve) => {
     proxy.treat = async (passage) => {
@@ -209,8 +215,8 @@ function killAtFirstDeletion(): Promise<number> {
   })
 }
 
-// Every partition has changed leader since the last late upload. Without a leader change, finding such an object takes
-// 15 minutes.
+// Every partition has changed leader since the last late upload. Without a leader change, it would take 15 minutes to
+// find an object that was uploaded late.
 test('retention deletes every object even if the leader is killed partway through', async () => {
   await killBroker(cluster, 3)
   await startAgain(3)

@@ -18,7 +18,7 @@ import { until } from '../support/until.ts'
 import { TieredTopic } from './tiered-topics.ts'
 
 const SEGMENT_BYTES = 256 * 1024
-/** Contains characters that URLs and signatures have to encode. */
+/** This prefix contains characters that must be encoded in URLs and signatures. */
 const PREFIX = 'a team/kafka+(é)'
 const HOUR_MS = 3_600_000
 const firstMs = Date.now() - 100 * HOUR_MS
@@ -146,11 +146,11 @@ describe('a topic with 90% of its records in the bucket', () => {
     expect(keys.length).toBeGreaterThan(10)
   })
 
-  test.each(levels)('kcat reads it with %s', async (level, values) => {
+  test.each(levels)('can be read by kcat with %s', async (level, values) => {
     expect(await kcat(topic.name, '-o', 'beginning', '-X', `isolation.level=${level}`)).toEqual(values)
   })
 
-  test.each(levels)('the Java consumer reads it with %s', async (level, values) => {
+  test.each(levels)('can be read by the Java consumer with %s', async (level, values) => {
     const options = [
       '--partition',
       '0',
@@ -164,7 +164,7 @@ describe('a topic with 90% of its records in the bucket', () => {
     expect(await tool('consumer.ConsoleConsumer', topic.name, ...options)).toEqual(values)
   })
 
-  test.each(levels)('kafkajs reads it with %s', async (level, values) => {
+  test.each(levels)('can be read by kafkajs with %s', async (level, values) => {
     const consumer = kafkaClient(cluster.bootstrap).consumer({
       groupId: level,
       readUncommitted: level === 'read_uncommitted',
@@ -201,7 +201,7 @@ describe('a topic with 90% of its records in the bucket', () => {
     }
   })
 
-  test('a new replica copies only records that are not in the bucket, and serves all records as leader', async () => {
+  test('a new replica copies only the records that are not in the bucket, and serves all records once it is the leader', async () => {
     await moveTo(topic, 3)
     expect(await localSegments(topic, 3)).toHaveLength(1)
     expect(await kcat(topic.name, '-o', 'beginning')).toEqual(levels[1]![1])
@@ -216,7 +216,7 @@ test('a new replica skips records that are in the bucket even if its leader stil
   expect(await kcat(topic.name, '-o', 'beginning')).toHaveLength(20)
 })
 
-describe('retention over both tiers', () => {
+describe('retention across both tiers', () => {
   async function expectStart(topic: TieredTopic, start: number): Promise<void> {
     await until('objects are deleted', async () => (await topic.objects())[0]!.baseOffset >= start)
     const offsets = Array.from({ length: 20 - start }, (_, index) => start + index)

@@ -83,7 +83,7 @@ async function exported(name: string, ...args: readonly string[]): Promise<strin
   return rows.flat().map(({ offset, value }) => `${offset} ${value}`)
 }
 
-test('export writes all committed records in the bucket or a range of them, and never overwrites a file', async () => {
+test('export writes all committed records or a given range, and never overwrites a file', async () => {
   expect(await exported('all')).toEqual(['0 a', '1 b', '5 c'])
   expect(await exported('range', '--uncommitted', '--from', '1', '--to', String(thirdMs))).toEqual(['1 b', '3 aborted'])
   const again = await gregor('export', 'orders', '--parquet', '--out', 'all')
@@ -101,7 +101,7 @@ test("the commands show where a healthy topic's records are stored", async () =>
   expect((await gregor('doctor')).stdout).toMatch(/^ok +bucket: .* in 2 tiered partitions/m)
 })
 
-test('the console includes tiered data when it previews what a lower retention.bytes would delete', async () => {
+test('the console includes tiered data in its preview of the records that a lower retention.bytes would delete', async () => {
   const { json } = await http(`${urlOf(cluster)}/console/api/configs/topic/orders/preview`, {
     headers: { 'x-gregor-console': '1' },
     json: { key: 'retention.bytes', to: '1' }
@@ -111,7 +111,7 @@ test('the console includes tiered data when it previews what a lower retention.b
   })
 })
 
-test('why and doctor report the cause only while the bucket is full', async () => {
+test('`why` and `doctor` report a full bucket, and the partition is healthy again once uploads resume', async () => {
   proxy.treat = (passage) => (passage.method === 'PUT' ? refuse(403, 'QuotaExceeded') : pass)(passage)
   await write(['d'], 'commit')
   const why = await until(
@@ -129,7 +129,7 @@ test('why and doctor report the cause only while the bucket is full', async () =
   await until('they work again', async () => (await gregor('why', 'orders-0')).code === 0, 60_000)
 })
 
-test('the documented way to disable tiering keeps new records and empties the bucket', async () => {
+test('the documented procedure for disabling tiering keeps new records and empties the bucket', async () => {
   const page = readFileSync(join(repository, 'docs/operate/tiered-storage.md'), 'utf8')
   const [stopUploads, turnOff] = blocksOf(page.slice(page.indexOf('## Disable tiered storage'))).map(({ text }) =>
     text.split(' ').slice(1)
@@ -143,7 +143,7 @@ test('the documented way to disable tiering keeps new records and empties the bu
   expect(await exported('local')).toEqual(['9 e'])
 })
 
-/** Once a resource has an ACL, all other users are denied access to it. */
+/** Creates an ACL for bob. Once a resource has an ACL, all other users are denied access to it. */
 async function giveToBob(...resource: readonly string[]): Promise<void> {
   expect(await gregor('acls', 'add', 'bob', 'describe', ...resource)).toMatchObject({ code: 0 })
 }

@@ -25,7 +25,7 @@ beforeAll(async () => {
   const topic = await new TieredTopic(lost, store, 'orders').create([[1], [1]], { 'segment.bytes': 1024 })
   await write(lost, ['a', 'b'], 'commit')
   await write(lost, ['c', 'd'], 'abort')
-  // The second transaction's marker stays local, so in the bucket that transaction still appears open.
+  // The second transaction's marker is not uploaded, so that transaction still appears to be open in the bucket.
   await until('the last record is uploaded', async () => (await topic.offset('lastTiered')) === 4)
   await gregor(lost, 'topics', 'create', 'plain')
   next = await start()
@@ -87,7 +87,7 @@ test('a deleted topic is restored without its aborted records', async () => {
   expect(await committed(lost)).toEqual(['0 a', '1 b'])
 })
 
-test('restore rejects a source cluster that is still running, and the admin server of another cluster', async () => {
+test('restore fails if the source cluster is still running, or if the admin server belongs to another cluster', async () => {
   expect(await gregor(next, 'restore', '--from', from)).toMatchObject({
     code: 1,
     stderr: expect.stringMatching('is still running')
@@ -96,7 +96,7 @@ test('restore rejects a source cluster that is still running, and the admin serv
   expect((await gregor(next, 'restore', '--from', from, '--admin', admin)).stderr).toMatch('belongs to another cluster')
 })
 
-test('a lost cluster is restored, and new transactions continue after its records', async () => {
+test('a lost cluster is restored, and new transactions are appended after the restored records', async () => {
   await killBroker(lost, 1)
   expect(await gregor(next, 'restore', '--from', from)).toMatchObject({
     code: 0,

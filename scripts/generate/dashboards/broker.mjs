@@ -7,7 +7,7 @@ const stages = [
   ['responsequeue', 'response queue'],
   ['responsesend', 'send']
 ]
-/** The mean time in each stage. The stages add up to the total time. */
+/** The mean time that a request spends in each stage. The stages add up to the total time. */
 const byStage = (request) =>
   stages.map(([stage, legend]) => {
     const metric = `kafka_network_requestmetrics_${stage}timems`

@@ -13,7 +13,7 @@ export const rate = (metric, more) => `rate(${of(metric, more)}[$__rate_interval
 /** The 99th percentile of a histogram, over all selected brokers. */
 export const p99 = (metric) => `histogram_quantile(0.99, sum by (le) (${rate(`${metric}_bucket`)}))`
 
-/** A single number. It turns orange at `warn`, and red at `alarm` or below `low`. */
+/** A panel that shows a single number. The number turns orange at `warn`, and red at `alarm` or below `low`. */
 export const stat = (title, expression, { unit = 'none', warn, alarm, low, about } = {}) => ({
   kind: 'stat',
   title,
@@ -39,7 +39,7 @@ export const graph = (title, targets, { unit = 'short', stacked = false, max, ab
   about
 })
 
-/** A heading. */
+/** A row that serves as a section heading. */
 export const row = (title) => ({ kind: 'row', title })
 
 const query = (name, definition, options = {}) => ({
@@ -86,7 +86,7 @@ export function dashboard({ name, title, about, panels, more = [] }) {
   }
 }
 
-/** Places panels from left to right, and starts a new row when one is full. */
+/** Places panels from left to right, and starts a new row when the current row is full. */
 function laidOut(panels) {
   let x = 0
   let y = 0

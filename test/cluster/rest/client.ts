@@ -74,7 +74,7 @@ export class Curl {
     return this.call('POST', path, { body, type })
   }
 
-  /** The path of the cluster in v3. */
+  /** Returns the cluster's URL path in the v3 API. */
   async v3(): Promise<string> {
     return `/v3/clusters/${(await this.get('/v3/clusters')).json.data[0].cluster_id}`
   }
@@ -90,7 +90,7 @@ export class Curl {
     return parseLines((await this.get(`/v1/topics/${topic}?follow=false&${query}`, { accept: lines })).text)
   }
 
-  /** Takes from a queue until `count` records have been received. `query` selects the topics. */
+  /** Takes records from a queue until `count` records have been received. `query` selects the topics. */
   async take(group: string, query: string, count = 1): Promise<Parsed[]> {
     const records: Parsed[] = []
     await until(`${count} records are taken`, async () => {
@@ -138,7 +138,9 @@ export class Curl {
     return records
   }
 
-  /** Collects server-sent events as they arrive. The stream closes at the latest when its broker stops. */
+  /**
+   * Collects server-sent events as they arrive. If the test does not close the stream, it closes when its broker stops.
+   */
   stream(path: string, options: Options = {}) {
     const child = spawn('curl', ['-N', ...this.#args(path, options)], { stdio: ['ignore', 'pipe', 'ignore'] })
     const events: Parsed[] = []

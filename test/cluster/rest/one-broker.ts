@@ -2,7 +2,7 @@ import { afterAll, beforeAll } from '@jest/globals'
 import { startTestCluster, type TestCluster } from '../../support/cluster.ts'
 import { Curl } from './client.ts'
 
-/** The broker that the tests of a file share. */
+/** The broker that is shared by all tests in a file. */
 export let cluster: TestCluster
 export let curl: Curl
 

@@ -81,7 +81,7 @@ test.each([{ name: 'chosen' }, {}])(
   }
 )
 
-test('any broker serves jobs from all partitions, and accepts a receipt from another broker only if the user is the same', async () => {
+test("any broker serves jobs from all partitions, and accepts another broker's receipt only from the same user", async () => {
   const records = [0, 1, 2, 0, 1, 2].map((partition) => ({ partition, value: 1 }))
   const taken: Parsed[] = []
   for (const broker of [1, 2]) {

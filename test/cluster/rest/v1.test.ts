@@ -48,7 +48,7 @@ describe('writing', () => {
     expect((await curl.get('/v1/topics/exact?limit=1')).text).toContain('"value":{"b":9007199254740993,"1":1.10,"b":0}')
   })
 
-  test('lines that were read can be written to another topic', async () => {
+  test('accepts the lines that were read from another topic', async () => {
     await Promise.all([curl.createTopic('original', 3), curl.createTopic('copy', 3)])
     await write(
       'original?lines=records',
@@ -65,14 +65,14 @@ describe('writing', () => {
     expect(await curl.records('copy')).toEqual(await curl.records('original'))
   })
 
-  test('with a schema, the value of a line keeps its type', async () => {
+  test("preserves the type of a line's value when a schema is used", async () => {
     await curl.createTopic('mixed')
     await curl.post('/subjects/mixed-value/versions', { schema: '["int","string"]' })
     await write('mixed?lines=records&schema=latest', '{"value":"42"}\n{"value":42}\n{"value":null}', lines)
     expect(await values('mixed')).toEqual(['42', 42, null])
   })
 
-  test('a failed upload reports which lines to resend', async () => {
+  test('reports which lines to resend after a failed upload', async () => {
     await curl.createTopic('small', 1, { 'max.message.bytes': '200' })
     const broken = await write('small', '[1]\n[2\n', lines)
     expect(broken).toMatchObject(refused(400, 400, 'Line 2 is not JSON'))
@@ -84,7 +84,7 @@ describe('writing', () => {
     expect(await values('small')).toEqual([[1], [3]])
   })
 
-  test('returns the right HTTP status for each error', async () => {
+  test('returns the correct HTTP status for each error', async () => {
     await curl.createTopic('keyed', 1, { 'cleanup.policy': 'compact' })
     expect(await write('absent', 'a')).toMatchObject(refused(404, 40401, 'gregor topics create absent'))
     expect(await write('keyed?partition=1', 'a')).toMatchObject(refused(404, 40402, 'Valid partitions are 0 to 0'))
@@ -124,7 +124,7 @@ describe('reading', () => {
     ])
   })
 
-  test('follows new records and new partitions, until the topic is deleted', async () => {
+  test('follows new records and new partitions until the topic is deleted', async () => {
     await curl.createTopic('live')
     await write('live', 'old')
     const stream = curl.stream('/v1/topics/live?from=latest')
@@ -163,7 +163,7 @@ describe('reading', () => {
 
   test('applies backpressure when the client reads slowly', async () => {
     await curl.createTopic('long')
-    // JSON escaping makes these bytes six times larger, which exceeds the socket buffers.
+    // JSON escaping makes the value six times larger, so the response does not fit in the socket buffers.
     const line = `{"value":{"base64":"${Buffer.alloc(100_000).toString('base64')}"}}\n`
     const count = 50
     expect((await write('long?lines=records', line.repeat(count), lines)).json.records).toBe(count)
@@ -177,7 +177,7 @@ describe('reading', () => {
 })
 
 describe('a group', () => {
-  test('resumes from the committed position, which never moves backwards', async () => {
+  test('resumes from the committed position, and never moves that position backward', async () => {
     await curl.createTopic('work')
     await write('work', numbered(3), lines)
     const [first, second] = await curl.records('work', 'group=a%2Fb')
@@ -245,7 +245,7 @@ describe('a queue', () => {
     await until('all is done', async () => (await groupOf('crew')).lag === '0')
   })
 
-  test('a receipt whose lock has expired does not acknowledge the next delivery', async () => {
+  test('rejects a receipt whose lock has expired, even if the record has been redelivered', async () => {
     await curl.createTopic('slow')
     await write('slow', 'job')
     await curl.setGroupConfig('slow', 'share.record.lock.duration.ms', '1000')
@@ -260,7 +260,7 @@ describe('a queue', () => {
     expect((await groupOf('slow')).lag).toBe('1')
   })
 
-  test('represents all waiting workers by one member without partitions, which leaves the group after they disconnect', async () => {
+  test('uses one group member without partitions for all waiting workers, and removes the member after they disconnect', async () => {
     await curl.createTopic('rush', 2)
     const url = `${curl.url}/v1/queues/rush/take?topic=rush&wait=60s`
     const takes = Array.from({ length: 12 }, () => http(url, { method: 'POST' }))
@@ -313,7 +313,7 @@ describe('a queue', () => {
     expect(await curl.post(path, body, 'text/plain')).toMatchObject(refusal)
   })
 
-  test('rejects cross-site requests and does not hand out a job on a GET', async () => {
+  test('rejects cross-site requests, and does not deliver a job in response to a GET request', async () => {
     const path = '/v1/queues/crew/take?topic=jobs&wait=0'
     expect((await curl.call('POST', path, { headers: ['Origin: https://example.com'] })).status).toBe(403)
     expect((await curl.get(path)).status).toBe(405)

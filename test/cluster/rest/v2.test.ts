@@ -60,7 +60,7 @@ describe('writing', () => {
     expect((await curl.get(`/v1/topics/${format}?limit=1`)).text).toContain(`"value":${value}`)
   })
 
-  test("a rejected record gets the leader's error while the other records are written", async () => {
+  test("returns the leader's error for a rejected record, and still writes the other records", async () => {
     await curl.createTopic('typed', 1, { 'confluent.value.schema.validation': 'true' })
     const reply = await curl.post(
       '/topics/typed',
@@ -79,7 +79,7 @@ describe('writing', () => {
     })
   })
 
-  test('an invalid body writes nothing, and the error names the field', async () => {
+  test('rejects an invalid body without writing anything, and names the invalid field', async () => {
     await curl.createTopic('untouched')
     const post = (body: unknown, type = v2('binary')) => curl.post('/topics/untouched', body, type)
     expect(await post({ records: [{}, { value: 'a b' }] })).toMatchObject(
@@ -114,7 +114,7 @@ describe('a consumer instance', () => {
     expect(valuesOf((await read(await subscribed())).json)).toEqual([3])
   })
 
-  test('waits for its assignment on the first read when it joins a group with an idle member', async () => {
+  test('waits for its assignment during the first read if the group already has an idle member', async () => {
     await curl.createTopic('halves', 2)
     for (const partition of [0, 1]) await write(`halves/partitions/${partition}`, partition)
     const both = [await curl.instance('pair'), await curl.instance('pair')]
@@ -136,7 +136,7 @@ describe('a consumer instance', () => {
     expect((await curl.get(`${instance}/subscription`)).json).toEqual({ topics: ['log-b'] })
   })
 
-  test('seeks and commits on request', async () => {
+  test('supports explicit seeks and commits', async () => {
     await curl.createTopic('moved')
     await write('moved', 'aa', 'bb', 'cc')
     const place = { topic: 'moved', partition: 0 }

@@ -66,7 +66,7 @@ describe('writing', () => {
     expect((await responses.next()).value).toContain('in the middle of a record')
   })
 
-  test('reports the field and the correct path for common mistakes', async () => {
+  test('reports the invalid field or the correct URL path for common mistakes', async () => {
     await curl.createTopic('traps')
     expect(
       (await write('traps', { records: [{ value: 1 }] }, { value: [1, 2] }, [{}, {}])).map(({ message }) => message)
@@ -169,7 +169,7 @@ describe('with a lagging group', () => {
     })
   })
 
-  test('lags are listed with their members, largest first', async () => {
+  test('partitions are listed in descending order of lag, and the summary names the slowest member', async () => {
     const group = `${v3}/consumer-groups/s%2Flow`
     expect((await curl.get(`${group}/lags`)).json.data).toMatchObject([
       { partition_id: 1, current_offset: 1, log_end_offset: 3, lag: 2 },
@@ -183,7 +183,7 @@ describe('with a lagging group', () => {
     expect((await curl.get(`${v3}/consumer-groups/absent/lags`)).status).toBe(404)
   })
 
-  test('every kind of link resolves to the resource it refers to', async () => {
+  test('every kind of link resolves to the correct resource', async () => {
     const links = new Set([`${curl.url}/v3/clusters`])
     const kinds = new Set<string>()
     for (const link of links) {

@@ -41,7 +41,7 @@ async function writeEverywhere(topic: string, id: number, json: string): Promise
   return replies.map(({ text }) => text)
 }
 
-test('every route writes a decimal given as a number, rejects it as a string, and reads it back', async () => {
+test('every route accepts a decimal as a number, rejects it as a string, and returns it unchanged', async () => {
   await curl.createTopic('bills')
   const id = await register('bills-value', amount)
   for (const text of await writeEverywhere('bills', id, '"12.34"')) expect(text).toContain('without quotes')
@@ -125,7 +125,7 @@ describe('records written by other producers', () => {
 
   test("are rewritten byte for byte by the console's form", async () => {
     await Promise.all([fill('opened'), curl.createTopic('drafts')])
-    // The form moves the schema of the last record from its header to a prefix.
+    // Skip the last record, because the form moves its schema id from a header to a prefix.
     const originals = (await storedIn('opened')).slice(0, -1)
     for (const offset of originals.keys())
       await inConsole('POST', 'drafts/records', (await inConsole('GET', `opened/records/0/${offset}`)).json.draft)
@@ -136,7 +136,7 @@ describe('records written by other producers', () => {
 describe('a schema with rules', () => {
   const hide = { name: 'hide', kind: 'TRANSFORM', mode: 'WRITEREAD', type: 'ENCRYPT', tags: ['PII'] }
 
-  test('is rejected by every route that encodes, and records that use the schema are flagged when read', async () => {
+  test('is rejected by every route that encodes values, and its records are flagged when they are read', async () => {
     await curl.createTopic('patients')
     const id = await register('patients-value', '"string"', { ruleSet: { domainRules: [hide] } })
     for (const text of await writeEverywhere('patients', id, '"clear"')) expect(text).toContain('does not run rules')
@@ -171,7 +171,7 @@ describe('a schema with rules', () => {
   })
 })
 
-test('a read rejects an offset without a partition, however large the offset is', async () => {
+test('a read request with an offset but no partition is rejected, even if the offset is very large', async () => {
   await curl.createTopic('clicks')
   for (const from of ['17', '5000000090'])
     expect(await curl.get(`/v1/topics/clicks?follow=false&from=${from}`)).toMatchObject(refused(400, 400, 'as in 0:12'))

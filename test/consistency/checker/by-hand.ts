@@ -3,7 +3,7 @@ import { type History, type Poll, type Send, emptyHistory } from './history.ts'
 
 export const at = (offset: number, value: string, leaderEpoch = 0) => ({ offset, value, leaderEpoch })
 
-/** A batch from producer p. Its send time is ten times its number. */
+/** Builds a batch from producer p. The send time is ten times the batch number. */
 export const send = (number: number, values: readonly string[], rest: Partial<Send> = {}): Send => ({
   producer: 'p',
   partition: 0,
@@ -17,7 +17,7 @@ export const send = (number: number, values: readonly string[], rest: Partial<Se
   ...rest
 })
 
-/** A poll result of reader r. */
+/** Builds a poll result for reader r. */
 export const poll = (from: number, records: Poll['records'], rest: Partial<Poll> = {}): Poll => ({
   reader: 'r',
   partition: 0,

@@ -9,7 +9,7 @@ import { badTransactions, goodTransactions } from './transactions-by-hand.ts'
 // In the valid history below, producer p sends batch 0 (a, b), acknowledged at offset 0, then batch 1 (c), acknowledged
 // at offset 2. Reader r reads each record as it arrives, and the final log contains all three.
 
-/** p's two batches, both acknowledged. */
+/** The two batches of producer p, both acknowledged. */
 const acked = (): Send[] => [
   send(0, ['a', 'b'], { ack: { offset: 0, ms: 5 } }),
   send(1, ['c'], { ack: { offset: 2, ms: 15 } })

@@ -1,6 +1,7 @@
 /**
- * Every client operation and its result, on two topics. One of the topics is transactional. A history is plain data, so
- * it can be written by hand, saved to a file and checked again. Times are milliseconds on one monotonic clock.
+ * A record of every client operation and its result. The clients use two topics, one of which is transactional. A
+ * history is plain data, so it can be written by hand, saved to a file and checked again. Times are in milliseconds on
+ * a single monotonic clock.
  */
 export interface History {
   readonly sends: Send[]
@@ -9,16 +10,16 @@ export interface History {
   readonly commits: Commit[]
   readonly commitReads: CommitRead[]
   /**
-   * The contents of every partition after all faults were healed and writes stopped. They are read from the leader and
-   * from each disk.
+   * The contents of every partition after all faults were healed and writes stopped. The contents are read both from
+   * the leader and from each disk.
    */
   readonly finals: Poll[]
   /** All transactions that were written to the transactional topic. */
   readonly transactions: Transaction[]
   readonly committedPolls: CommittedPoll[]
   /**
-   * The committed records after all faults were healed. They are read from the leader, and derived from the markers on
-   * each disk.
+   * The committed records after all faults were healed. These records are read from the leader, and are also derived
+   * from the markers on each disk.
    */
   readonly committedFinals: CommittedPoll[]
   /**
@@ -39,7 +40,7 @@ export interface Send {
   readonly sentMs: number
   /** The number of attempts that were sent. */
   attempts: number
-  /** The number of attempts that may have been appended. Attempts that were definitely rejected do not count. */
+  /** The number of attempts that may have been appended. This excludes attempts that were definitely rejected. */
   possible: number
   /** The base offset and time of the acknowledgement, or undefined if the batch was never acknowledged. */
   ack: { readonly offset: number; readonly ms: number } | undefined
@@ -65,12 +66,12 @@ export interface ReadRecord {
 }
 
 /**
- * One transaction of a transactional id. Its batches use that id as their producer name. Batch numbers continue across
- * restarts.
+ * One transaction of a transactional producer. The transaction's batches use the transactional id as their producer
+ * name. Batch numbers continue across restarts.
  */
 export interface Transaction {
   readonly transactionalId: string
-  /** The transaction's index within its transactional id, starting at 0. */
+  /** The transaction's index among all transactions with the same transactional id, starting at 0. */
   readonly number: number
   /** The producer process that started the transaction. */
   readonly process: string
@@ -87,7 +88,7 @@ export interface Transaction {
 
 /** The result of one `read_committed` fetch for one partition, excluding records that the response lists as aborted. */
 export interface CommittedPoll extends Poll {
-  /** The reader's next fetch offset. The response covered all offsets from `from` up to this one. */
+  /** The reader's next fetch offset. The response covered all offsets from `from` up to `next`. */
   readonly next: number
   /** The last stable offset in the same response. */
   readonly lastStableOffset: number

@@ -11,7 +11,7 @@ export interface PartitionIndex {
   readonly senders: ReadonlyMap<string, Send>
   /** The offsets at which each value was read, in ascending order. */
   readonly places: ReadonlyMap<string, readonly number[]>
-  /** The record at each offset according to any of the final reads. */
+  /** The record at each offset, merged from all final reads. */
   readonly final: ReadonlyMap<number, ReadRecord>
 }
 

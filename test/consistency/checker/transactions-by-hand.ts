@@ -1,4 +1,4 @@
-// Test histories with transactions. In the valid one, producer t commits transaction 0 (a in partition 0, b in
+// Test histories with transactions. In the valid history, producer t commits transaction 0 (a in partition 0, b in
 // partition 1), aborts transaction 1 (x in both), and commits transaction 2 (c in partition 0). A marker follows each
 // transaction.
 import type { AnomalyKind } from './anomaly.ts'

@@ -40,7 +40,7 @@ export class Actor {
     return new Promise((resolve) => this.client.refresh(resolve))
   }
 
-  /** Waits between 0 and twice `meanMs`. */
+  /** Waits for a random time between 0 and twice `meanMs`. */
   pause(meanMs: number): Promise<void> {
     return pause(this.stage.world.random.int(2 * meanMs + 1))
   }
@@ -50,7 +50,7 @@ export class Actor {
     return told === undefined || told.leaderId < 0 ? undefined : told
   }
 
-  /** Records a violation if the error code is one that a well-behaved client must never get. */
+  /** Records a violation if a well-behaved client should never receive this error code. */
   expect(api: Parameters<typeof checkCode>[0], code: number, what: string): void {
     try {
       checkCode(api, code, `${this.name}, ${what}`)

@@ -7,8 +7,8 @@ import { Coordinator, CoordinatorKind } from './coordinator.ts'
 import type { Position } from './fetch.ts'
 
 /**
- * Error codes that guarantee that nothing was committed. NOT_COORDINATOR is not one of them, because the coordinator
- * may have lost leadership after it appended the commit.
+ * These error codes guarantee that nothing was committed. NOT_COORDINATOR is not included, because the coordinator may
+ * have lost leadership after it appended the commit.
  */
 const refusals: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,

@@ -58,7 +58,7 @@ describe('a read_committed reader', () => {
   })
 })
 
-test('markers determine the committed records of a log, in offset order and across segments', () => {
+test('the committed records of a log are derived from its markers, in offset order and across segments', () => {
   const marked = new MarkedLog()
   marked.add(Buffer.concat(log.slice(0, 3)))
   marked.add(Buffer.concat(log.slice(3)))

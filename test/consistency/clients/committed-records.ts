@@ -11,7 +11,7 @@ import type { ReadRecord } from '../checker/history.ts'
 import { recordsIn } from './fetch.ts'
 
 /**
- * Returns the records that a `read_committed` reader takes from a response, and the reader's next offset. Skips
+ * Returns the records in a response that are visible to a `read_committed` reader, and the reader's next offset. Skips
  * markers, aborted transactions (KIP-98), and records before the fetch offset.
  */
 export function takeCommitted(
@@ -26,7 +26,7 @@ export function takeCommitted(
     const { producerId, lastOffset, attributes } = header
     while (waiting.length > 0 && waiting[0]!.firstOffset <= lastOffset) aborting.add(waiting.shift()!.producerId)
     next = lastOffset + 1
-    // Any marker of this producer ends its aborted transaction.
+    // Any marker from this producer ends the producer's aborted transaction.
     if (isControl(attributes)) aborting.delete(producerId)
     else if (!isTransactional(attributes) || !aborting.has(producerId)) {
       records.push(...recordsIn(bytes, header).filter(({ offset }) => offset >= from))

@@ -19,7 +19,10 @@ export class Coordinator {
     this.#key = key
   }
 
-  /** Returns the coordinator, looking it up if necessary. Returns undefined if it is currently unavailable. */
+  /**
+   * Returns the coordinator, and looks it up if it is not cached. Returns undefined if no coordinator is currently
+   * available.
+   */
   async find(): Promise<number | undefined> {
     if (this.#node !== undefined) return this.#node
     const message = { key: this.#key, keyType: this.#kind }

@@ -6,7 +6,10 @@ import type { Send } from '../checker/history.ts'
 import type { Stage } from './actor.ts'
 import { MortalActor } from './mortal-actor.ts'
 
-/** Maximum batches in flight per producer and partition. This is also how many batches a leader remembers. */
+/**
+ * The maximum number of batches in flight per producer and partition. A leader remembers the same number of batches for
+ * deduplication.
+ */
 const inFlightMax = 5
 const recordsMax = 5
 const pauseMs = 120
@@ -16,7 +19,7 @@ const restartOneIn = 150
 /** On average, a non-idempotent producer abandons a batch once per this many rejections. */
 const giveUpOneIn = 3
 
-/** Error codes that guarantee that the attempt appended nothing. */
+/** These error codes guarantee that the attempt appended nothing. */
 const refusals: ReadonlySet<number> = new Set([
   ErrorCode.NOT_ENOUGH_REPLICAS,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -24,7 +27,7 @@ const refusals: ReadonlySet<number> = new Set([
   ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
 ])
 
-/** A batch and its encoded bytes, which every attempt resends unchanged. */
+/** A batch and its encoded bytes. Every attempt sends the same bytes. */
 interface Batch {
   readonly send: Send
   readonly bytes: Buffer
@@ -121,7 +124,7 @@ export class Producer extends MortalActor {
     }
   }
 
-  /** Makes one attempt and returns whether the batch needs no further attempt. */
+  /** Makes one attempt to send the batch. Returns true if no retry is needed. */
   async #try(leaderId: number, { send, bytes }: Batch, first: boolean): Promise<boolean> {
     const { topic, world, complain } = this.stage
     const { partition } = send

@@ -1,12 +1,12 @@
 import type { MortalActor } from './mortal-actor.ts'
 
-/** Runs a sequence of clients under one name, starting a new one whenever the current one exits. */
+/** Runs a sequence of clients under one name. Whenever the current client exits, a new client is started. */
 export class Seat<Client extends MortalActor> {
   readonly #lives: Promise<void>
   #present: Client | undefined
   #open = true
 
-  /** `create` receives the new client's number, starting at 1, and the previous client. */
+  /** `create` is called with the number of the new client (starting at 1) and with the previous client. */
   constructor(create: (life: number, before: Client | undefined) => Client) {
     this.#lives = this.#fill(create)
   }
@@ -15,14 +15,14 @@ export class Seat<Client extends MortalActor> {
     return this.#present
   }
 
-  /** Stops restarting clients, and resolves when the current one has finished its pending work. */
+  /** Stops restarting clients, and resolves when the current client has finished its pending work. */
   async stop(): Promise<void> {
     this.#open = false
     this.#present?.stop()
     await this.#lives
   }
 
-  /** Stops the current client immediately, without starting another. */
+  /** Stops the current client immediately, and does not start a new client. */
   abandon(): void {
     this.#open = false
     this.#present?.crash()

@@ -3,7 +3,7 @@ import { CommittedReader } from './committed-reader.ts'
 import { Seat } from './seat.ts'
 import { type Begun, TransactionalProducer } from './transactional-producer.ts'
 
-/** This timeout is shorter than many faults last, so coordinators abort some transactions. */
+/** Many faults last longer than this timeout, so the coordinators abort some transactions. */
 const timeoutMs = 5000
 const producers = [
   { transactionalId: 'transactional-1', implicit: true },
@@ -12,7 +12,8 @@ const producers = [
 const readers = ['committed-reader-1', 'committed-reader-2'] as const
 
 /**
- * Runs transactional producers, with both `transaction.version` 2 and the older protocol, and `read_committed` readers.
+ * Runs `read_committed` readers and transactional producers. The producers use both `transaction.version` 2 and the
+ * older protocol.
  */
 export class TransactionLoad {
   readonly #stage: Stage
@@ -43,8 +44,8 @@ export class TransactionLoad {
   }
 
   /**
-   * Stops starting transactions and waits for the open ones to complete. It does not wait for those of crashed
-   * producers.
+   * Stops starting new transactions, and waits for the open transactions to complete. Transactions of crashed producers
+   * are not awaited.
    */
   async stopWriting(): Promise<void> {
     this.#writing = false

@@ -4,7 +4,7 @@ import { type PartitionProduceResponse, ProduceApi } from '@gregor/protocol/mess
 import type { Send } from '../checker/history.ts'
 import type { MortalActor } from './mortal-actor.ts'
 
-/** A batch and its encoded bytes, which every attempt resends unchanged. */
+/** A batch and its encoded bytes. Every attempt sends the same bytes. */
 export interface Batch {
   readonly send: Send
   readonly bytes: Buffer
@@ -22,7 +22,7 @@ export interface Delivery {
 export interface Delivered {
   /** True if all batches were acknowledged. */
   readonly delivered: boolean
-  /** True if every attempt got a response, so that no attempt can reach a broker late. */
+  /** True if every attempt got a response, which means that no request is still in flight. */
   readonly certain: boolean
 }
 
@@ -36,8 +36,8 @@ const abortable: ReadonlySet<number> = new Set([
 ])
 
 /**
- * Sends a transaction's batches, at most one per partition, until all are acknowledged or the transaction must be
- * aborted.
+ * Sends a transaction's batches, at most one per partition. Retries until all batches are acknowledged or the
+ * transaction must be aborted.
  */
 export async function deliver(actor: MortalActor, delivery: Delivery): Promise<Delivered> {
   const { clock } = actor.stage.world
@@ -56,7 +56,7 @@ export async function deliver(actor: MortalActor, delivery: Delivery): Promise<D
   return { delivered: false, certain }
 }
 
-/** Groups batches by leader, omitting those whose partition currently has no leader. */
+/** Groups batches by leader. A batch is omitted if its partition currently has no leader. */
 function byLeader(actor: MortalActor, batches: readonly Batch[]): Map<number, Batch[]> {
   const lists = new Map<number, Batch[]>()
   for (const batch of batches) {

@@ -11,7 +11,7 @@ const crashesOf100 = 3
 const dawdlesOf100 = 1
 const crashMs = 60
 
-/** Counters of one transactional id that continue across restarts. */
+/** Per-transactional-id counters that are preserved across producer restarts. */
 export interface Begun {
   transactions: number
   /** The number of batches sent to each partition. */
@@ -42,7 +42,7 @@ export class TransactionalProducer extends MortalActor {
     }
   }
 
-  /** Runs one transaction. Returns 'done' if the next one may start. */
+  /** Runs one transaction. Returns 'done' if the producer can start another transaction. */
   async #transact(): Promise<Step> {
     const { random } = this.stage.world
     if (random.int(100) < crashesOf100) void this.#crashSoon()
@@ -72,7 +72,7 @@ export class TransactionalProducer extends MortalActor {
     return transaction
   }
 
-  /** Creates one batch for each of a random set of partitions. */
+  /** Picks a random set of partitions, and creates one batch for each. */
   #draw(): Send[] {
     const { partitions, world } = this.stage
     const { random, clock } = world

@@ -9,8 +9,7 @@ import { type Batch, deliver } from './transactional-delivery.ts'
 
 /**
  * The outcome of a transaction step. 'abort' means that the transaction can no longer commit, so the producer aborts it
- * and continues. 'over' means that the producer must exit, because it was fenced, was expired by the coordinator, or
- * crashed.
+ * and continues. 'over' means that the producer must exit, because it has been fenced, has expired or has crashed.
  */
 export type Step = 'done' | 'abort' | 'over'
 
@@ -29,8 +28,8 @@ interface Identity {
 }
 
 /**
- * The meaning of a coordinator's response: a step outcome, a retriable error code, or undefined if there was no
- * response.
+ * The interpretation of a coordinator's response. This is a step outcome, a retriable error code, or undefined if there
+ * was no response.
  */
 type Verdict = Step | number | undefined
 
@@ -44,14 +43,18 @@ const lostCoordinator: ReadonlySet<Verdict> = new Set([
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
 ])
 
-/** Fatal EndTxn errors. The producer must exit, and this particular request committed nothing. */
+/** Fatal EndTxn errors. The producer must exit, and the failed request did not commit anything. */
 const endRefusals: ReadonlySet<number> = new Set([
   ErrorCode.PRODUCER_FENCED,
-  // The coordinator aborted the timed-out transaction, and bumped the epoch just as the producer's EndTxn would have.
+  // The coordinator aborted the transaction after a timeout. The abort bumped the epoch in the same way as an EndTxn
+  // from the producer.
   ErrorCode.INVALID_TXN_STATE
 ])
 
-/** One process's session with a transactional id: its epoch and its sequence of transactions. */
+/**
+ * The session of one producer process with a transactional id. The session tracks the epoch and runs transactions in
+ * sequence.
+ */
 export class TransactionalSession {
   readonly #actor: MortalActor
   readonly #options: SessionOptions
@@ -61,8 +64,8 @@ export class TransactionalSession {
   /** The partitions that the coordinator has already added. Used only if `transaction.version` is below 2. */
   readonly #added = new Set<number>()
   /**
-   * Set if a request may still be in flight or the sequence has a gap. The next transaction then needs a new epoch, so
-   * that a late request cannot affect it. Used only if `transaction.version` is below 2.
+   * True if a request may still be in flight or the sequence numbers have a gap. The next transaction then needs a new
+   * epoch, so that it is not affected by a late request. Used only if `transaction.version` is below 2.
    */
   #needsEpoch = false
 
@@ -72,7 +75,7 @@ export class TransactionalSession {
     this.#coordinator = new Coordinator(actor, CoordinatorKind.transaction, options.transactionalId)
   }
 
-  /** Takes over the transactional id. With `again`, keeps the id and bumps its epoch (KIP-360). */
+  /** Initializes the transactional id. If `again` is true, keeps the producer id and bumps its epoch (KIP-360). */
   async initialize({ again = false }: { readonly again?: boolean } = {}): Promise<Step> {
     const { transactionalId, timeoutMs: transactionTimeoutMs } = this.#options
     const message = { transactionalId, transactionTimeoutMs, ...(again ? this.#identity : {}) }
@@ -178,7 +181,7 @@ export class TransactionalSession {
     })
   }
 
-  /** Retries a coordinator request until it has an outcome. Returns 'abort' when the deadline passes. */
+  /** Retries a coordinator request until the outcome is known. Returns 'abort' if the deadline passes first. */
   async #untilAnswered(ask: (node: number) => Promise<Verdict>, deadlineMs = Infinity): Promise<Step> {
     const { clock } = this.#actor.stage.world
     for (let failures = 0; !this.#actor.crashed && clock.monotonicMs() < deadlineMs; failures++) {
@@ -204,7 +207,7 @@ export class TransactionalSession {
     return { send, bytes: buildRecordBatch({ records, ...this.#identity, baseSequence, transactional: true }) }
   }
 
-  /** Switches to a new epoch, in which sequence numbers restart. */
+  /** Switches to a new epoch, and resets the sequence numbers. */
   #goOn({ producerId, producerEpoch }: Identity): void {
     this.#identity = { producerId, producerEpoch }
     this.#sequences.clear()

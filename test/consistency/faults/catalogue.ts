@@ -4,7 +4,7 @@ import type { Fault, Trial } from '../run/site.ts'
 import type { Links } from './links.ts'
 import type { Operator } from './operator.ts'
 
-/** The controls available to a fault that acts on local processes. */
+/** The controls that a fault can use on local broker processes. */
 interface Scene extends Trial {
   readonly operator: Operator
   readonly links: Links
@@ -17,8 +17,9 @@ interface SceneFault {
 
 const minuteMs = 60_000
 /**
- * The maximum clock jumps. Brokers reject timestamps more than an hour ahead (`message.timestamp.after.max.ms`) and
- * expire idle producers after a day (`producer.id.expiration.ms`), so jumps within these limits must cause no errors.
+ * The maximum clock jumps, which are small enough that they must not cause errors. Brokers reject timestamps more than
+ * an hour ahead (`message.timestamp.after.max.ms`), and expire idle producers after a day
+ * (`producer.id.expiration.ms`).
  */
 const jumpMs = { back: 50 * minuteMs, ahead: 12 * 60 * minuteMs }
 
@@ -30,7 +31,7 @@ async function anyFollower(scene: Scene): Promise<number> {
   return scene.random.pick(scene.operator.ids.filter((id) => id !== leader))!
 }
 
-/** Kills several brokers at once with SIGKILL, and restarts them after a delay. */
+/** Kills several brokers simultaneously with SIGKILL, and restarts them after a delay. */
 async function bounce({ operator, random }: Scene, ids: readonly number[]): Promise<void> {
   await Promise.all(ids.map((id) => operator.kill(id)))
   await seconds(random, 0.5, 4)

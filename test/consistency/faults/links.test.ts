@@ -80,7 +80,7 @@ describe('a link between two brokers', () => {
     await until('the other side knows', () => closed)
   })
 
-  test('delays bytes when it is slow', async () => {
+  test('delays bytes when latency is added', async () => {
     const { links, ping } = await connected()
     links.change(1, 2, { delayMs: 150 })
     const startMs = performance.now()
@@ -88,7 +88,7 @@ describe('a link between two brokers', () => {
     expect(performance.now() - startMs).toBeGreaterThan(145)
   })
 
-  test('closes both sides when it is reset', async () => {
+  test('closes both ends of a connection when the link is reset', async () => {
     const { links, socket, served } = await connected()
     links.reset(2, 1)
     await until('both have heard of it', () => socket.destroyed && served[0]!.destroyed)

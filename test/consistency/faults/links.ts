@@ -4,7 +4,7 @@ import type { LocalClusterLayout } from '@gregor/server'
 import { freePorts } from '../../support/ports.ts'
 import { Pipe, type Way } from './pipe.ts'
 
-/** A connection that one broker opened to another, through the proxy. */
+/** A proxied connection from one broker to another. */
 interface Link {
   readonly from: number
   readonly to: number
@@ -12,7 +12,10 @@ interface Link {
   readonly pipes: readonly Pipe[]
 }
 
-/** The network between the brokers, with a proxy for each ordered pair and separate conditions for each direction. */
+/**
+ * The network between the brokers. Each ordered pair of brokers has its own proxy, and each direction has its own
+ * conditions.
+ */
 export class Links {
   /** A module to preload into each broker process. */
   static readonly preload = new URL('redirect-connections.mjs', import.meta.url).href

@@ -1,5 +1,5 @@
-// Preloaded into each broker process. On SIGUSR2 it reads the machine faults to simulate from
-// GREGOR_TEST_MACHINES/<broker>.json, for example {"syncsFail": true, "clockAheadMs": -60000}. See machine.ts.
+// Preloaded into each broker process. On SIGUSR2, this module reads GREGOR_TEST_MACHINES/<broker>.json and simulates
+// the machine faults in that file, for example {"syncsFail": true, "clockAheadMs": -60000}. See machine.ts.
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import process from 'node:process'
@@ -22,7 +22,7 @@ if (ownBroker !== undefined && isMainThread) {
  */
 function failSyncs() {
   const { open, fsync, fdatasync, write, writev } = fs
-  /** Descriptors opened with O_DSYNC, whose writes are also syncs. */
+  /** The descriptors that were opened with O_DSYNC. Each write to such a descriptor is also a sync. */
   const durable = new Set()
   const outcome = (syscall, error) =>
     machine.syncsFail

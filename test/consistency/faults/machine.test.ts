@@ -1,4 +1,5 @@
-// A stub process stands in for broker 1. On request, it reports what its file operations and its clock return.
+// A stub process stands in for broker 1. On request, the stub reports its current time and the results of its file
+// operations.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -6,7 +6,7 @@ import type { LocalClusterLayout } from '@gregor/server'
 export interface Machine {
   /** If true, every sync and every O_DSYNC write fails with EIO. */
   readonly syncsFail: boolean
-  /** How far the wall clock is ahead of the real time. A negative value means that it is behind. */
+  /** How far the wall clock is ahead of the real time. A negative value means that the clock is behind. */
   readonly clockAheadMs: number
 }
 

@@ -79,16 +79,14 @@ export class Operator {
     return this.#changeMachine(id, { clockAheadMs: aheadMs })
   }
 
-  /**
-   * Makes every sync fail on a broker's only disk. Records a violation unless the broker exits because of the failure.
-   */
+  /** Makes every sync fail on a broker's only disk. Records a violation if the broker does not exit as a result. */
   async failSyncs(id: number): Promise<void> {
     this.#mayEnd.add(id)
     await this.#changeMachine(id, { syncsFail: true })
     await this.#expectEnd(id, { what: `the syncs of broker ${id} fail`, code: 1, withinMs: giveUpMs })
   }
 
-  /** Fills the small disk for a while, then restarts its broker, which may have exited. */
+  /** Fills the small disk temporarily. Afterwards, restarts the disk's broker, because the broker may have exited. */
   async fillDisk(durationMs: number): Promise<void> {
     const ballast = this.#ballast!
     const { broker } = ballast
@@ -100,12 +98,15 @@ export class Operator {
     await this.start(broker)
   }
 
-  /** Whether a broker has a disk that can be filled. */
+  /** True if one of the brokers has a small disk that can be filled. */
   get hasSmallDisk(): boolean {
     return this.#ballast !== undefined
   }
 
-  /** Records a violation and kills the broker if it does not exit in time with the given code. */
+  /**
+   * Waits for the broker to exit with the given code. If it does not exit in time, records a violation and kills the
+   * broker.
+   */
   async #expectEnd(
     id: number,
     { what, code, withinMs }: { readonly what: string; readonly code: number; readonly withinMs: number }
@@ -127,7 +128,7 @@ export class Operator {
     })
   }
 
-  /** From now on, broker exits are expected. */
+  /** Stops treating broker exits as violations. */
   letEnd(): void {
     for (const id of this.ids) this.#mayEnd.add(id)
   }

@@ -13,7 +13,8 @@ export interface Way {
 const queuedBytesMax = 1 << 20
 
 /**
- * One direction of a proxied connection. It delivers bytes and the end of the stream in order, with the link's delay.
+ * One direction of a proxied connection. The pipe delivers the data and then the end of the stream, both with the
+ * link's delay.
  */
 export class Pipe {
   readonly #way: Way

@@ -1,5 +1,6 @@
-// Preloaded into each broker process. It redirects connections to other brokers' RPC ports through a proxy per pair, so
-// that each link can be cut separately. GREGOR_TEST_LINKS has the mapping: {"<broker>": {"<RPC port>": <proxy port>}}.
+// Preloaded into each broker process. This module redirects connections to other brokers' RPC ports through one proxy
+// per pair of brokers, so that each link can be cut separately. GREGOR_TEST_LINKS has the mapping: {"<broker>": {"<RPC
+// port>": <proxy port>}}.
 import { Socket } from 'node:net'
 import process from 'node:process'
 import { ownBroker } from './own-broker.mjs'

@@ -16,7 +16,7 @@ export interface Ballast {
 const sizeMiB = 1024
 const chunk = Buffer.alloc(1 << 20)
 
-/** Mounts a small tmpfs for the last broker. Returns undefined if this process may not mount file systems. */
+/** Mounts a small tmpfs for the last broker. Returns undefined if this process is not allowed to mount file systems. */
 export async function mountSmallDisk({ brokers }: LocalClusterLayout): Promise<Ballast | undefined> {
   const { id, dataFolder } = brokers.at(-1)!
   const directory = dirname(dataFolder)
@@ -37,7 +37,7 @@ export async function mountSmallDisk({ brokers }: LocalClusterLayout): Promise<B
 async function fillWith(file: string): Promise<void> {
   const handle = await open(file, 'w')
   try {
-    // The broker writes concurrently, so keep going until not even one more byte fits.
+    // The broker writes concurrently, so keep writing until even a single byte fails.
     for (let bytes = chunk.length; bytes >= 1; bytes = Math.floor(bytes / 2)) {
       while (await fits(handle.write(chunk, 0, bytes)));
     }

@@ -1,7 +1,7 @@
 import type { SeededRandom } from '@gregor/simulator'
 import type { Fault } from './site.ts'
 
-/** Yields faults forever, in rounds that each contain every kind once in random order. */
+/** Yields faults forever. Each round contains every kind of fault once, in random order. */
 export function* drawFaults(all: readonly Fault[], random: SeededRandom): Generator<Fault, never> {
   for (;;) {
     const left = [...all]

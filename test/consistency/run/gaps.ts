@@ -1,14 +1,14 @@
 import type { Send } from '../checker/history.ts'
 
-/** A time interval of the run, on the history's clock. */
+/** A time interval in the run, measured with the same clock as the history. */
 export interface Stretch {
   readonly fromMs: number
   readonly toMs: number
 }
 
 /**
- * Returns the longest gap between consecutive acknowledgements in any partition, in milliseconds. Only gaps that
- * overlap the interval count.
+ * Returns the longest gap between consecutive acknowledgements in any partition, in milliseconds. Gaps that do not
+ * overlap the interval are ignored.
  */
 export function longestGap(acknowledged: ReadonlyMap<number, readonly number[]>, { fromMs, toMs }: Stretch): number {
   let longest = 0

@@ -124,7 +124,7 @@ class Run {
     return report
   }
 
-  /** Records a failure of the task as a violation, so that the history so far is still checked. */
+  /** Runs the task and records any error as a violation, so that the partial history is still checked. */
   async #guarded(task: () => Promise<void>): Promise<void> {
     await task().catch((error: Error) => this.#stage.complain(error.message))
   }
@@ -137,7 +137,10 @@ class Run {
     await withAdmin(kafkaClient(this.#site.bootstrap), (admin) => admin.createTopics({ topics }))
   }
 
-  /** Injects faults one at a time, healing each before the next, until time is up or a violation is found. */
+  /**
+   * Injects faults one at a time, and heals each fault before injecting the next. Stops when the time is up or a
+   * violation is found.
+   */
   async #trouble(): Promise<void> {
     const started = performance.now()
     await this.#writesGoOn(healMs)

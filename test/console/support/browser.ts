@@ -53,7 +53,7 @@ async function watch(context: BrowserContext, origin: string, report: (fault: st
     if (response.status() === 500 || isMissingFile) report(`status ${response.status()} of ${response.url()}`)
   })
   context.on('console', (message) => {
-    // Chromium logs every failed request, even one that the page expects and explains.
+    // Chromium logs every failed request, even if the page handles the failure.
     if (message.type() === 'error' && !message.text().startsWith('Failed to load resource')) report(message.text())
   })
   context.on('weberror', (event) => report(event.error().stack ?? event.error().message))

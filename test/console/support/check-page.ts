@@ -9,7 +9,10 @@ const axeSource = readFileSync(createRequire(import.meta.url).resolve('axe-core/
 const wcag = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']
 const colours = ['color-contrast', 'link-in-text-block']
 
-/** Themes change only colours, so the other rules run once per width. The page is left in the last variant. */
+/**
+ * Themes change only colours, so the rules that are unrelated to colour run only once per width. The last variant stays
+ * active after the check.
+ */
 const looks = [
   { colorScheme: 'light', width: 320, rules: colours },
   { colorScheme: 'dark', width: 320, rules: wcag },
@@ -39,8 +42,9 @@ const scrollingSideways = `
     .map((element) => element.tagName + ' scrolls sideways: ' + element.scrollWidth + ' px')`
 
 /**
- * Checks the current page in both themes at 320 and 1,280 px for WCAG 2.2 AA (with axe) and for horizontal scrolling.
- * With SCREENSHOTS=DIRECTORY it saves each variant as NAME-THEME-WIDTH.png.
+ * Checks that the current page meets WCAG 2.2 AA (using axe) and does not scroll horizontally. The check covers both
+ * themes, at widths of 320 and 1,280 px. If SCREENSHOTS names a directory, each variant is saved there as
+ * NAME-THEME-WIDTH.png.
  */
 export async function checkPage(page: Page, name: string): Promise<void> {
   await page.locator('.loading').first().waitFor({ state: 'detached' })

@@ -15,7 +15,7 @@ export const enter = (place: Scope, label: Name, text: string): Promise<void> =>
 export const chooseNext = (place: Scope): Promise<void> =>
   pressOn(place.getByRole('radio', { checked: true }), 'ArrowRight')
 
-/** Fails unless the text appears. */
+/** Waits for the text to appear, and fails on timeout. */
 export const sees = (place: Scope, text: Name): Promise<void> =>
   place.getByText(text).filter({ visible: true }).first().waitFor()
 

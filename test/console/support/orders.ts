@@ -75,7 +75,7 @@ export class Orders {
     })
   }
 
-  /** The connection closes when its broker stops. */
+  /** The returned connection is closed when the broker stops. */
   client(port = this.#cluster.layout.brokers[0]!.kafkaPort): Promise<RawClient> {
     if (!this.#clients.has(port)) this.#clients.set(port, rawClient(port))
     return this.#clients.get(port)!

@@ -138,7 +138,7 @@ def copy_all():
             copier.flush()
             copier.abort_transaction(60)
         except Stuck:
-            # The next producer with the same id fences this one, and its transaction is aborted.
+            # The next producer with the same id fences this producer, which aborts the open transaction.
             stuck.append(copier)
             copier = producer('copier')
         except KafkaException as error:

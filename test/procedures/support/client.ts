@@ -16,14 +16,14 @@ export interface TopicSpec {
   readonly configs?: Configs
 }
 
-/** The timeout for every wait. It is reached only if a test hangs. */
+/** The timeout for all waits. It expires only if a test hangs. */
 export const TIMEOUT_MS = 180_000
 const ATTEMPT_TIMEOUT_MS = 15_000
 const coordinatorTypes = { group: 0, transaction: 1 }
 /** The special timestamps of ListOffsets. */
 const offsetSpecs = { end: -1, start: -2, localStart: -4, lastTiered: -5 }
 
-/** Throws if a response has an error code, which makes `Client` repeat the exchange. */
+/** Throws if a response has an error code. `Client` then retries the exchange. */
 export function ok<Response extends { readonly errorCode: number }>(response: Response): Response {
   if (response.errorCode === ErrorCode.NONE) return response
   const name = Object.entries(ErrorCode).find(([, code]) => code === response.errorCode)?.[0]
@@ -31,8 +31,8 @@ export function ok<Response extends { readonly errorCode: number }>(response: Re
 }
 
 /**
- * Routes requests to leaders and coordinators, and retries after any failure. It shares no code with Gregor's own
- * client, and also works with Apache Kafka.
+ * A client that routes requests to leaders and coordinators, and retries after any failure. It shares no code with
+ * Gregor's own client, and also works with Apache Kafka.
  */
 export class Client {
   readonly #ports: readonly number[]
@@ -81,7 +81,7 @@ export class Client {
     }
     await this.atAny(`creating ${name}`, async (connection) => {
       const { topics } = await connection.request(CreateTopicsApi, 7, { topics: [topic], timeoutMs: 10_000 })
-      // An earlier attempt may have succeeded without a response.
+      // An earlier attempt may have succeeded even though its response was lost.
       if (topics[0]!.errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) ok(topics[0]!)
     })
   }
@@ -121,7 +121,7 @@ export async function atPort<Result>(port: number, exchange: Exchange<Result>): 
   }
 }
 
-/** Repeats `attempt` until it does not throw. On timeout, the error lists the most recent failures. */
+/** Retries `attempt` until it succeeds. On timeout, the error lists the most recent failures. */
 export async function retry<Result>(what: string, attempt: () => Promise<Result>, pauseMs = 50): Promise<Result> {
   const deadline = performance.now() + TIMEOUT_MS
   const failures: string[] = []

@@ -18,7 +18,10 @@ export async function commitOffsets(client: Client, name: string, first: number)
   })
 }
 
-/** Every group must have the offset that `commitOffsets` gave it, or none if `first` is undefined. */
+/**
+ * Checks that every group has the offset that `commitOffsets` committed. If `first` is undefined, no group may have an
+ * offset.
+ */
 export async function expectOffsets(client: Client, name: string, first: number | undefined): Promise<void> {
   const offsets = await forEachGroup((groupId) =>
     client.atCoordinator('group', groupId, async (connection) => {

@@ -9,7 +9,7 @@ import { type Client, ok } from './client.ts'
 
 export interface Message {
   readonly key: string
-  /** Null is a tombstone. */
+  /** A null value is a tombstone. */
   readonly value: string | null
 }
 
@@ -26,12 +26,13 @@ export interface Producer {
 
 const identity = ({ partition, offset, key, value }: Entry): string => `${partition}@${offset} ${key} ${value}`
 
-/** `count` messages with the keys `key-0` and so on, and values of about `bytes`. */
+/** Returns `count` messages with the keys `key-0`, `key-1` and so on. Each value is about `bytes` bytes long. */
 export const messages = (label: string, count: number, bytes = 200): Message[] =>
   Array.from({ length: count }, (_, index) => ({ key: `key-${index}`, value: `${label}-${index} `.padEnd(bytes, '.') }))
 
 /**
- * Writes to a topic and remembers each acknowledged record and its offset, to compare them with what the topic serves.
+ * Writes to a topic, and records each acknowledged record with its offset. The records can later be compared with the
+ * topic's contents.
  */
 export class Ledger {
   readonly client: Client
@@ -93,7 +94,10 @@ export class Ledger {
     for (const result of results) if (result.status === 'rejected') throw result.reason
   }
 
-  /** Allows all entries after the first `count` to be lost. Any that survive must still be at their offsets. */
+  /**
+   * Allows all entries after the first `count` entries to be lost. Entries that survive must still be at their original
+   * offsets.
+   */
   acceptLossAfter(count: number): void {
     for (const entry of this.entries.splice(count)) this.#losable.add(identity(entry))
   }
@@ -108,7 +112,7 @@ export class Ledger {
     return found.flat().filter((entry) => !this.#losable.has(identity(entry)))
   }
 
-  /** The topic must serve exactly the acknowledged entries. */
+  /** Checks that the topic serves exactly the acknowledged entries. */
   async check(): Promise<void> {
     const expected = this.entries.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)
     expectSameEntries(await this.read(), expected)

@@ -11,26 +11,29 @@ const PROCEDURE_TIMEOUT_MS = 600_000
 export interface Stage {
   readonly site: Site
   /**
-   * A topic with six partitions and three replicas, for which 100 groups have offsets. All procedures on the cluster
-   * share it.
+   * A topic with six partitions and three replicas. 100 groups have committed offsets for this topic, and all
+   * procedures on the cluster share it.
    */
   readonly orders: Ledger
-  /** Creates a topic with some records. It is checked together with `orders`, and deleted after the procedure. */
+  /**
+   * Creates a topic with some records. After the procedure, the topic is checked together with `orders` and then
+   * deleted.
+   */
   readonly createTopic: (name: string, replicas: readonly number[], configs?: TopicSpec['configs']) => Promise<Ledger>
-  /** Chooses the node that is killed after the procedure. By default that is the active controller. */
+  /** Chooses the node that is killed after the procedure. Defaults to the active controller. */
   readonly killAfterwards: (id: number) => void
 }
 
 /**
- * `pages` lists the docs/operate sections and runbooks that the test follows. `test/tidy` checks that each one has a
- * test.
+ * `pages` lists the docs/operate sections and runbooks that the test follows. `test/tidy` checks that every section and
+ * runbook has a test.
  */
 export type Procedure = (pages: readonly string[], title: string, steps: (stage: Stage) => Promise<void>) => void
 
 /**
- * Starts a cluster for the enclosing `describe`, and returns the function that declares its tests. Each test carries
- * out a procedure, waits until doctor finds nothing wrong, and kills one more node. The cluster must then accept writes
- * and metadata changes, and serve every acknowledged record and committed offset.
+ * Starts a cluster for the enclosing `describe`, and returns a function that declares tests on that cluster. Each test
+ * carries out a procedure, waits until doctor finds no problems, and kills one more node. The cluster must then accept
+ * writes and metadata changes, and serve every acknowledged record and committed offset.
  */
 export function proceduresOn(options: () => Promise<SiteOptions> | SiteOptions = () => ({})): Procedure {
   let site: Site

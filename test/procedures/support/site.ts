@@ -54,7 +54,7 @@ export class Site {
     return dirname(this.broker(id).dataFolder)
   }
 
-  /** Changes lines of the config file, which the broker reads at its next start. */
+  /** Changes settings in a broker's config file. The changes take effect at the broker's next start. */
   edit(id: number, settings: Settings): void {
     this.#edits.set(id, { ...this.#edits.get(id), ...settings })
   }
@@ -68,7 +68,7 @@ export class Site {
     return run(process.execPath, [gregorCommand, ...line.split(' ')], this.#runOptions())
   }
 
-  /** Repeats a `gregor` command until its output matches, whatever its exit code. */
+  /** Repeats a `gregor` command until its output matches `pattern`. The exit code is ignored. */
   async untilReported(line: string, pattern: RegExp | string): Promise<void> {
     const attempt = async (): Promise<void> => {
       const { stdout, stderr } = await this.tryGregor(line)
@@ -148,7 +148,7 @@ export class Site {
     return this.reassignmentOf(topics.map((topic) => ({ topic, partition: 0, replicas, log_dirs: logDirs })))
   }
 
-  /** Moves partition 0 of each topic, and waits until its first replica leads. */
+  /** Moves partition 0 of each topic, and waits until the first replica is the leader. */
   async move(topics: readonly string[], replicas: readonly number[]): Promise<void> {
     const file = await this.reassignment(topics, replicas)
     await this.kafka('kafka-reassign-partitions', `${file} --execute`)
@@ -177,7 +177,7 @@ export class Site {
     await this.untilLeads(id, [topic])
   }
 
-  /** If `work` fails, appends the last lines of the brokers' logs to its error. */
+  /** Runs `work`. If it fails, appends the last lines of the brokers' logs to the error. */
   async explainFailure(work: () => Promise<void>): Promise<void> {
     try {
       await work()

@@ -3,9 +3,9 @@ import type { Commit, CommitRead, History } from '../history.ts'
 
 /**
  * Checks committed offsets. An offset that is read must have been committed, and must not be older than the last
- * acknowledged commit. During faults, this rule applies per coordinator, because a deposed coordinator may return stale
- * data until it notices. After healing, the rule applies across coordinators. A commit that got no response may take
- * effect late and overwrite newer commits.
+ * acknowledged commit. During faults, this rule is checked separately for each coordinator, because a deposed
+ * coordinator may return stale data until it learns of its replacement. After the faults are healed, the rule is
+ * checked across all coordinators. A commit that got no response may take effect late and overwrite newer commits.
  */
 export function checkCommits({ commits, commitReads }: History): Anomaly[] {
   const histories = new Map<string, Commit[]>()

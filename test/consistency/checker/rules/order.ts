@@ -2,7 +2,10 @@ import type { Anomaly } from '../anomaly.ts'
 import type { Send } from '../history.ts'
 import { describeSend, type PartitionIndex } from '../partition-index.ts'
 
-/** Checks that batches appear in the log in send order, in all cases where the producers could know that order. */
+/**
+ * Checks that batches appear in the log in the order in which they were sent, wherever the producers can determine that
+ * order.
+ */
 export function checkOrder(index: PartitionIndex): Anomaly[] {
   return [...checkProducers(index), ...checkRealTime(index)]
 }
@@ -25,7 +28,10 @@ function checkProducers({ partition, sends, places }: PartitionIndex): Anomaly[]
   return found
 }
 
-/** A batch that any producer sent after an acknowledgement must come after the acknowledged batch. */
+/**
+ * If a batch was sent after another batch was acknowledged, it must come later in the log. This applies across
+ * producers.
+ */
 function checkRealTime({ partition, sends, places }: PartitionIndex): Anomaly[] {
   const found: Anomaly[] = []
   const acknowledged = sends.filter(({ ack }) => ack !== undefined).sort((left, right) => left.ack!.ms - right.ack!.ms)

@@ -3,8 +3,8 @@ import type { Send } from '../history.ts'
 import { describeSend, isThere, type PartitionIndex } from '../partition-index.ts'
 
 /**
- * Checks the outcome of each batch: an acknowledged batch is at its reported offset, a rejected batch is absent, and no
- * batch is torn or duplicated.
+ * Checks the outcome of each batch. An acknowledged batch must be at its reported offset, a rejected batch must be
+ * absent, and no batch may be torn or duplicated.
  */
 export function checkSends(index: PartitionIndex): Anomaly[] {
   return index.sends.flatMap((send) => [...checkPresence(index, send), ...checkPlaces(index, send)])
@@ -18,7 +18,7 @@ function checkPresence(index: PartitionIndex, send: Send): Anomaly[] {
   return [{ kind: 'lost-write', message: `${what} is lost: ${missing.join(', ')}` }]
 }
 
-/** Checks that a stored batch is at the offset in its acknowledgement. */
+/** Checks that a stored batch is at the offset that its acknowledgement reported. */
 export function checkAckOffset({ partition, places, final }: PartitionIndex, send: Send): Anomaly[] {
   const { ack, values } = send
   if (ack === undefined) return []
@@ -30,8 +30,8 @@ export function checkAckOffset({ partition, places, final }: PartitionIndex, sen
 }
 
 /**
- * Checks that a rejected batch is absent. A stored batch must be contiguous and have no more copies than possible
- * appends.
+ * Checks that a rejected batch is absent, and that a stored batch is contiguous. A batch may appear at most once for
+ * each attempt that could have been appended.
  */
 export function checkPlaces({ partition, places }: PartitionIndex, send: Send): Anomaly[] {
   const { values, idempotent, possible } = send

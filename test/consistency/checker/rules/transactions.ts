@@ -26,7 +26,7 @@ export function checkTransactions({
   return found.map(({ kind, message }) => ({ kind, message: `with transactions, ${message}` }))
 }
 
-/** Checks that a transaction is atomic, and that its outcome and offsets match the response to its producer. */
+/** Checks that a transaction is atomic, and that its outcome and offsets match what was reported to the producer. */
 function checkEnd(transaction: Transaction, indexes: ReadonlyMap<number, PartitionIndex>): Anomaly[] {
   const { sends, outcome } = transaction
   const what = describeTransaction(transaction)
