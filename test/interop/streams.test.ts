@@ -73,7 +73,7 @@ function createWriter() {
   }
 }
 
-/** Returns the expected word counts for the topic "lines". */
+/** Returns how often each word appears in the topic "lines". */
 async function expectedCounts(): Promise<string[]> {
   const lines = await readAll(cluster.layout, 'lines', { partitions })
   const words = lines.flatMap(({ value }) => value!.split(' '))
