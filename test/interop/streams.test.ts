@@ -73,7 +73,7 @@ function createWriter() {
   }
 }
 
-/** Returns how often each word appears in the topic "lines". */
+/** Returns the expected output: one `WORD COUNT` record for each occurrence of a word in the topic "lines". */
 async function expectedCounts(): Promise<string[]> {
   const lines = await readAll(cluster.layout, 'lines', { partitions })
   const words = lines.flatMap(({ value }) => value!.split(' '))
