@@ -71,7 +71,7 @@ interface GroupCoordinatorOptions extends TopicLayout {
   readonly cluster: ClusterView
   /** The partitions of __consumer_offsets that this broker leads. */
   readonly log: CoordinatorLog
-  /** Provides access to partition leaders. If undefined, group lag is not measured. */
+  /** Used to query partition leaders. If undefined, group lag is not measured. */
   readonly lag?: LagPorts
   readonly shareStates: ShareStates
   /** If undefined, state that a migration left in the wrong partition is not relocated. */
@@ -175,7 +175,7 @@ export class GroupCoordinator {
       }),
       failure: (errorCode) => joinFailure(errorCode, request.memberId)
     })
-    // Before v7 "no protocol" is the empty string.
+    // Before v7, a missing protocol is sent as the empty string.
     return version >= 7 ? response : { ...response, protocolName: response.protocolName ?? '' }
   }
 

@@ -27,7 +27,7 @@ import { describeShareOffsets, type ShareOffsetPorts } from './lag/share-offsets
 import type { ShardRequest } from './runtime/shard.ts'
 
 interface ShareGroupRequestOptions extends ShareOffsetPorts, Pick<ClusterView, 'whyNoShareGroups'> {
-  /** Passes a request to the core that owns the group, unless `refusal` is an error. */
+  /** Passes a request to the core that owns the group, or fails it with `errorCode` if that is not NONE. */
   readonly ask: <Response>(
     groupId: string,
     refusal: ErrorCode,

@@ -178,7 +178,7 @@ export class TransactionCoordinator {
     })
   }
 
-  /** Resolves with an error code for each partition. Partitions outside the transaction get TRANSACTION_ABORTABLE. */
+  /** Resolves with an error code for each partition. Partitions not in the transaction get TRANSACTION_ABORTABLE. */
   verifyPartitions(claim: ProducerClaim): Promise<(topic: string, partition: number) => number> {
     return this.ask<(topic: string, partition: number) => number>(claim.transactionalId, {
       input: (requestId) => ({ type: 'verify-partitions', requestId, ...claim }),
@@ -233,10 +233,7 @@ export class TransactionCoordinator {
     return response(ErrorCode.NONE, lists.flat())
   }
 
-  /**
-   * Passes a request to the core. In the rare case that the core needs a new producer id, resubmits the request with
-   * one.
-   */
+  /** Passes a request to the core, and resubmits it with a new producer id in the rare case that the core needs one. */
   private async submitWithId(
     transactionalId: string,
     input: (
@@ -257,7 +254,7 @@ export class TransactionCoordinator {
     return second === NEEDS_PRODUCER_ID ? refusedProducer(ErrorCode.COORDINATOR_NOT_AVAILABLE) : second
   }
 
-  /** If no producer id is available, the next timeout check retries. */
+  /** If no producer id is available, the abort is retried at the next timeout check. */
   private async abortWithProducerId(transactionalId: string, partition: number): Promise<void> {
     const freshProducerId = await this.takeProducerId()
     if (freshProducerId === undefined) return

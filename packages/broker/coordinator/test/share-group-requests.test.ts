@@ -131,7 +131,7 @@ test('with share.version 0, every request returns an error and nothing is writte
   expect(story.log.pending).toEqual([])
 })
 
-test('a held heartbeat gets a response that redirects the member to the next coordinator', async () => {
+test('a held heartbeat redirects the member to the next coordinator', async () => {
   const story = await leading()
   const joined = story.coordinator.shareGroups.heartbeat(joining, client)
   story.resign(2)

@@ -2,9 +2,7 @@ import type { SharePartitionKey } from '@gregor/coordinator'
 
 /** The delivery status of a record. Times are in milliseconds since 1970. */
 export type RecordStatus =
-  /**
-   * The record is before the group's start offset, or was accepted, rejected, abandoned, expired, aborted or deleted.
-   */
+  /** The record is before the start offset, or was accepted, rejected, abandoned, expired, aborted or deleted. */
   | { readonly state: 'done' }
   /** The leader has not read the record yet. */
   | { readonly state: 'unread' }
@@ -41,7 +39,7 @@ export interface SharePartitionReport extends SharePartitionKey {
   readonly startOffset: number
   /** The offset of the first record that the next fetch will acquire or inspect, or `endOffset` if there is none. */
   readonly readyOffset: number
-  /** The end of the range that the group may read. */
+  /** The offset up to which the group may read. */
   readonly endOffset: number
   /** The number of members that fetch from this partition. */
   readonly sessions: number

@@ -10,7 +10,7 @@ import type { SharePartition, Waiter } from './share-partition.ts'
 import type { OpenPartition, SessionPartition, ShareSession } from './share-session.ts'
 
 export interface FetchLimits extends DeliveryLimits {
-  /** A time on the monotonic clock. */
+  /** When the fetch stops waiting, on the monotonic clock. */
   readonly deadlineMs: number
   readonly minBytes: number
   readonly maxBytes: number
@@ -102,7 +102,7 @@ export class ShareFetch implements Waiter {
     }
   }
 
-  /** With ordering by key, the next leader must know about every record that a member receives. */
+  /** Drops deliveries that were not saved. With ordering by key, the next leader must know about every delivery. */
   async #dropUnsaved(): Promise<void> {
     for (const [partition, { saved }] of this.#delivered) {
       if (saved === undefined || (await saved)) continue
@@ -180,9 +180,7 @@ export class ShareFetch implements Waiter {
     if (delivered.acquired.length > 0) this.#delivered.set(partition, delivered)
   }
 
-  /**
-   * If there is more to scan (for example, past scheduled records), this yields to the event loop instead of waiting.
-   */
+  /** Waits for records. If there is more to scan, for example past scheduled records, it only yields. */
   #wait(untilMs: number): Promise<void> {
     const { clock, scheduler } = this.#options.ports
     const partitions = [...this.#entries.keys()]

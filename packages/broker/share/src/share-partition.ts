@@ -43,7 +43,7 @@ export interface TakeOptions {
   readonly isWanted: () => boolean
 }
 
-/** How long backoffs and scheduled records stay in memory after the last session ends, in case a worker restarts. */
+/** How long a partition stays loaded after its last session ends, in case a worker restarts. */
 const IDLE_MS = 300_000
 /** Reads are sized to roughly fit the requested number of records, within these bounds. */
 const READ_BYTES = { min: 64 * 1024, max: 1024 * 1024 }
@@ -73,7 +73,7 @@ export class SharePartition implements LogWatcher {
   readonly persister: StatePersister
   readonly deadLetters: DeadLetterWriter
   readonly meters: QueueMeters
-  /** Ordered by how long they have waited, longest first. */
+  /** The waiting fetches, oldest first. */
   readonly waiters = new Set<Waiter>()
   /** Undefined until the state is loaded. */
   state: ShareState | undefined
@@ -308,9 +308,7 @@ export class SharePartition implements LogWatcher {
     await this.#inheritLocks(state)
   }
 
-  /**
-   * Reads the records that a previous leader may have locked for workers, because workers renew locks without fetching.
-   */
+  /** Reads the records that a previous leader may have locked, because workers can renew locks without fetching. */
   async #inheritLocks(state: ShareState): Promise<void> {
     const { replicas, clock } = this.#options.ports
     this.#isInheriting = true
@@ -350,7 +348,7 @@ export class SharePartition implements LogWatcher {
     this.wakeNext()
   }
 
-  /** A timer that is no longer needed keeps running, because a spurious wakeup costs less than a reset per lock. */
+  /** An obsolete timer keeps running, because a spurious wakeup is cheaper than resetting the timer for every lock. */
   #setTimer(state: ShareState): void {
     const { clock, scheduler } = this.#options.ports
     const now = nowOf(clock)

@@ -51,7 +51,7 @@ export class ShareSession {
     this.part(entry)
   }
 
-  /** Another request may have removed the entry from the session. */
+  /** Whether the entry is still in the session. Another request may have removed it. */
   has(entry: SessionPartition): boolean {
     return this.partitions.get(nameOf(entry)) === entry
   }

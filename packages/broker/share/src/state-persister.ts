@@ -95,7 +95,7 @@ export class StatePersister {
     return outcome
   }
 
-  /** Callers waiting on an in-flight write still get that write's outcome. */
+  /** Fails the callers that are waiting for the next write. Callers of the write in flight still get its outcome. */
   close(refusal: Refusal): void {
     this.#closedBy = refusal
     for (const response of this.#waiting.splice(0)) response(refusal)
@@ -149,7 +149,7 @@ export class StatePersister {
       const entry = { topicId: key.topicId, partition: key.partition, timestamp, currentLeaderEpoch: NO_EPOCH }
       const { errorCode, offset } = await ports.replicas.listOffset(entry, { readCommitted: readsCommitted(rules) })
       if (errorCode === ErrorCode.NONE && offset >= 0) return offset
-      // No record has a timestamp that recent.
+      // No record has such a recent timestamp, so start at the end of the log.
       if (errorCode === ErrorCode.NONE) timestamp = OffsetSpec.latest
       else if (!(await backoffs.after(failures))) return undefined
     }

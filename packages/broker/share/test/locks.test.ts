@@ -60,7 +60,7 @@ describe('acquiring', () => {
     expect(await Promise.all(taken)).toEqual(['0', '1', ''])
   })
 
-  test('a fetch that waits for minBytes does not withhold records from a fetch with a lower minBytes', async () => {
+  test('a fetch that is waiting for minBytes does not block a fetch with a lower minBytes', async () => {
     const leader = new Leader()
     const patient = leader.worker('a').take({ waitMs: 5000, minBytes: 10_000 })
     await leader.pass()

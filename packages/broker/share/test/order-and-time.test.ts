@@ -279,7 +279,7 @@ describe('deliver-at and expires-at', () => {
     expect(leader.report().startOffset).toBe(1)
   })
 
-  test('100,000 scheduled records at the head of the log block nothing, and are all delivered when due', async () => {
+  test('100,000 scheduled records at the start of the log do not block later records, and are all delivered when due', async () => {
     const leader = new Leader({ configs: { 'share.partition.max.record.locks': 4000 } })
     for (let batch = 0; batch < 8; batch++)
       leader.produce(Array.from({ length: 12_500 }, (_, index) => later(leader, 1 + ((index * 7919) % 1000))))

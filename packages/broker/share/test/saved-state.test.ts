@@ -107,7 +107,7 @@ describe('leader and coordinator changes', () => {
     expect(await worker.settle('accept', '0')).toBe('NOT_LEADER_OR_FOLLOWER')
   })
 
-  test('a leader that is unaware of being replaced does not confirm any acknowledgements', async () => {
+  test('a leader that does not know it was replaced confirms no acknowledgements', async () => {
     const leader = new Leader()
     leader.produce(2)
     const worker = leader.worker()

@@ -79,7 +79,7 @@ test('a member that removes a partition from its session stops fetching it but k
   expect(await worker.settle('accept', '0')).toBe('NONE')
 })
 
-test('group.share.max.share.sessions: a member that exceeds the session limit is rejected after its wait time', async () => {
+test('group.share.max.share.sessions: a fetch that would exceed the session limit is rejected after its maximum wait time', async () => {
   const leader = new Leader({ settings: { 'group.share.max.share.sessions': 1 } })
   await leader.worker('a').take()
   expect(await leader.worker('a').fetch()).toMatchObject({ ok: true })

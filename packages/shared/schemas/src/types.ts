@@ -106,9 +106,7 @@ export interface DecodedPayload {
 export interface EncodeOptions {
   /** Protobuf only: the message name. Defaults to the first message. */
   readonly message?: string | undefined
-  /**
-   * Set if the API specifies Avro's JSON encoding, in which a one- or two-digit string is the raw bytes of a decimal.
-   */
+  /** Set if the API specifies Avro's JSON encoding, in which a string of one or two digits is a decimal's raw bytes. */
   readonly isStandardJson?: boolean | undefined
 }
 

@@ -5,7 +5,7 @@ const ID_MAGIC = 0
 const ID_END = 5
 const GUID_MAGIC = 1
 const GUID_END = 17
-/** Messages are never nested this deep. */
+/** The maximum number of message indexes. Real messages are never nested this deeply. */
 const INDEXES_MAX = 100
 /** Four varint bytes are enough for the message count of any schema. */
 const VARINT_BYTES_MAX = 4

@@ -1,5 +1,5 @@
-// Adopts the state that Kafka left for a group in another partition. This code runs in the group's own partition.
-// Anything already written to that partition is newer and takes precedence.
+// Adopts group state that Kafka left in another partition. This code runs in the partition where the group belongs.
+// Anything already written to this partition is newer and takes precedence.
 import { type Adoption, COPIED, type Misplaced } from '../relocation/inputs.ts'
 import { committedResponse, type RequestId } from '../runtime/core.ts'
 import { union } from './consumer/assignment.ts'
@@ -64,14 +64,11 @@ function isOffsetMissing({ context, superseded }: Adopting, { key, value }: Offs
   if (superseded.hasOffset(key, view) || context.cluster.topics.byName(key.topic) === undefined) return false
   const { offsets } = context.state
   const own = view === 'newest' ? offsets.get(key) : offsets.committed(key)
-  // If this partition's offset is older, it must have been copied before one of Kafka's transactions committed.
+  // An older offset in this partition must have been copied before one of Kafka's transactions committed.
   return own === undefined || own.commitTimestampMs < value!.commitTimestampMs
 }
 
-/**
- * Adds only topics that the share group has never had state for in this partition. Adding any other topic would reset
- * its progress.
- */
+/** Adds only topics that never had state in this partition, because adding a topic again resets its progress. */
 function missingShareStates(
   { context: { state, cluster }, superseded }: Adopting,
   { group, value }: Extract<GroupRecord, { readonly type: 'share-states' }>,

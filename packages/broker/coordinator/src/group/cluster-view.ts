@@ -10,7 +10,7 @@ export interface TopicsView {
   names(): Iterable<string>
 }
 
-/** The dynamic configs of a group, by key. */
+/** Returns the dynamic configs of a group, by key. */
 type GroupOverrides = (groupId: string) => ReadonlyMap<string, string>
 
 export interface ClusterView {

@@ -27,13 +27,13 @@ export interface GroupCoreOptions extends RelocationCoreOptions {
   readonly cluster: ClusterView
 }
 
-/** After an append, the responses are sent first. Then `whenComplete` is called, with 0 if the append committed. */
+/** The responses are sent first. Then `whenComplete` is called with the append's error code (0 on success). */
 export interface GroupCompletion {
   readonly answers?: readonly CommittedResponse[]
   readonly whenComplete?: (context: GroupContext, errorCode: number) => void
 }
 
-/** Collects the effects of the coordinator's functions while they handle one input. */
+/** Collects the effects that the coordinator produces while it handles one input. */
 export class GroupContext {
   readonly state: GroupsState
   readonly settings: GroupSettings
@@ -75,7 +75,7 @@ export class GroupContext {
     this.effects.push({ type: 'respond', request, response })
   }
 
-  /** Records that belong to a `transaction` take effect when it commits. */
+  /** If `transaction` is set, the records take effect only when that transaction commits. */
   append(records: readonly GroupRecord[], completion: GroupCompletion, transaction?: RecordsTransaction): void {
     this.effects.push({ type: 'append', records, transaction, completion: this.completionOf(completion) })
   }
@@ -105,7 +105,7 @@ export class GroupContext {
     this.effects.push({ type: 'event', event: task })
   }
 
-  /** Wraps a step so that it can run later in a new context. The wrapper returns the step's effects. */
+  /** Wraps a callback so that it runs later in a new context. The wrapper returns the callback's effects. */
   later<Result>(
     step: (context: GroupContext, result: Result) => void
   ): (result: Result, now: Now) => readonly GroupEffect[] {

@@ -73,7 +73,7 @@ export type GroupEvent =
       readonly epoch: number
       readonly memberCount: number
     }
-  /** The share coordinators failed to initialize or delete some of a share group's states. */
+  /** The share coordinators failed to initialize or delete the state of some share partitions. */
   | { readonly type: 'share-states-failed'; readonly group: string; readonly reason: string }
   | { readonly type: 'offsets-set'; readonly group: string; readonly count: number }
   | { readonly type: 'group-deleted'; readonly group: string; readonly cause: 'request' | 'expiry' }

@@ -98,7 +98,7 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput
     }
   }
 
-  /** Only offsets are committed in transactions. */
+  /** Offsets are the only records that can be part of a transaction. */
   replayTransactional(record: GroupRecord, producerId: number): void {
     if (record.type === 'offset') this.state.pendingOffsets.add(producerId, record)
   }

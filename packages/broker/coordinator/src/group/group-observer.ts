@@ -46,7 +46,6 @@ export function createGroupObserver(logger: Logger, metrics: Metrics): RuntimeOb
   }
 }
 
-/** The number of label values is bounded, because they come from tables in the code. */
 function countersByLabel(create: (label: string) => Counter): (label: string) => Counter {
   const counters = new Map<string, Counter>()
   return (label) => {

@@ -1,6 +1,5 @@
 import type { VersionedMap } from '../runtime/versioned-map.ts'
 
-/** A group whose hard state consists of several records. */
 interface StoredGroup<Record> {
   readonly exists: boolean
   readonly existsCommitted: boolean
@@ -40,7 +39,7 @@ export class GroupStore<
   replay(record: Record): void {
     let group = this.groups.get(record.group)
     if (group === undefined) {
-      // This is a tombstone for a group whose other records were removed by compaction.
+      // Ignore a tombstone for a group whose other records were removed by compaction.
       if (record.value === null) return
       this.groups.set(record.group, (group = this.create(record.group)))
     }

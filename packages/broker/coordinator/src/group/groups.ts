@@ -44,7 +44,7 @@ export function* groupIds(state: GroupsState): Generator<string> {
   }
 }
 
-/** For example "consumer" or "connect"; empty if the group never had members, only offsets. */
+/** Returns a type such as "consumer" or "connect", or '' for a group that has offsets but never had members. */
 export function protocolTypeOf(state: GroupsState, groupId: string): string {
   const type = groupTypeOf(state, groupId)
   if (type !== 'classic') return type === 'consumer' ? CONSUMER_PROTOCOL_TYPE : type

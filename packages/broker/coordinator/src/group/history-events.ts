@@ -42,7 +42,6 @@ function epochOf({ classicGroups, consumerGroups, shareGroups }: GroupsState, gr
 
 type Description = Omit<HistoryEvent, 'atMs' | 'epoch' | 'partitions'>
 
-/** Returns undefined for events that are not kept in the history. */
 function describe(event: Exclude<GroupEvent, { readonly type: 'group-deleted' }>): Description | undefined {
   switch (event.type) {
     case 'rebalance-started':

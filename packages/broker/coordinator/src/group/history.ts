@@ -22,7 +22,7 @@ export interface HistoryEvent {
   readonly clientHost?: string
   /** The partitions of a member that left, with their committed offsets at that time. */
   readonly partitions?: readonly HeldPartition[]
-  /** The number of partitions that are not listed. */
+  /** The number of partitions omitted from `partitions`. */
   readonly morePartitions?: number
 }
 
@@ -36,10 +36,7 @@ export interface HeldPartition {
 /** The maximum total number of events across all groups of a coordinator partition. */
 const EVENTS_MAX = 5000
 
-/**
- * Keeps each group's most recent events since the coordinator partition was loaded. The number of events is limited per
- * group and in total. When the total limit is exceeded, the least recently active group loses its history.
- */
+/** Keeps each group's recent events. Above the total limit, the least recently active group loses its history. */
 export class GroupHistories {
   private readonly groupEventsMax: number
   /** The events of each group, with the least recently active group first. */

@@ -21,7 +21,7 @@ import type { HistoryEvent } from './history.ts'
 import type { GroupRecord } from './records.ts'
 import type { ShareInput } from './share/inputs.ts'
 
-/** The client that sent a request. DescribeGroups shows it for each member. */
+/** The client that sent a request, as shown by DescribeGroups. */
 export interface GroupClient {
   readonly clientId: string
   /** In Kafka's format, such as "/127.0.0.1". */
@@ -71,9 +71,7 @@ export interface TxnOffsetCommitInput {
   readonly type: 'txn-offset-commit'
   readonly requestId: RequestId<TxnOffsetCommitResponse>
   readonly request: TxnOffsetCommitRequest
-  /**
-   * The guard that the log returned during verification, or undefined if the transaction was already open in the log.
-   */
+  /** The guard from the log's verification, or undefined if the transaction was already open in the log. */
   readonly guard: number | undefined
 }
 
@@ -88,7 +86,7 @@ export interface OffsetFetchInput {
   readonly type: 'offset-fetch'
   readonly requestId: RequestId<OffsetFetchResponseGroup>
   readonly group: OffsetFetchRequestGroup
-  /** If true, offsets that an open transaction may still change return an error (KIP-447). */
+  /** If true, an error is returned for offsets that an open transaction may still change (KIP-447). */
   readonly requireStable: boolean
 }
 

@@ -4,7 +4,7 @@ import type { GroupContext } from './context.ts'
 import type { HeardMember } from './inputs.ts'
 import { shareConfigOf } from './share/config.ts'
 
-/** Uses each session's deadline to work out when it was last extended, so heartbeats need no extra bookkeeping. */
+/** Derives each member's last activity from its session deadline, so heartbeats need no extra bookkeeping. */
 export function lastHeard(context: GroupContext, groupId: string): HeardMember[] {
   const { state, now } = context
   const heard = (member: string, deadlineMs: number, timeoutMs: number): HeardMember => ({

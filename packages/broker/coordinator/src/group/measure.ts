@@ -13,7 +13,6 @@ import { ShareStateName } from './share/share-group.ts'
 export type GroupRuntime = CoordinatorRuntime<GroupRecord, GroupInput, GroupOutput>
 
 interface GroupCounts {
-  /** Counts of classic groups. */
   readonly byState: ReadonlyMap<string, number>
   readonly consumerGroupsByState: ReadonlyMap<string, number>
   readonly shareGroupsByState: ReadonlyMap<string, number>

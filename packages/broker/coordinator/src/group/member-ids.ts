@@ -1,16 +1,16 @@
 import type { Random } from '@gregor/base'
 import type { JoinInput } from './inputs.ts'
 
-/** The maximum number of characters of a client id or instance id used in a member id. */
+/** The maximum length of the client id or instance id at the start of a member id. */
 const MEMBER_ID_PREFIX_MAX = 1000
-/** From this version on, a member gets its id before it may join (KIP-394). */
+/** From this version on, a new member must obtain an id before it can join (KIP-394). */
 const MEMBER_ID_REQUIRED_VERSION = 4
 
 /** Creates a member id. It starts with the instance id or client id, so that operators can recognize the member. */
 export const memberIdFor = ({ request, clientId, newMemberUuid }: JoinInput): string =>
   `${(request.groupInstanceId ?? clientId).slice(0, MEMBER_ID_PREFIX_MAX)}-${newMemberUuid}`
 
-/** Whether the response only assigns a member id, with which the member must then join again. */
+/** Whether the member must first be assigned an id, and then join again with that id. */
 export const needsMemberId = ({ request, version }: JoinInput): boolean =>
   request.memberId === '' && request.groupInstanceId === null && version >= MEMBER_ID_REQUIRED_VERSION
 

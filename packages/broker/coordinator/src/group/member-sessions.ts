@@ -21,12 +21,11 @@ export class MemberSessions<Input> {
     this.timerInput = timerInput
   }
 
-  /** Undefined if the member has no session. */
   deadlineOf(memberId: string): number | undefined {
     return this.sessions.get(memberId)?.deadlineMs
   }
 
-  /** Usually this only moves the deadline. The active timer checks the deadline when it fires. */
+  /** Usually only the deadline moves. The existing timer checks the deadline when it fires. */
   extend(context: Timers<Input>, memberId: string, timeoutMs: number): void {
     const deadlineMs = context.now.monotonicMs + timeoutMs
     const session = this.sessions.get(memberId)

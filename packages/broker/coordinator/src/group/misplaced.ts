@@ -1,4 +1,4 @@
-// Runs in the partition where Kafka left a group. Offers the group to the correct partition, then deletes the original.
+// Runs in the partition where Kafka left a group. Offers the group to the correct partition, then deletes it here.
 import { ErrorCode } from '@gregor/protocol'
 import type { Misplaced } from '../relocation/inputs.ts'
 import { committedResponse, type RequestId } from '../runtime/core.ts'
@@ -30,7 +30,7 @@ export function listMisplacedGroups(
   })
 }
 
-/** A misplaced group eventually becomes empty, because its members send no heartbeats to this partition. */
+/** Whether the group can no longer change. It eventually becomes empty, because no heartbeats reach this partition. */
 function isFinal({ state }: GroupContext, group: string): boolean {
   const isBusy = state.pendingOffsets.isAnyUndecided(group) || state.shareSoftState.get(group)?.job !== undefined
   return !isBusy && groupStateOf(state, group) === GroupStateName.empty
@@ -62,7 +62,7 @@ function emptyGroupRecords({ state, cluster, now }: GroupContext, group: string)
   return [{ type: 'group', group, value: stored.members.length === 0 ? stored : emptied }]
 }
 
-/** Deletes only the group's records. A share group's partition states now belong to the relocated copy of the group. */
+/** Deletes the group's records. A share group's partition states are kept, because the relocated group uses them. */
 export function releaseGroup(context: GroupContext, group: string, requestId: RequestId<number>): void {
   if (!isFinal(context, group)) return context.respond(requestId, ErrorCode.NONE)
   const answers = [committedResponse(requestId, ErrorCode.NONE, (errorCode) => errorCode)]

@@ -16,19 +16,13 @@ import { decodeShareRecord, encodeShareRecord } from './share/record-codec.ts'
 /** The int16 record type at the start of each key in __consumer_offsets. Kafka before 0.9 used type 0 for offsets. */
 const KeyType = { legacyOffset: 0, offset: 1, group: 2 } as const
 
-/**
- * For both value types, version 3 is the newest that all Kafka releases since 2.1 can read. Version 4 adds the topic
- * id.
- */
+/** Version 3 is the newest that all Kafka releases since 2.1 can read. Version 4 of an offset adds the topic id. */
 const GROUP_VALUE_VERSION = 3
 const OFFSET_VALUE_VERSION = 3
 const OFFSET_VALUE_VERSION_WITH_TOPIC_ID = 4
 const OFFSET_VALUE_VERSION_WITH_EXPIRY = 1
 
-/**
- * Kafka's record formats for offsets and for classic, consumer and share groups. Other records, such as those of
- * streams groups, are ignored.
- */
+/** Kafka's format of __consumer_offsets. Unsupported records, such as those of streams groups, are ignored. */
 export const groupRecordCodec: RecordCodec<GroupRecord> = {
   encode(record) {
     switch (record.type) {
@@ -103,7 +97,7 @@ function encodeGroup(value: GroupMetadataValue): Buffer {
   return encodeVersioned(encodeGroupMetadataValue, value, { version: GROUP_VALUE_VERSION })
 }
 
-/** Copies the members' bytes, because views would keep the entire read buffer in memory. */
+/** Copies the members' bytes, because a slice would keep the entire read buffer in memory. */
 function decodeGroup(value: Buffer): GroupMetadataValue {
   const decoded = decodeVersioned(decodeGroupMetadataValue, value)
   const members = decoded.members.map((member) => ({

@@ -4,11 +4,11 @@ import type { ShareRecord } from './share/records.ts'
 
 export interface CommittedOffset {
   readonly offset: number
-  /** -1 if the client sent none. */
+  /** -1 if the client did not send a leader epoch. */
   readonly leaderEpoch: number
   readonly metadata: string
   readonly commitTimestampMs: number
-  /** Set by OffsetCommit v2-4 with a retention time; otherwise -1. */
+  /** The expiry time if OffsetCommit v2-4 specified a retention time, otherwise -1. */
   readonly expireTimestampMs: number
   /** ZERO_TOPIC_ID if the client committed by topic name. */
   readonly topicId: string

@@ -8,12 +8,12 @@ const STRING_BYTES_MAX = 0x7fff
 const fits = (text: string): boolean =>
   text.length * 3 <= STRING_BYTES_MAX || Buffer.byteLength(text) <= STRING_BYTES_MAX
 
-/** A group with members needs an id. */
+/** Requests about group membership require a non-empty group id. */
 export function checkGroupId(groupId: string): ErrorCode {
   return groupId !== '' && fits(groupId) ? ErrorCode.NONE : ErrorCode.INVALID_GROUP_ID
 }
 
-/** Offsets may use the empty group id, because clients without a group have always done so. */
+/** Offsets may be committed with an empty group id, because clients without a group have always done so. */
 export function checkOffsetsGroupId(groupId: string): ErrorCode {
   return fits(groupId) ? ErrorCode.NONE : ErrorCode.INVALID_GROUP_ID
 }

@@ -2,7 +2,6 @@ import { ErrorCode } from '@gregor/protocol'
 import { coordinatorAppendError } from '../runtime/append-outcome.ts'
 import { committedResponse, type CommittedResponse, type RequestId } from '../runtime/core.ts'
 
-/** The log errors that mean a batch is too large. */
 const tooLarge: ReadonlySet<number> = new Set([
   ErrorCode.MESSAGE_TOO_LARGE,
   ErrorCode.RECORD_LIST_TOO_LARGE,
@@ -15,7 +14,7 @@ export function groupAppendError(errorCode: number): number {
   return coordinatorAppendError(errorCode) ?? errorCode
 }
 
-/** A response that is sent once its records are committed. `failure` gets an error code that members understand. */
+/** Builds a response that is sent once its records are committed. Log errors are mapped with `groupAppendError`. */
 export function groupResponse<Response>(
   request: RequestId<Response>,
   response: Response,
@@ -24,7 +23,7 @@ export function groupResponse<Response>(
   return committedResponse(request, response, (errorCode) => failure(groupAppendError(errorCode)))
 }
 
-/** Like groupAppendError, for committed offsets. */
+/** Like `groupAppendError`, but for offset commits. */
 export function offsetAppendError(errorCode: number): number {
   return tooLarge.has(errorCode) ? ErrorCode.INVALID_COMMIT_OFFSET_SIZE : groupAppendError(errorCode)
 }

@@ -16,20 +16,17 @@ import type { Superseded } from './superseded.ts'
 
 export interface GroupsState {
   readonly undoLog: UndoLog
-  /** Hard state: the newest record of each classic group. */
+  /** Hard state: the latest record of each classic group. */
   readonly groupMetadata: VersionedMap<string, GroupMetadataValue>
   /** Hard state: the consumer groups (KIP-848). No group id is both a classic group and a consumer group. */
   readonly consumerGroups: GroupStore<ConsumerRecord, ConsumerGroup>
-  /**
-   * Hard state: the share groups (KIP-932). A share group's id has no committed offsets and is not used by any other
-   * type of group.
-   */
+  /** Hard state: the share groups (KIP-932). Their ids have no committed offsets and belong to no other group. */
   readonly shareGroups: GroupStore<ShareRecord, ShareGroup>
-  /** Hard state: the newest record of each offset. */
+  /** Hard state: the latest record of each offset. */
   readonly offsets: OffsetStore
   /** Hard state: offsets of open transactions. */
   readonly pendingOffsets: PendingOffsets
-  /** Soft state: classic groups with members or pending member ids. All others are Empty or do not exist. */
+  /** Soft state: classic groups with members or pending member ids. Any other classic group is Empty. */
   readonly classicGroups: Map<string, ClassicGroup>
   readonly consumerSoftState: Map<string, ConsumerSoftState>
   readonly shareSoftState: Map<string, ShareSoftState>

@@ -5,7 +5,7 @@ import type { GroupRecord } from './records.ts'
 /** The maximum number of tombstones per append. This many fit easily in a batch. */
 const TOMBSTONES_PER_APPEND_MAX = 1000
 
-/** Appends a group's tombstones, in several appends if there are many. `completion` is attached to the last. */
+/** Appends a group's tombstones, split into several appends if necessary. `completion` runs after the last append. */
 export function appendTombstones(
   context: GroupContext,
   groupId: string,

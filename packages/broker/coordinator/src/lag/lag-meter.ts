@@ -17,14 +17,11 @@ interface LagMeterOptions {
 interface Lag {
   readonly records: number
   readonly seconds: number
-  /** Set only for share groups. */
+  /** The lag in time as a fraction of the retention time. Set only for share groups. */
   readonly retentionUsed: number | undefined
 }
 
-/**
- * Measures the lag of groups, in records and in time. Each scrape returns the last result and starts a new measurement,
- * unless one is still running. If there are no scrapes, nothing is measured.
- */
+/** Measures group lag in records and time. Each scrape returns the last result and starts a new measurement. */
 export class LagMeter {
   private readonly options: LagMeterOptions
   private readonly shown = new Set<string>()
@@ -39,7 +36,6 @@ export class LagMeter {
     if (groupsMax > 0) metrics.onScrape(() => void this.refresh())
   }
 
-  /** Queries the leaders and updates the metrics. Does nothing while another measurement is running. */
   async refresh(): Promise<void> {
     if (this.asking) return
     this.asking = true

@@ -13,22 +13,19 @@ export interface CommittedPosition extends LagPartition {
 
 /** Queries to partition leaders. A query rejects if the leader is unreachable. */
 export interface LagPorts {
-  /** Undefined if the partition has no leader or does not exist. */
+  /** Returns undefined if the partition has no leader or does not exist. */
   leaderOf(topic: string, partition: number): number | undefined
   /** Returns the last stable offsets in the order of `partitions`, with undefined for unknown ones. */
   stableEnds(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
   /** Like `stableEnds`, but returns the high watermarks. */
   ends(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
-  /**
-   * Returns the timestamp of the batch at an offset. Falls back to the oldest batch if that offset was deleted. Returns
-   * undefined if the timestamp is unknown.
-   */
+  /** Returns the timestamp, if known, of the batch at an offset, or of the oldest batch if the offset was deleted. */
   timestampAt(broker: number, position: LagPartition & { readonly offset: number }): Promise<number | undefined>
   /** Returns a topic's retention time, or Infinity if it is unlimited. */
   retentionMs(topic: string): number
 }
 
-/** Partitions without a leader are omitted. */
+/** Groups partitions by leader. Partitions without a leader are omitted. */
 export function byLeader<Partition extends LagPartition>(
   ports: LagPorts,
   partitions: readonly Partition[]

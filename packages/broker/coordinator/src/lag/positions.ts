@@ -7,7 +7,7 @@ import { type ShareOffsetPorts, sharePositions } from './share-offsets.ts'
 
 export interface GroupPositions {
   readonly group: string
-  /** A share group's positions have to be read from its share coordinators. */
+  /** Returns the positions. For a share group, they are read from the share coordinators. */
   readonly read: () => readonly CommittedPosition[] | Promise<readonly CommittedPosition[]>
 }
 

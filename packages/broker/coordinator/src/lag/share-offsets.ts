@@ -70,7 +70,7 @@ function readStarts({ topics, states }: ShareOffsetPorts, groupId: string, parti
 const isCounted = ({ errorCode, startOffset, deliveryCompleteCount }: Start): boolean =>
   errorCode === ErrorCode.NONE && startOffset >= 0 && deliveryCompleteCount >= 0
 
-/** Reads the high watermarks. They stay unknown for partitions whose leader is unreachable. */
+/** Reads the high watermarks. A partition whose leader is unreachable gets undefined. */
 async function readEnds(
   lag: LagPorts | undefined,
   starts: readonly Start[]

@@ -12,7 +12,7 @@ export interface Marker {
   readonly partition: number
 }
 
-/** One WriteTxnMarkers request with all markers for a broker, grouped by transaction. */
+/** Builds one WriteTxnMarkers request with all markers for a broker, grouped by transaction. */
 export function markerRequest(markers: readonly Marker[]): WriteTxnMarkersRequestInput {
   const byTask = new Map<MarkerTask, Map<string, number[]>>()
   for (const { task, topic, partition } of markers) {

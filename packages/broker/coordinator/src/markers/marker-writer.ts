@@ -8,9 +8,8 @@ export interface MarkerPorts {
   /**
    * Returns a partition's leader, 'none' if it currently has no leader, or 'gone' if it was deleted.
    *
-   * A partition that is missing from the metadata must have been deleted, and cannot be too new. A coordinator adds
-   * only partitions that it knows about. Its successor knows them too, because the metadata log records the leadership
-   * change after those partitions.
+   * A partition that is missing from the metadata must have been deleted. A coordinator adds only partitions that it
+   * knows about, and its successor knows them too, because they precede the leader change in the metadata log.
    */
   leaderOf(topic: string, partition: number): number | 'none' | 'gone'
   /** Sends a request to a broker, which may be this one. Rejects if there is no response. */
@@ -54,7 +53,7 @@ export class MarkerWriter {
   private readonly options: MarkerWriterOptions
   private readonly endings = new Map<MarkerTask, Ending>()
   private readonly destinations = new Map<number, Destination>()
-  /** One response may complete hundreds of transactions and unblock their producers, so this is time-sliced. */
+  /** Completions are time-sliced, because one response may finish hundreds of transactions and wake their producers. */
   private readonly completions: TimeSlicedQueue<() => void>
   /** Markers to retry because the partition had no leader or the write was rejected. */
   private stranded: Item[] = []

@@ -8,9 +8,9 @@ const RETRY_MS_MIN = 20
 /** The maximum backoff while requests are waiting for the result. */
 const URGENT_RETRY_MS_MAX = 500
 const RETRY_MS_MAX = 10_000
-/** How long requests wait for the partner partition's first response. After that, they are served without its state. */
+/** How long requests wait for the partner partition's first response before they are served without its state. */
 const LOADING_MS_MAX = 30_000
-/** A failure is logged as a warning after this many attempts, which is about two minutes. */
+/** A warning is logged after this many failed attempts, which take about two minutes. */
 const ATTEMPTS_BEFORE_WARNING = 70
 const LOGGED_KEYS_MAX = 100
 
@@ -30,14 +30,12 @@ type Entry = MisplacedStateResponse['entries'][number]
 export class AdoptionJob<Record> {
   readonly #options: AdoptionJobOptions<Record>
   #isStopped = false
-  /**
-   * Set while the partner has no leader, or its leader runs an earlier version. Only a metadata update can unblock it.
-   */
+  /** Set while the partner has no leader or needs an upgrade. Only a metadata update can unblock the job. */
   #blocked: 'offline' | 'earlier version' | undefined
   #timer: Timer | undefined
   #retryMs = RETRY_MS_MIN
   #failureCount = 0
-  /** Undefined once requests no longer have to wait. Brokers that were not migrated never delay requests. */
+  /** When requests stop waiting, or undefined if they do not wait. Only migrated brokers delay requests. */
   #loadingUntilMs: number | undefined
   #awaited: ReadonlySet<string> = new Set()
   #releases: readonly Release[] = []

@@ -3,7 +3,7 @@ import type { RequestId } from '../runtime/core.ts'
 /** The state of a key that Kafka stored in a different partition than the one this cluster expects. */
 export interface Misplaced<Record> {
   readonly key: string
-  /** The committed state, as records for the key's own partition. */
+  /** The committed state, as records to write to the correct partition. */
   readonly records: readonly Record[]
   /** True if the state depends on a transaction that has not ended. */
   readonly isUndecided: boolean
@@ -11,11 +11,11 @@ export interface Misplaced<Record> {
   readonly isFinal: boolean
 }
 
-/** The result of offering misplaced state to the key's own partition. */
+/** The result of offering misplaced state to the correct partition. */
 export interface Adoption {
   /** Whether records were appended and committed. */
   readonly wasCopied: boolean
-  /** True if the partition's committed state needs nothing more from the offered records. */
+  /** True if all the records that the partition needs have been copied and committed. */
   readonly isComplete: boolean
   /** True if the partition has newer state for the key, which replaces the misplaced state. */
   readonly isSuperseded: boolean
@@ -23,7 +23,7 @@ export interface Adoption {
   readonly isAwaited: boolean
 }
 
-/** Misplaced state that the key's own partition no longer needs. */
+/** Misplaced state that can be deleted, because the correct partition no longer needs it. */
 export interface Release {
   readonly key: string
   readonly isSuperseded: boolean

@@ -2,7 +2,7 @@ import { partitionFor } from '../runtime/partition-for.ts'
 
 /**
  * For a negative hash, the masked value and the absolute value add up to 2^31. Partitions therefore form pairs: Kafka
- * put all misplaced keys of one partition into its partner, and vice versa.
+ * stored all of a partition's misplaced keys in its partner partition, and vice versa.
  */
 export const partnerOf = (partition: number, partitionCount: number): number => (2 ** 31 - partition) % partitionCount
 

@@ -21,16 +21,16 @@ export interface MisplacedStateResponse {
 
 /** Access to the other partitions of a coordinator's topic. */
 export interface RelocationPorts {
-  /** Whether `gregor migrate` built the directories of this broker. */
+  /** Whether `gregor migrate` created this broker's log directories. */
   readonly wasMigrated: boolean
   /** The leader id is negative while the partition has no leader. */
   partition(partition: number): { readonly leader: number; readonly replicas: readonly number[] } | undefined
   /** Whether a broker's version supports relocation. */
   canRelocate(broker: number): boolean
-  /** Rejects if the broker does not respond. */
+  /** Sends a request to a broker. Rejects if the broker does not respond. */
   ask(broker: number, request: MisplacedStateRequest): Promise<MisplacedStateResponse>
   /**
-   * Asks the controller to raise the leader epoch to at least this value. This broker must be the leader. May reject.
+   * Asks the controller to raise the leader epoch to at least this value. Only the leader may call this. May reject.
    */
   raiseLeaderEpoch(partition: number, leaderEpoch: number): Promise<void>
 }

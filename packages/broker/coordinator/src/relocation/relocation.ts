@@ -11,8 +11,8 @@ const RESPONSE_BYTES_MAX = 4 * 1024 * 1024
 /**
  * Repairs a cluster that was migrated from Kafka at `gregor.coordinator.version` 0. In such a cluster, about half of
  * Kafka's keys are stored in the wrong partition, where requests never look for them. Each partition copies its keys
- * from its partner, and the partner then deletes them. Every step is idempotent, so progress is not stored. In a
- * cluster at that level that was not migrated, the partner has no such keys, so a single request is enough.
+ * from its partner, and the partner then deletes them. Every step is idempotent, so progress is not stored. If the
+ * cluster was never migrated, the partner has no such keys, and a single request is enough.
  */
 export class Relocation<Record> {
   readonly #options: RelocationOptions<Record>
@@ -63,7 +63,7 @@ export class Relocation<Record> {
     for (const job of this.#jobs.values()) job.onMetadata()
   }
 
-  /** Whether any partition may still receive state that it has not seen yet. */
+  /** Whether any partition is still waiting for its partner's state. */
   get isLoading(): boolean {
     return [...this.#jobs.values()].some((job) => job.isLoading)
   }
@@ -138,9 +138,7 @@ export class Relocation<Record> {
     return placement() === 'masked' ? misplacedIn(key, partitionCount()) : undefined
   }
 
-  /**
-   * An earlier version would abort a copied transaction, so every replica that could become leader must be upgraded.
-   */
+  /** Older brokers would abort a copied transaction, so every replica that could become leader must be upgraded. */
   #isAllowed(target: number, source: number): boolean {
     const { relocation: ports, writesMarkers = false } = this.#options
     const [to, from] = [ports?.partition(target), ports?.partition(source)]

@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 /** What an append's error code implies about its records. */
 type AppendOutcome = 'committed' | 'in-log' | 'refused' | 'unknown'
 
-/** Errors that concern only one producer. Later decisions that are rolled back too get `dependentError` instead. */
+/** Errors specific to one producer. Other appends that are rolled back with the batch get `dependentError`. */
 const producerErrors: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_TXN_STATE,
   ErrorCode.INVALID_PRODUCER_EPOCH,
@@ -25,7 +25,7 @@ const refusals: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
 ])
 
-/** The error for decisions that are rolled back only because they were built on a rejected batch. */
+/** Returns the error for appends that are rolled back only because they depend on a rejected batch. */
 export function dependentError(errorCode: number): number {
   return producerErrors.has(errorCode) ? ErrorCode.NOT_ENOUGH_REPLICAS : errorCode
 }

@@ -5,10 +5,10 @@ import type { AppendOptions } from './ports.ts'
 /** An upper bound on the size of a record in a batch, excluding its key and value. */
 const RECORD_OVERHEAD_BYTES = 32
 
-/** Upper bound for the size of a marker's batch. */
+/** An upper bound on the size of a marker's batch. */
 const MARKER_BYTES = 128
 
-/** The records of one decision, or a marker. They are appended atomically. */
+/** The records of one state change, or a marker. They are appended atomically. */
 export interface PendingAppend<Effect> {
   readonly completion: Completion<Effect>
   readonly records: readonly NewRecord[]
@@ -21,7 +21,7 @@ export interface PendingAppend<Effect> {
   readonly end: number
 }
 
-/** Appends waiting behind the one in flight. The queue is bounded, so callers must check `isFull` first. */
+/** Appends that are queued behind the batch in flight. The queue is bounded, so callers must check `isFull` first. */
 export class AppendQueue<Effect> {
   private readonly batchBytesMax: number
   private readonly queuedBytesMax: number
@@ -85,7 +85,6 @@ export function toBatch(appends: readonly PendingAppend<unknown>[], nowMs: numbe
   return buildRecordBatch({ records, producerId, producerEpoch, transactional: true })
 }
 
-/** Returns the options that the log needs in addition to the batch's bytes. */
 export function optionsOf([first]: readonly PendingAppend<unknown>[]): AppendOptions {
   return { guard: first?.transaction?.guard, transactionVersion: first?.marker?.transactionVersion }
 }

@@ -16,9 +16,7 @@ export interface Now {
 export interface RecordsTransaction {
   readonly producerId: number
   readonly producerEpoch: number
-  /**
-   * The guard that the log returned during verification, or undefined if the transaction was already open in the log.
-   */
+  /** The guard from the log's verification, or undefined if the transaction was already open in the log. */
   readonly guard: number | undefined
 }
 
@@ -47,7 +45,7 @@ export function committedResponse<Response>(
   return { request, response, failure }
 }
 
-/** What happens after an append. It corresponds to the response and the future in Kafka's CoordinatorResult. */
+/** What happens after an append, like the response and the future in Kafka's CoordinatorResult. */
 export interface Completion<Effect> {
   /** Until the append completes, a core may add more responses that depend on the same records. */
   readonly answers: readonly CommittedResponse[]
@@ -58,7 +56,7 @@ export interface Completion<Effect> {
   readonly whenComplete?: (errorCode: number, now: Now) => readonly Effect[]
 }
 
-/** The effects of a completed append. An error code of 0 means that it is committed. */
+/** Returns the effects of a completed append. An error code of 0 means that the append is committed. */
 export function complete<Record, Input, Event>(
   { answers, whenComplete }: Completion<Effect<Record, Input, Event>>,
   errorCode: number,
@@ -77,7 +75,6 @@ export type Effect<Record, Input, Event> =
   | {
       readonly type: 'append'
       readonly records: readonly Record[]
-      /** Undefined if the records are not part of a transaction. */
       readonly transaction?: RecordsTransaction | undefined
       readonly completion: Completion<Effect<Record, Input, Event>>
     }
@@ -87,9 +84,7 @@ export type Effect<Record, Input, Event> =
       readonly marker: EndTransactionMarker
       readonly completion: Completion<Effect<Record, Input, Event>>
     }
-  /**
-   * Passes `input` to the core after `delayMs`. The core picks `timer`, which must be unique among its active timers.
-   */
+  /** Passes `input` to the core after `delayMs`. The `timer` id must be unique among the core's active timers. */
   | { readonly type: 'set-timer'; readonly timer: number; readonly delayMs: number; readonly input: Input }
   | { readonly type: 'cancel-timer'; readonly timer: number }
   /** An event for the coordinator to log, count or act on. */

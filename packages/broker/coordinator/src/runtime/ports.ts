@@ -23,9 +23,9 @@ export interface CoordinatorLog {
   scan(partition: number, onRecords: (records: Buffer) => void): Promise<void>
 }
 
-/** A log whose coordinator removes the obsolete records itself. Neither method rejects. */
+/** A log from which the coordinator deletes obsolete records itself. Neither method rejects. */
 export interface PrunableLog extends CoordinatorLog {
-  /** Undefined if this broker does not lead the partition. */
+  /** Resolves with undefined if this broker does not lead the partition. */
   highWatermark(partition: number): Promise<number | undefined>
   /** Removes the records below an offset, if this broker leads the partition. */
   deleteBelow(partition: number, offset: number): Promise<void>

@@ -10,7 +10,7 @@ const BATCH_BYTES_MAX = 512 * 1024
 const QUEUED_BYTES_MAX = 64 * 1024 * 1024
 
 interface RuntimeOptions<Record, Input, Event> {
-  /** `epoch` is the leader epoch under which the core serves. */
+  /** Creates the core that serves a partition in the given leader epoch. */
   readonly createCore: (partition: number, epoch: number) => ShardCore<Record, Input, Event>
   readonly codec: RecordCodec<Record>
   readonly log: CoordinatorLog
@@ -18,7 +18,7 @@ interface RuntimeOptions<Record, Input, Event> {
   readonly scheduler: Scheduler
   readonly logger: Logger
   readonly observer: RuntimeObserver<Event>
-  /** The maximum size of a batch that combines several decisions. */
+  /** The maximum size of a batch that combines several appends. */
   readonly batchBytesMax?: number
   /** The maximum bytes queued for the log, per partition. Beyond that, writes fail with COORDINATOR_NOT_AVAILABLE. */
   readonly queuedBytesMax?: number

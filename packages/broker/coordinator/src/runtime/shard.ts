@@ -46,8 +46,8 @@ type ShardState = 'loading' | 'active' | 'closed'
 
 /**
  * Drives one partition's core while this broker leads the partition. The shard loads the core, performs its effects and
- * appends its records. Only one batch is in flight at a time, and decisions made in the meantime go into the next
- * batch. If the log rejects a batch, all later decisions are rolled back too, because they depend on that batch.
+ * appends its records. Only one batch is in flight at a time, and appends requested in the meantime go into the next
+ * batch. If the log rejects a batch, all later appends are rolled back too, because they depend on that batch.
  */
 export class CoordinatorShard<Record, Input, Event> {
   readonly core: ShardCore<Record, Input, Event>
@@ -225,7 +225,7 @@ export class CoordinatorShard<Record, Input, Event> {
     }
   }
 
-  /** Waits until the end of the event-loop iteration, so that all decisions made by then go into one batch. */
+  /** Waits until the end of the event-loop iteration, so that all appends requested by then go into one batch. */
   private flushLater(): void {
     if (this.flushDeferred || this.inFlight !== undefined) return
     this.flushDeferred = true

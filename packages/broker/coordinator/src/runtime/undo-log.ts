@@ -28,9 +28,7 @@ export class UndoLog {
     return this.first + this.changes.length
   }
 
-  /**
-   * Changes made after this call are uncommitted until `commit`. Changes made earlier, while loading, are committed.
-   */
+  /** Called after loading. From now on, changes are uncommitted until `commit` is called. */
   startRecording(): void {
     this.recording = true
   }

@@ -28,7 +28,7 @@ export class VersionedMap<Key, Value> {
     return this.newest.has(key)
   }
 
-  /** The newest value, committed or not. */
+  /** Returns the latest value, whether or not it is committed. */
   get(key: Key): Value | undefined {
     return this.newest.get(key)
   }

@@ -6,9 +6,7 @@ export interface SharePartitionKey {
   readonly partition: PartitionIndex
 }
 
-/**
- * The record states that are persisted. Locks are not persisted, so they are lost when the leader changes (KIP-932).
- */
+/** The record states that are persisted. Locks are not persisted, so a leader change releases them (KIP-932). */
 export const DeliveryState = { available: 0, acknowledged: 2, archiving: 3, archived: 4 } as const
 
 /** A range of offsets with the same state. An offset outside all batches is available and was never delivered. */

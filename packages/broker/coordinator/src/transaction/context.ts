@@ -13,19 +13,17 @@ export interface TransactionCoreOptions extends RelocationCoreOptions {
   readonly settings: TransactionSettings
   /** The leader epoch of the partition. */
   readonly coordinatorEpoch: number
-  /**
-   * Whether another partition may have copied this id. If so, that partition is responsible for ending the transaction.
-   */
+  /** Whether another partition may have copied this id, and is therefore responsible for ending its transaction. */
   readonly isOffered?: (transactionalId: string) => boolean
 }
 
-/** After an append, the responses are sent first. Then `whenComplete` is called, with 0 if the append committed. */
+/** The responses are sent first. Then `whenComplete` is called with the append's error code (0 on success). */
 interface TransactionCompletion {
   readonly answers?: readonly CommittedResponse[]
   readonly whenComplete?: (context: TransactionContext, errorCode: number) => void
 }
 
-/** Collects the effects of the coordinator's functions while they handle one input. */
+/** Collects the effects that the coordinator produces while it handles one input. */
 export class TransactionContext {
   readonly state: TransactionsState
   readonly settings: TransactionSettings

@@ -11,7 +11,7 @@ import type { EndInput } from './inputs.ts'
 import { identityAfter, isExhausted, NONE, prepared, type TransactionMetadata, TransactionVersion } from './metadata.ts'
 import { isPrepared } from './states.ts'
 
-/** An outcome is rewritten if the log has not confirmed it within this time. */
+/** How long to wait before rewriting an outcome that the log did not confirm. */
 const CONFIRM_MS = 500
 
 /** EndTxn (key 26). Responds once the outcome is committed. The markers are written afterwards. */

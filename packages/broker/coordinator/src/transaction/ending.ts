@@ -5,7 +5,7 @@ import { completed, type TransactionMetadata } from './metadata.ts'
 import { listed } from './partitions.ts'
 import { TransactionState } from './states.ts'
 
-/** A completion that the log rejected is rewritten after this time. */
+/** How long to wait before rewriting a completion record that the log rejected. */
 const COMPLETE_RETRY_MS = 500
 
 /** Called once the outcome is committed and final. Requests the markers for the partitions. */

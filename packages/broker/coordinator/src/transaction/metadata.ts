@@ -27,9 +27,9 @@ export interface TransactionMetadata {
   readonly timeoutMs: number
   readonly state: TransactionState
   readonly partitions: Partitions
-  /** Wall-clock time, or -1 if no transaction has started since InitProducerId. */
+  /** The wall-clock start time, or -1 if no transaction has started since InitProducerId. */
   readonly startMs: number
-  /** Wall-clock time. */
+  /** The wall-clock time of the last change. */
   readonly lastUpdateMs: number
   /** The transaction protocol that the producer last used. */
   readonly clientVersion: number

@@ -1,4 +1,4 @@
-// Moves a transactional id from the partition in which Kafka left it to its own partition.
+// Moves a transactional id from the partition where Kafka left it to the correct partition.
 import { ErrorCode } from '@gregor/protocol'
 import { type Adoption, COPIED, type Misplaced, type RelocationInput } from '../relocation/inputs.ts'
 import { committedResponse } from '../runtime/core.ts'
@@ -22,7 +22,7 @@ export function listMisplacedIds(context: TransactionContext, input: InputOf<'li
   context.respond(input.requestId, listed)
 }
 
-/** A transaction that is already ending is completed in this partition first. */
+/** Whether the id can be moved. A transaction that is already ending must first complete in this partition. */
 function isAtRest({ state: { transactions, ending } }: TransactionContext, transactionalId: string): boolean {
   const transaction = transactions.get(transactionalId)
   if (transaction === undefined || transaction !== transactions.committed(transactionalId)) return false

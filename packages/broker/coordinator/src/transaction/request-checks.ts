@@ -2,7 +2,6 @@ import { ErrorCode } from '@gregor/protocol'
 import type { ProducerClaim } from './inputs.ts'
 import type { TransactionMetadata } from './metadata.ts'
 
-/** The maximum number of bytes in a record's string field. */
 const STRING_BYTES_MAX = 0x7fff
 
 export function checkTransactionalId(transactionalId: string): ErrorCode {

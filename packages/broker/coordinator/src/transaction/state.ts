@@ -5,13 +5,13 @@ import type { TransactionMetadata } from './metadata.ts'
 
 export interface TransactionsState {
   readonly undoLog: UndoLog
-  /** Hard state: the newest record of each transactional id. */
+  /** Hard state: the latest record of each transactional id. */
   readonly transactions: VersionedMap<string, TransactionMetadata>
   /** Soft state: transactions whose markers are being written, by transactional id. */
   readonly ending: Map<string, Ending>
   /** Soft state: when ongoing transactions time out, by transactional id. */
   readonly deadlines: Map<string, Deadline>
-  /** Whether the timers for the two periodic checks are set. A timer is not set while it has nothing to check. */
+  /** Whether the timers for the two periodic checks are set. A timer runs only while there is something to check. */
   readonly sweeps: { timeouts: boolean; expiry: boolean }
   /** The ids with a tombstone in the log. Undefined unless the partition may adopt ids from another partition. */
   deletedIds: VersionedMap<string, true> | undefined

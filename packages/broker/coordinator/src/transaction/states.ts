@@ -1,4 +1,4 @@
-/** The states of a transaction, as named in ListTransactions and DescribeTransactions. */
+/** The states of a transaction, with Kafka's names. Do not reorder: each state is stored as its index. */
 export const TransactionState = {
   empty: 'Empty',
   ongoing: 'Ongoing',
@@ -13,7 +13,6 @@ export const TransactionState = {
 } as const
 export type TransactionState = (typeof TransactionState)[keyof typeof TransactionState]
 
-/** The states indexed by their numeric codes in __transaction_state records. */
 const byNumber: readonly TransactionState[] = [
   TransactionState.empty,
   TransactionState.ongoing,

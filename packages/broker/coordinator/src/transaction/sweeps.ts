@@ -12,7 +12,7 @@ export function abortTimedOut(context: TransactionContext): void {
   let ongoing = 0
   const { transactions, deadlines } = context.state
   for (const transactionalId of deadlines.keys()) {
-    // Check both states, because an uncommitted end may be rolled back.
+    // Check both states, because an uncommitted outcome may be rolled back.
     const states = [transactions.get(transactionalId)?.state, transactions.committed(transactionalId)?.state]
     if (!states.includes(TransactionState.ongoing)) deadlines.delete(transactionalId)
   }
@@ -26,9 +26,7 @@ export function abortTimedOut(context: TransactionContext): void {
   if (ongoing > 0) armTimeouts(context)
 }
 
-/**
- * Resumes an abort that needed a producer id. In the meantime, the transaction may have ended and a new one started.
- */
+/** Resumes an abort that needed a producer id, unless the timed-out transaction has ended in the meantime. */
 export function abortWithProducerId(
   context: TransactionContext,
   { transactionalId, freshProducerId }: Extract<TransactionInput, { readonly type: 'abort-timed-out' }>

@@ -23,7 +23,7 @@ export const transactionCoordinatorMetrics = defineMetrics({
   fenced: {
     name: 'gregor_transaction_coordinator_aborts_total',
     type: 'counter',
-    help: 'Transactions that the coordinator aborted on its own initiative, by cause.',
+    help: 'Transactions that the coordinator aborted without a request from their producer, by cause.',
     labels: ['cause']
   },
   markersPending: {

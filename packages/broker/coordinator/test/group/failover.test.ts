@@ -17,7 +17,7 @@ function failOver(story: GroupStory): GroupStory {
 }
 
 describe('after a failover', () => {
-  test('members of a stable group continue undisturbed', () => {
+  test('members of a stable group continue without a rebalance', () => {
     const before = new GroupStory()
     const { leader, follower } = stablePair(before)
     before.commitOffsets({ topic: [7] }, { memberId: follower.memberId, generationIdOrMemberEpoch: 2 })
@@ -161,7 +161,7 @@ function readAnswers(clients: readonly Client[]): void {
 }
 
 describe('after any sequence of requests', () => {
-  test('replaying the log reproduces the state, rejected changes leave no trace, and no request gets two responses', () => {
+  test('replaying the log reproduces the state, rejected changes have no effect, and no request gets two responses', () => {
     fc.assert(
       fc.property(history, (events) => {
         const story = new GroupStory({ 'offsets.retention.minutes': 20, 'group.max.size': 3 })

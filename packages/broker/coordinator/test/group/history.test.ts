@@ -73,7 +73,7 @@ test('records changes that the log rejects', () => {
   ])
 })
 
-test("group.history.events: keeps a group's most recent events, and drops them when the group is deleted", () => {
+test("group.history.events: a group's most recent events are kept until the group is deleted", () => {
   const story = withTopics(new GroupStory({ 'group.history.events': 4 }), { t: 2 })
   const member = new StoryConsumer('a')
   for (let round = 0; round < 3; round++) {

@@ -115,7 +115,7 @@ describe('leaving a group', () => {
     ])
   })
 
-  test("completes the member's pending request", () => {
+  test("completes the member's pending JoinGroup or SyncGroup", () => {
     const story = new GroupStory()
     const { follower } = stablePair(story)
     const joining = story.joinTwice({ clientId: 'c' })

@@ -52,7 +52,7 @@ describe('joining a group', () => {
     expect(story.log).toEqual([])
   })
 
-  test("requires the group's protocol type and at least one common protocol", () => {
+  test("a member must use the group's protocol type and share at least one protocol with the other members", () => {
     const story = new GroupStory()
     stablePair(story)
     const odd = [consumerProtocol('odd', 'topic')]

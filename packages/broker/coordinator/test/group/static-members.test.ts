@@ -25,7 +25,7 @@ describe('a static member', () => {
     expect(story.join(leaderInstance).response).toMatchObject({ errorCode: ErrorCode.NONE, memberId: 'i1-uuid1' })
   })
 
-  test('keeps its assignment after a restart without a rebalance, and gets the response once its new id is stored', () => {
+  test('keeps its assignment across a restart with no rebalance, and gets the response once its new id is stored', () => {
     const story = new GroupStory()
     const { leader, follower } = stableStaticPair(story)
     story.holdAppends()

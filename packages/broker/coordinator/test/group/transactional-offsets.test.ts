@@ -169,7 +169,7 @@ describe('with several offsets for one partition', () => {
     expect(story.offset('orders', 0)).toBe(40)
   })
 
-  test("a later transaction's offsets stay regardless of how earlier transactions end", () => {
+  test("a later transaction's offsets are kept regardless of how earlier transactions end", () => {
     const story = new GroupStory()
     commit(story, 10)
     commit(story, 20, { producerId: 8 })

@@ -60,7 +60,7 @@ function meter(
   return { lag, shown, current }
 }
 
-test('sums the record lag over partitions, and takes the worst partition for the time lag', async () => {
+test('record lag is summed over partitions, and time lag is the maximum of any partition', async () => {
   const requested: string[] = []
   const { lag, shown } = meter([group('a', 7, 4, 1), group('b', 10)], { ports: ports(requested) })
   await lag.refresh()

@@ -93,7 +93,7 @@ describe('a coordinator shard', () => {
     expect(await story.read('k').promise).toBe('two')
   })
 
-  test('batches the decisions of one event-loop iteration, and puts decisions made during the append into the next batch', async () => {
+  test('batches the appends of one event-loop iteration, and puts later appends into the next batch', async () => {
     const story = await Story.loaded()
     void story.put('a', '1')
     void story.put('b', '2')
@@ -111,7 +111,7 @@ describe('a coordinator shard', () => {
     expect(counts).toEqual([[2], [2]])
   })
 
-  test('exceeds the batch size limit only for a single oversized decision', async () => {
+  test('exceeds the batch size limit only for a single oversized append', async () => {
     const story = await Story.loaded({ batchBytesMax: 100 })
     for (const key of ['a', 'b', 'c']) void story.put(key, 'x'.repeat(30))
     void story.put('large', 'x'.repeat(300))
@@ -125,7 +125,7 @@ describe('a coordinator shard', () => {
     expect(counts).toEqual([1, 1, 1, 1])
   })
 
-  test('rolls back a rejected batch and all decisions built on it', async () => {
+  test('rolls back a rejected batch and all appends that depend on it', async () => {
     const story = await Story.loaded()
     const kept = story.put('k', 'kept')
     story.time.runDeferred()

@@ -110,7 +110,7 @@ describe('write', () => {
     }
   )
 
-  test('leaves no trace if the log rejects it, and is not visible in any response', async () => {
+  test('has no effect, and is not visible in any response, if the log rejects it', async () => {
     const story = await ShareStateStory.inUse()
     const written = story.beginWrite({ startOffset: 10, stateBatches: [batch(11, 12, 2)] })
     const read = story.coordinator.read(key, LeaderEpoch(5))

@@ -30,7 +30,7 @@ describe('InitProducerId', () => {
     expect(story.init().response).toMatchObject({ errorCode: 0, producerEpoch: 0 })
   })
 
-  test('lets the later of two concurrent instances win', () => {
+  test('gives the transactional id to the later of two concurrent instances', () => {
     const story = new TransactionStory()
     story.producer()
     story.holdAppends()
@@ -41,7 +41,7 @@ describe('InitProducerId', () => {
     expect(story.add(second.response!, { a: [0] }).response).toBe(ErrorCode.NONE)
   })
 
-  test('continues from a given id and epoch only once', () => {
+  test('bumps a given epoch only once, even if the request is retried', () => {
     const story = new TransactionStory()
     const { producerId } = story.producer()
     const expected = { producerId, producerEpoch: 0 }
@@ -106,7 +106,7 @@ describe('InitProducerId', () => {
     expect(producerEpoch).toBe(1)
   })
 
-  test('does not let a zombie with exhausted epochs disturb the current owner of its transactional id', () => {
+  test('does not let a zombie with exhausted epochs fence the current owner of its transactional id', () => {
     const { story, last } = storyAtLastEpoch()
     const { producerId } = last
     const producer = story.producer()

@@ -85,7 +85,7 @@ describe('a timed-out transaction', () => {
     expect(next.state).toBe('PrepareAbort')
   })
 
-  test('leaves no deadline behind once it has ended', () => {
+  test('has its deadline removed once it has ended', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })

@@ -18,7 +18,7 @@ export class Delivery {
   readonly holder: Holder
   #limits: DeliveryLimits
   #records = 0
-  /** The delivery count of the acquired records. Set only for late attempts, which are delivered in small groups. */
+  /** Set to the records' delivery count if they have failed so often that they are delivered in small groups. */
   #suspectCount: number | undefined
 
   constructor(holder: Holder, limits: DeliveryLimits) {
@@ -40,9 +40,8 @@ export class Delivery {
   }
 
   /**
-   * Returns how many records of a range this delivery can take. The result does not depend on whether the delivery
-   * already has records from the same batch. Records that are limited to `perAttempt` at a time are never mixed with
-   * other records.
+   * Returns how many records of a range this delivery can take. Records that are limited to `perAttempt` at a time are
+   * never mixed with other records.
    */
   capacityFor({ deliveryCount }: AcquiredRange, perAttempt: number): number {
     if (perAttempt < Infinity && this.#records === 0) {

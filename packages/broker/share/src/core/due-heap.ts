@@ -3,7 +3,7 @@ export class DueHeap<Item> {
   #times: number[] = []
   #items: Item[] = []
 
-  /** Infinity if the heap is empty. */
+  /** The earliest due time, or Infinity if the heap is empty. */
   get nextMs(): number {
     return this.#times[0] ?? Infinity
   }
@@ -36,12 +36,12 @@ export class DueHeap<Item> {
     return due
   }
 
-  /** Scans all items. */
+  /** Returns an item's due time. Takes linear time. */
   dueMsOf(item: Item): number | undefined {
     return this.#times[this.#items.indexOf(item)]
   }
 
-  /** Scans all items. */
+  /** Removes the items that fail the test, by rebuilding the heap. */
   keep(isKept: (item: Item, dueMs: number) => boolean): void {
     const [times, items] = [this.#times, this.#items]
     this.#times = []

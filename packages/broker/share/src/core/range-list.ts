@@ -5,7 +5,7 @@ const CHUNK_MAX = 256
 
 /** Non-overlapping ranges, sorted by offset. */
 export class RangeList {
-  /** No chunk is empty. */
+  /** Invariant: no chunk is empty. */
   readonly #chunks: RecordRange[][] = []
   #size = 0
 
@@ -23,7 +23,7 @@ export class RangeList {
     return chunk?.[indexFor(chunk, offset)]
   }
 
-  /** The list may be modified during iteration. */
+  /** Iterates over the ranges that overlap the offsets. The list may be modified during iteration. */
   *between(firstOffset: number, lastOffset: number): Generator<RecordRange> {
     let range = this.from(firstOffset)
     while (range !== undefined && range.firstOffset <= lastOffset) {

@@ -35,7 +35,7 @@ export interface OffsetRange {
 
 export const sizeOf = ({ firstOffset, lastOffset }: OffsetRange): number => lastOffset - firstOffset + 1
 
-/** Adjacent records with identical state. A partition can have 100,000 ranges, so every field is costly. */
+/** Adjacent records with identical state. A partition can have 100,000 ranges, so keep this class small. */
 export class RecordRange implements OffsetRange {
   firstOffset: number
   lastOffset: number
@@ -47,9 +47,7 @@ export class RecordRange implements OffsetRange {
   expiresWallMs: number | undefined = undefined
   /** For a scheduled record, the time from which retention measures its age. */
   writtenWallMs: number | undefined = undefined
-  /**
-   * The hash of the record's key. Set only while the record is in that key's queue, and then the range has one record.
-   */
+  /** The hash of the record's key. Set only on single-record ranges, while the record is in that key's queue. */
   key: number | undefined = undefined
   nextOfKey: RecordRange | undefined = undefined
 

@@ -37,10 +37,7 @@ export const UNPACKED_BYTES_MAX = 32 * 1024 * 1024
 
 const DELIVER_AT = Buffer.from('deliver-at')
 const EXPIRES_AT = Buffer.from('expires-at')
-/**
- * This header identifies a dead letter. A dead letter's time headers are ignored, because they were copied from the
- * original record and may be the reason that it failed.
- */
+/** Marks a dead letter. Its time headers are ignored, because they were copied and may have caused the failure. */
 const DEAD_LETTER_OFFSET = Buffer.from('__dlq.errors.offset')
 
 /**

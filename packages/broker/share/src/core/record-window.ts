@@ -38,7 +38,7 @@ export class RecordWindow {
     return this.waitingRecords + this.counts.available + this.counts.acquired
   }
 
-  /** The only place where a range's state changes. A new range is 'done' until it is first moved. */
+  /** All state changes go through this method. A new range is 'done' until it is first moved. */
   move(range: RecordRange, state: RangeState): void {
     if (range.state === 'done') this.open.add(range)
     else this.counts[range.state] -= sizeOf(range)

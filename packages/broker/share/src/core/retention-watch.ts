@@ -1,6 +1,6 @@
 import type { RecordRange } from './record-range.ts'
 
-/** How long before its possible deletion by retention a record is abandoned. Capped at half the retention time. */
+/** A record is abandoned this long before retention may delete it. Capped at half the retention time. */
 const MARGIN_MS = 3_600_000
 
 /**
@@ -23,7 +23,7 @@ export class RetentionWatch {
     const deletedWallMs = writtenWallMs! + this.#retentionMs
     if (dueWallMs <= deletedWallMs) return false
     const marginMs = Math.min(MARGIN_MS, this.#retentionMs / 2)
-    // Also abandon records whose turn would come soon, because each check scans all scheduled records.
+    // Also abandon records that a check would soon find, because each check scans all scheduled records.
     if (deletedWallMs - 1.5 * marginMs <= nowWallMs) return true
     this.nextWallMs = Math.min(this.nextWallMs, deletedWallMs - marginMs)
     return false

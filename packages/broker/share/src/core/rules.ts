@@ -2,7 +2,7 @@ import type { ShareGroupConfig } from '@gregor/config'
 
 export interface GroupRules {
   readonly config: ShareGroupConfig
-  /** If undefined, failed records are dropped. */
+  /** The dead-letter topic. If undefined, failed records are dropped. */
   readonly deadLetterTopic: string | undefined
   /** The value of group.share.partition.max.waiting.records. */
   readonly waitingRecordsMax: number

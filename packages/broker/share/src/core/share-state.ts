@@ -111,10 +111,7 @@ export class ShareState {
     return deleted
   }
 
-  /**
-   * A scheduled record that was deleted gets a dead letter without content. Other deleted records are only counted,
-   * because there may be millions of them.
-   */
+  /** Deleted scheduled records get a dead letter without content. Others are only counted, as there may be millions. */
   #dropBelow(logStartOffset: number): number {
     const { window, position } = this
     this.#logStartOffset = logStartOffset
@@ -251,7 +248,7 @@ export class ShareState {
   releaseAll(memberId: string): void {
     for (const range of this.window.acquired.toArray()) {
       const { holder } = range.lock!
-      // The broker that serves an HTTP worker may have stopped while the worker is still processing the record.
+      // An HTTP worker may still be processing the record after the broker that served the worker has stopped.
       const mayStillBeProcessed = range.key !== undefined && holder.clientId.startsWith(HTTP_MEMBER_CLIENT_PREFIX)
       if (holder.memberId === memberId && !mayStillBeProcessed) this.#release(range, 'offer')
     }
@@ -263,7 +260,7 @@ export class ShareState {
         'The group does not allow members to renew locks. Set its config share.renew.acknowledge.enable=true'
       return { errorCode: ErrorCode.INVALID_RECORD_STATE, errorMessage }
     }
-    // The member cannot know that the log has deleted a record.
+    // Ignore records that the log has deleted, because the member cannot know about the deletion.
     let offset = Math.max(firstOffset, this.#logStartOffset)
     while (offset <= lastOffset) {
       const held = this.window.acquired.from(offset)

@@ -13,9 +13,7 @@ const HEADERS_MAX = 10_000
 
 export interface Copies {
   readonly records: ReadonlyMap<number, KafkaRecord>
-  /**
-   * Records up to this offset that were not copied are unavailable, because they were compacted away or are damaged.
-   */
+  /** The last offset that was read. Any missing records up to this offset were compacted away or are damaged. */
   readonly lastOffset: number
 }
 

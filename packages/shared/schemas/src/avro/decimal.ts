@@ -11,7 +11,7 @@ export interface DecimalType {
   readonly precision: number
   /** Undefined for `big-decimal`, where each value has its own scale. */
   readonly scale: number | undefined
-  /** The length of a `fixed`. */
+  /** The length in bytes if the type is a `fixed`. */
   readonly size: number | undefined
 }
 
@@ -54,7 +54,7 @@ export function printDecimal(type: DecimalType, bytes: Buffer): string | undefin
  */
 export function decimalBytes(type: DecimalType, json: Json, isStandardJson: boolean): Result<Buffer, string> {
   const text = json instanceof JsonNumber ? json.text : typeof json === 'string' ? json : ''
-  // Raw bytes are very unlikely to spell such a long number by chance.
+  // Raw bytes are very unlikely to look like such a long number by chance.
   const number = json instanceof JsonNumber || text.length > DOUBLE_DIGITS ? parseDecimal(text) : undefined
   const given = number === undefined && !/[\u0100-\uffff]/.test(text) ? Buffer.from(text, 'latin1') : undefined
   const amount = given && amountOf(type, given)

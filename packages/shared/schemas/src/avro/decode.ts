@@ -22,10 +22,7 @@ class Decoder {
   readonly #input: ByteReader
   readonly #wrapsUnions: boolean
   readonly #isExact: boolean
-  /**
-   * Nested unions recheck the same text at each level. Once this budget is used up, unions are wrapped without
-   * checking.
-   */
+  /** Nested unions recheck the same text at each level. Beyond this budget, unions are wrapped without a check. */
   #checkedLengthLeft = JSON_LENGTH_MAX
   readonly #characters = new Budget(JSON_LENGTH_MAX, TOO_MUCH_JSON)
 

@@ -21,10 +21,7 @@ import { type AvroType, DEPTH_MAX, nameOf, type RecordType, type UnionType } fro
 const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
 const TOO_MANY_STEPS = 'The data is too large once defaults are filled in, or matches too many union branches.'
 
-/**
- * Describes why a value does not match. Unions try each branch, so a mismatch is returned rather than thrown, and its
- * message is formatted lazily.
- */
+/** Why a value does not match. Unions try each branch, so it is returned instead of thrown, and formatted lazily. */
 interface Mismatch {
   readonly path: readonly (string | number)[]
   readonly reason: () => string
@@ -174,7 +171,7 @@ class Encoder {
 
 const specific = (reason: () => string): Mismatch => ({ path: [], reason, isSpecific: true })
 
-const notUnicode = specific(() => 'contains an unpaired surrogate, which UTF-8 cannot encode. Send the whole character')
+const notUnicode = specific(() => 'contains an unpaired surrogate, which UTF-8 cannot encode. Send the complete character')
 
 /** When several branches fail, the deepest mismatch most likely comes from the intended branch. */
 const weightOf = ({ path, isSpecific }: Mismatch): number => 2 * path.length + (isSpecific ? 1 : 0)

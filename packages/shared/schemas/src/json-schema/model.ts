@@ -72,10 +72,7 @@ export function valueKey(json: Json): string {
   return isJsonArray(json) ? `[${json.map(valueKey).join()}]` : printJson(sortKeys(json))
 }
 
-/**
- * Compiles a pattern, or returns undefined for unsupported syntax. Some patterns need the Unicode flag, but many others
- * are invalid with it.
- */
+/** Returns undefined for unsupported syntax. Some patterns need the Unicode flag, and others are invalid with it. */
 export function compileRegExp(pattern: string): RegExp | undefined {
   for (const flags of ['u', '']) {
     try {

@@ -121,7 +121,7 @@ class Difference {
     if (reader.name !== writer.name) {
       this.#warn(
         'FIELD_NAME_CHANGED',
-        `${subject} is named ${writer.name} in ${this.#comparison.writerName}, so their JSON forms differ.`
+        `${subject} is named ${writer.name} in ${this.#comparison.writerName}, so the JSON encodings differ.`
       )
     }
     const isNumeric = type.kind !== 'message' && groupOf(type) !== 'string'
@@ -155,7 +155,7 @@ class Difference {
         const code = writtenOneofs.has(oneof) ? 'FIELD_MOVED_TO_EXISTING_ONEOF' : 'MULTIPLE_FIELDS_MOVED_TO_ONEOF'
         this.#refuse(
           code,
-          `${subject} keeps only one of ${namesOf(known)}, but ${writerName} may set several. Leave these fields where they were.`
+          `${subject} keeps only one of ${namesOf(known)}, but ${writerName} may set several. Do not move these fields into the oneof.`
         )
       }
     }

@@ -67,9 +67,7 @@ export interface MethodDescriptor extends Described {
 
 let cachedType: protobufjs.Type | undefined
 
-/**
- * FileDescriptorProto with all options left as bytes, because only the schema knows the types of its custom options.
- */
+/** FileDescriptorProto with options left as bytes, because only the schema knows the types of its custom options. */
 function fileType(): protobufjs.Type {
   const optionsAsBytes = (key: string, value: unknown) =>
     key === 'type' && typeof value === 'string' && value.endsWith('Options') ? 'bytes' : value

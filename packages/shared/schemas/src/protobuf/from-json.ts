@@ -16,10 +16,7 @@ const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
  */
 class ShowsFields extends Error {}
 
-/**
- * Builds the object for protobufjs to encode. The library's own conversion would round numbers, and drop -0 and unknown
- * fields.
- */
+/** Builds the object to encode. The conversion in protobufjs would round numbers, and drop -0 and unknown fields. */
 export function messageFromJson(type: Type, json: Json): object {
   try {
     return new Converter(false).message(type, json)
@@ -78,7 +75,7 @@ class Converter {
     if (type === 'float' || type === 'double') return floatOf(field, type, json)
     if (type === 'bool') return typeof json === 'boolean' ? json : wrong(field, 'true or false', json)
     if (type === 'string')
-      return typeof json === 'string' && isUnicode(json) ? json : wrong(field, 'a string of valid Unicode', json)
+      return typeof json === 'string' && isUnicode(json) ? json : wrong(field, 'a valid Unicode string', json)
     if (type === 'bytes') return bytesOf(field, json)
     const integer = integerOf(field, type, json)
     if (!type.endsWith('64')) return Number(integer)
@@ -143,7 +140,7 @@ function integerOf(place: NamedElement, type: string, json: Json): bigint {
   const number = parseDecimal(numberText(json))
   const integer = number && scaledInteger(number, 0, 20)
   if (integer !== undefined && integer >= min && integer <= max) return integer
-  return wrong(place, `a whole number from ${min} to ${max}`, json)
+  return wrong(place, `an integer from ${min} to ${max}`, json)
 }
 
 function floatOf(place: NamedElement, kind: FloatKind, json: Json): number {
@@ -172,7 +169,7 @@ function mapKey(field: Field, key: string): string {
 
 function bytesOf(place: NamedElement, json: Json): Buffer {
   const isBase64 = typeof json === 'string' && /^[\w+/-]*={0,2}$/.test(json) && json.replace(/=+$/, '').length % 4 !== 1
-  return isBase64 ? Buffer.from(json, 'base64') : wrong(place, 'a string in base64', json)
+  return isBase64 ? Buffer.from(json, 'base64') : wrong(place, 'a base64 string', json)
 }
 
 /** These bytes are appended as they are, so they must not set a field that the schema defines. */

@@ -61,6 +61,6 @@ class Linker {
       text === undefined ? builtInFile(path) : refusing('schema', `In reference ${path}`, () => this.read(text))
     if (file !== undefined) this.imported.push(this.#withImports(file))
     else if (this.#strict)
-      invalid(`The import "${path}" is unknown. Register that file, and give it this name in "references".`)
+      invalid(`The import "${path}" is unknown. Register that file, and list it under this name in "references".`)
   }
 }

@@ -12,10 +12,7 @@ export const labels = ['optional', 'required', 'repeated'] as const
 export const FIELD_NUMBER_MAX = 2 ** 29 - 1
 export const ENUM_NUMBER_MAX = 2 ** 31 - 1
 
-/**
- * A `.proto` file as written, without comments. The protobufjs parser is not used, because it discards details that are
- * needed to print the file.
- */
+/** A `.proto` file as written, without comments. The protobufjs parser discards details needed to print the file. */
 export interface ProtoFile extends Scope {
   /** `proto2`, `proto3`, or the year of an edition. */
   syntax?: string | undefined

@@ -28,10 +28,7 @@ export function withAbsoluteNames({ file, symbols }: ProtoSchema): ProtoFile {
   return copy
 }
 
-/**
- * Sorts declarations in place if their order does not matter. Messages are not sorted, because records refer to them by
- * index.
- */
+/** Sorts declarations in place. Messages keep their order, because records refer to them by index. */
 export function sortDeclarations(file: ProtoFile): void {
   file.imports = sortedBy([...new Map(file.imports.map((one) => [one.path, one])).values()], ({ path }) => path)
   for (const service of file.services) [service, ...service.methods].forEach(sortOptions)

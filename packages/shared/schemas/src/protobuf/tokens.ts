@@ -59,7 +59,7 @@ export class Tokens {
 
   integer(): number {
     const sign = this.take('-') ? -1n : 1n
-    const value = parseInteger(this.current) ?? this.fail('a whole number')
+    const value = parseInteger(this.current) ?? this.fail('an integer')
     this.next()
     return Number(sign * value)
   }
@@ -68,7 +68,7 @@ export class Tokens {
   string(): Buffer {
     const parts: Buffer[] = []
     while (this.atString) parts.push(unescapeBytes(this.next().slice(1, -1)))
-    return parts.length > 0 ? Buffer.concat(parts) : this.fail('a string in quotes')
+    return parts.length > 0 ? Buffer.concat(parts) : this.fail('a quoted string')
   }
 
   list<Item>(item: () => Item): Item[] {

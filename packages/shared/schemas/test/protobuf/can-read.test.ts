@@ -20,7 +20,7 @@ describe('Protobuf compatibility', () => {
     ['add an enum value', 'yes / yes', 'enum F { X = 0; }', 'enum F { X = 0; Y = 1; }'],
     ['remove an enum value', 'yes / yes', 'enum F { X = 0; Y = 1; }', 'enum F { X = 0; }'],
     ['remove a map', 'yes / yes', 'map<string, N> a = 1;', '']
-  ])('the change "%s" has backward / forward compatibility %s', (_, expected, old, candidate) => {
+  ])('after the change "%s", backward / forward compatibility is %s', (_, expected, old, candidate) => {
     expect(directions(holding(old), holding(candidate))).toBe(expected)
   })
 
@@ -40,7 +40,7 @@ describe('Protobuf compatibility', () => {
     ['map<string, int32>', 'map<string, N>', 'no / no'],
     ['optional int32', 'repeated int32', 'no / no'],
     ['optional string', 'repeated string', 'yes / yes']
-  ])('changing %s to %s has backward / forward compatibility %s', (old, candidate, expected) => {
+  ])('after changing %s to %s, backward / forward compatibility is %s', (old, candidate, expected) => {
     expect(directions(holding(`${old} a = 1;`), holding(`${candidate} a = 1;`))).toBe(expected)
   })
 

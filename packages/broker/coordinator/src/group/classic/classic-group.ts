@@ -26,15 +26,12 @@ export interface Member {
   readonly protocolType: string
   sessionTimeoutMs: number
   rebalanceTimeoutMs: number
-  /** In the member's order of preference. */
+  /** The supported protocols, in the member's order of preference. */
   protocols: readonly Protocol[]
   assignment: Buffer
   awaitingJoin: RequestId<JoinGroupResponse> | undefined
   awaitingSync: RequestId<SyncGroupResponse> | undefined
-  /**
-   * True until the member's first JoinGroup gets a response. The client may have given up, so a pending JoinGroup does
-   * not keep a new member alive.
-   */
+  /** True until the first JoinGroup completes. The client may be gone, so waiting does not keep a new member alive. */
   isNew: boolean
   /**
    * The epoch that the member had before a downgrade from a consumer group, if that epoch differs from the generation.
@@ -82,9 +79,7 @@ export function createMember(facts: MemberFacts): Member {
 export interface ClassicGroup {
   readonly groupId: string
   state: Exclude<GroupStateName, 'Dead'>
-  /**
-   * True if the group went from Empty to PreparingRebalance. The join phase then lasts until the initial delay ends.
-   */
+  /** True if the rebalance started in the Empty state. The join phase then lasts until the initial delay ends. */
   isInitialRebalance: boolean
   /** True if a member has joined since the initial delay was last set, so the delay may be extended. */
   memberAddedDuringDelay: boolean
@@ -95,7 +90,7 @@ export interface ClassicGroup {
   readonly members: Map<string, Member>
   /** Member ids by group.instance.id. */
   readonly staticMembers: Map<string, string>
-  /** The timers of member ids that were sent with MEMBER_ID_REQUIRED (KIP-394) and have not been used to join yet. */
+  /** Expiry timers for member ids that were returned with MEMBER_ID_REQUIRED (KIP-394) and have not joined yet. */
   readonly pendingMembers: Map<string, number>
   /** Members that have joined the current generation and have not sent SyncGroup yet. */
   readonly pendingSync: Set<string>
@@ -135,7 +130,6 @@ export function createClassicGroup(groupId: string, origin: { generation: number
   }
 }
 
-/** Whether all members have rejoined and there are no pending member ids. */
 export function hasAllMembersJoined(group: ClassicGroup): boolean {
   return group.members.size === group.awaitingJoinCount && group.pendingMembers.size === 0
 }

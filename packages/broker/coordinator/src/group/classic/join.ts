@@ -51,7 +51,7 @@ function liveGroup(context: GroupContext, groupId: string): ClassicGroup | undef
   return context.state.classicGroups.get(groupId)
 }
 
-/** A group without members resumes at its stored generation, even if an uncommitted tombstone deletes its record. */
+/** A group without members resumes at its stored generation, even if its record has an uncommitted tombstone. */
 function getOrCreateGroup(context: GroupContext, groupId: string): ClassicGroup {
   const known = liveGroup(context, groupId)
   if (known !== undefined) return known
@@ -87,7 +87,7 @@ function dropRefusedMember(context: GroupContext, group: ClassicGroup, memberId:
   maybeCompleteJoin(context, group)
 }
 
-/** Withdraws a pending member id. Returns whether it existed. */
+/** Removes a pending member id. Returns whether it existed. */
 export function forgetPendingMember(context: GroupContext, group: ClassicGroup, memberId: string): boolean {
   context.cancelTimer(group.pendingMembers.get(memberId))
   return group.pendingMembers.delete(memberId)
@@ -174,7 +174,7 @@ function addAndRebalance(context: GroupContext, group: ClassicGroup, member: Mem
 const describeReason = (what: string, reason: string | null): string =>
   reason === null || reason === '' ? what : `${what} (client: ${reason.slice(0, REASON_MAX)})`
 
-/** Creates a member from its JoinGroup request, which is left pending. */
+/** Creates a member that is waiting for the response to its JoinGroup. */
 function joiningMember({ request, requestId, clientId, clientHost }: JoinInput, memberId: string): Member {
   const member = createMember({
     memberId,

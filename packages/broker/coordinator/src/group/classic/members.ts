@@ -87,7 +87,7 @@ export function emitJoin(context: GroupContext, group: ClassicGroup, member: Mem
   })
 }
 
-/** Holds the member's JoinGroup until the next generation. Any earlier JoinGroup was abandoned by the client. */
+/** Holds the member's JoinGroup until the next generation, and fails any earlier one, which the client abandoned. */
 export function awaitJoin(
   context: GroupContext,
   group: ClassicGroup,

@@ -12,7 +12,7 @@ export function supportsProtocols(
   return protocols.some(({ name }) => (group.protocolCounts.get(name) ?? 0) === group.members.size)
 }
 
-/** Each member votes for its favorite among the protocols that all members support. The earliest one wins a tie. */
+/** Each member votes for its favorite among the common protocols. On a tie, the protocol that got a vote first wins. */
 export function selectProtocol(group: ClassicGroup): string {
   const votes = new Map<string, number>()
   for (const { protocols } of group.members.values()) {
@@ -69,7 +69,7 @@ export function isSubscribedTo(group: ClassicGroup, topic: string): boolean {
 export const rebalanceTimeoutOfJoin = ({ rebalanceTimeoutMs, sessionTimeoutMs }: JoinGroupRequest): number =>
   rebalanceTimeoutMs < 0 ? sessionTimeoutMs : rebalanceTimeoutMs
 
-/** Copies the metadata, because views would keep the entire request in memory. Duplicate names are dropped. */
+/** Drops duplicate names, and copies the metadata because a slice would keep the entire request in memory. */
 export function copyProtocols(protocols: JoinGroupRequest['protocols']): readonly Protocol[] {
   const copies = new Map<string, Protocol>()
   for (const { name, metadata } of protocols) {

@@ -27,7 +27,7 @@ export function prepareRebalanceOrCompleteJoin(context: GroupContext, group: Cla
   else prepareRebalance(context, group, reason)
 }
 
-/** Moves the group to PreparingRebalance, from any other state. All members must join again. */
+/** Moves the group to PreparingRebalance. All members must rejoin. */
 export function prepareRebalance(context: GroupContext, group: ClassicGroup, reason: string): void {
   if (group.state === completingRebalance) failAssignment(context, group, ErrorCode.REBALANCE_IN_PROGRESS)
   context.cancelTimer(group.syncTimer)
@@ -94,7 +94,7 @@ export function maybeCompleteJoin(context: GroupContext, group: ClassicGroup): v
   if (hasAllMembersJoined(group)) completeJoin(context, group)
 }
 
-/** Ends the join phase. Members that have rejoined form the next generation; the others are removed. */
+/** Ends the join phase. Removes dynamic members that have not rejoined, and starts the next generation. */
 export function completeJoin(context: GroupContext, group: ClassicGroup): void {
   context.cancelTimer(group.joinTimer)
   group.joinTimer = undefined
@@ -205,7 +205,7 @@ export function applyAssignment(
   }
 }
 
-/** Fails the assignment for the current generation. */
+/** Clears the current generation's assignment, and fails all pending SyncGroup requests. */
 export function failAssignment(context: GroupContext, group: ClassicGroup, errorCode: number): void {
   for (const member of group.members.values()) {
     member.assignment = NO_ASSIGNMENT

@@ -4,7 +4,7 @@ import type { ClassicGroup, Member } from './classic-group.ts'
 /** The session timeout of a new member, which cannot send heartbeats until its first JoinGroup completes. */
 export const NEW_MEMBER_JOIN_TIMEOUT_MS = 5 * 60_000
 
-/** Usually this only moves the deadline. The existing timer checks the deadline when it fires. */
+/** Usually only the deadline moves. The existing timer checks the deadline when it fires. */
 export function extendSession(
   context: GroupContext,
   group: ClassicGroup,
@@ -27,8 +27,9 @@ export function cancelSession(context: GroupContext, member: Member): void {
 type SessionVerdict = 'alive' | 'waiting' | 'expired'
 
 /**
- * Called when a member's session timer fires. A member sends no heartbeats while it waits for a rebalance, so its
- * session is suspended until it gets a response. The exception is a new member, which may have abandoned its request.
+ * Called when a member's session timer fires. Returns whether the session has expired. A member sends no heartbeats
+ * while it waits for a rebalance, so its session is suspended until it gets a response. The exception is a new member,
+ * which may have abandoned its request.
  */
 export function checkSession(context: GroupContext, group: ClassicGroup, member: Member): SessionVerdict {
   member.sessionTimer = undefined

@@ -13,16 +13,14 @@ import { cancelSession, extendSession } from './session.ts'
 /** From this version on, the response can instruct a leader to skip the assignment (KIP-814). */
 const SKIP_ASSIGNMENT_VERSION = 9
 
-/** Describes a static member that has rejoined under a new member id, while that id is not committed yet. */
+/** A static member that has rejoined under a new member id that is not committed yet. */
 interface Replacement {
   readonly groupId: string
   readonly memberId: string
   readonly requestId: JoinInput['requestId']
   /** The replaced member, which is restored if the log rejects the change. */
   readonly replaced: Pick<Member, 'memberId' | 'protocols' | 'sessionTimeoutMs' | 'rebalanceTimeoutMs'>
-  /**
-   * The previous leader's id. A client that cannot skip the assignment gets this id and acts as a follower (KIP-814).
-   */
+  /** The previous leader's id. A client that cannot skip the assignment gets it and acts as a follower (KIP-814). */
   readonly leaderBefore: string
   readonly canSkipAssignment: boolean
 }

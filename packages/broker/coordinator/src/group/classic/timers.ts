@@ -46,7 +46,7 @@ function onSessionTimer(context: GroupContext, group: ClassicGroup, memberId: st
   prepareRebalanceOrCompleteJoin(context, group, `session timeout of ${memberId}`)
 }
 
-/** Called when a member was assigned an id but has not joined with it in time. */
+/** Called when a member was assigned an id but did not join in time. */
 function onPendingTimer(context: GroupContext, group: ClassicGroup, memberId: string): void {
   if (group.pendingMembers.delete(memberId)) maybeCompleteJoin(context, group)
 }

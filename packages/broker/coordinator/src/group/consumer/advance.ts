@@ -13,7 +13,7 @@ import type { Refusal } from './responses.ts'
 import { hashTopics, type Members, type Regexes, sameSubscription, subscribedTopics } from './subscriptions.ts'
 import { computeTarget } from './target.ts'
 
-/** A member that has sent a heartbeat, or a JoinGroup if it uses the classic protocol. */
+/** The sender of a heartbeat, or of a JoinGroup if the member uses the classic protocol. */
 interface MemberUpdate {
   readonly memberId: string
   /** The member as currently stored in the group. */
@@ -42,10 +42,7 @@ export function advanceMember(
   return 'refusal' in target ? target : { current: reconcileMember(group, update, target) }
 }
 
-/**
- * Whether nothing has changed, except possibly the member's own partitions. This holds for most heartbeats, which then
- * do not need to look at the other members.
- */
+/** Whether at most the member's own partitions have changed. Most heartbeats can therefore skip the other members. */
 function isQuiet(context: GroupContext, group: ConsumerGroup, { known, member }: MemberUpdate): boolean {
   return (
     known.member !== undefined &&
@@ -61,7 +58,7 @@ interface MemberTarget {
   readonly assignment: Assignment
 }
 
-/** Applies member and topic changes, which lead to a new group epoch and a new target assignment. */
+/** Applies member and topic changes. Bumps the group epoch and recomputes the target assignment if necessary. */
 function updateGroup(
   context: GroupContext,
   group: ConsumerGroup,

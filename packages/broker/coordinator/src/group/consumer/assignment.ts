@@ -64,7 +64,6 @@ export function sameAssignment(left: Assignment, right: Assignment): boolean {
   return true
 }
 
-/** Filters the partitions of an assignment. `createFilter` returns the filter for each topic. */
 export function filterPartitions(
   assignment: Assignment,
   createFilter: (topicId: string) => (partition: number) => boolean

@@ -12,9 +12,7 @@ interface Change {
   readonly records: readonly GroupRecord[]
   /** The responses to send once the change is committed. */
   readonly answers: CommittedResponse[]
-  /**
-   * The classic group that this change converts into a consumer group. It is restored if the log rejects the change.
-   */
+  /** The classic group that this change upgrades. It is restored if the log rejects the change. */
   readonly classic?: ClassicGroup | undefined
 }
 

@@ -93,7 +93,6 @@ export class ConsumerGroup {
     return this.targetEpochs.committed(ONLY) ?? 0
   }
 
-  /** Returns a member's current assignment, or the initial assignment for a new member. */
   currentOf(memberId: string): MemberAssignment {
     return this.current.get(memberId) ?? NEW_ASSIGNMENT
   }

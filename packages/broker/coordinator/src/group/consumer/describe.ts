@@ -8,7 +8,7 @@ import { NEW_ASSIGNMENT, type ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './records.ts'
 import { chooseAssignor } from './target.ts'
 
-/** The value of authorizedOperations if the client did not ask for them. If it did, the request handler sets it. */
+/** The default value of authorizedOperations. The request handler replaces it if the client requested the field. */
 export const OPERATIONS_NOT_REQUESTED = -(2 ** 31)
 
 /** Kafka's codes for the protocol that a member uses (KIP-1099). */

@@ -5,7 +5,7 @@ import { refusal, type Refusal } from './responses.ts'
 export const MemberEpoch = {
   joining: 0,
   leaving: -1,
-  /** Sent by a static member that will come back. */
+  /** Sent by a static member that intends to rejoin. */
   leavingTemporarily: -2
 } as const
 

@@ -157,7 +157,7 @@ function updatedMember(
   }
 }
 
-/** Includes the assignment if it has changed. A full request always gets it, because the member may have lost it. */
+/** The assignment is included if it has changed, or if a full request suggests that the member has lost it. */
 function success(
   context: GroupContext,
   {

@@ -12,9 +12,7 @@ export const memberTombstones = (group: string, member: string): readonly Consum
   { type: 'consumer-member', group, member, value: null }
 ]
 
-/**
- * The records that replace a static member with its new instance, which inherits the current and target assignments.
- */
+/** Returns the records that give a static member's current and target assignments to its new instance. */
 export function replacementRecords(
   group: ConsumerGroup,
   replacement: {
@@ -35,7 +33,7 @@ export function replacementRecords(
   ]
 }
 
-/** The records that delete an empty group and its regular expressions. */
+/** Returns the records that delete a group, its members and its regular expressions. */
 export const groupTombstones = ({ groupId: group, regexes }: ConsumerGroup): readonly ConsumerRecord[] => [
   ...Array.from(regexes.keys(), (regex) => ({ type: 'consumer-regex', group, regex, value: null }) as const),
   { type: 'consumer-target-epoch', group, value: null },

@@ -35,7 +35,6 @@ export function findMember(
   return { member }
 }
 
-/** Finds the member that sent a heartbeat, or returns an error. */
 export function identify(
   group: ConsumerGroup,
   request: ConsumerGroupHeartbeatRequest
@@ -71,7 +70,7 @@ function identifyJoining(
   return { member: group.members.get(owner), current: { ...NEW_ASSIGNMENT, assigned }, replaces: owner }
 }
 
-/** A member that missed its latest epoch may use the previous epoch, unless it claims partitions not assigned to it. */
+/** A member that missed its latest epoch may use the previous one if it claims only its assigned partitions. */
 function checkEpoch(
   current: MemberAssignment,
   { memberEpoch, topicPartitions }: ConsumerGroupHeartbeatRequest

@@ -158,7 +158,7 @@ const defined = ({ epoch, metadataHash }: ConsumerGroupValue) =>
 /** The byte position of the epoch, which follows the version field. */
 const GROUP_EPOCH_POSITION = 2
 
-/** Kafka's 64-bit metadata hash is dropped if it does not fit in a number. The next heartbeat then rechecks topics. */
+/** Drops Kafka's 64-bit metadata hash if it does not fit in a number. The next heartbeat then rechecks the topics. */
 export function decodeGroupValue(
   decode: (reader: Reader, version: number) => ConsumerGroupValue,
   value: Buffer
@@ -184,7 +184,7 @@ function encodeMember(member: ConsumerMember): Buffer {
   return member.classicMemberMetadata === null ? Buffer.concat([bytes.subarray(0, -1), NO_CLASSIC_METADATA]) : bytes
 }
 
-/** Copies the metadata, because views would keep the entire read buffer in memory. */
+/** Copies the metadata, because a slice would keep the entire read buffer in memory. */
 function decodeMember(value: Buffer): ConsumerMember {
   const member = decodeVersioned(decodeConsumerGroupMemberMetadataValue, value)
   const classic = member.classicMemberMetadata

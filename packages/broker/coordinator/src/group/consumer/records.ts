@@ -23,7 +23,7 @@ export const MemberState = {
 } as const
 
 export interface MemberAssignment {
-  /** -2 for a static member that has left temporarily. */
+  /** The member's epoch, or -2 for a static member that has left temporarily. */
   readonly memberEpoch: number
   /** A member that missed the response with its latest epoch still uses this epoch. */
   readonly previousMemberEpoch: number

@@ -3,7 +3,7 @@ import type { ConsumerGroupHeartbeatResponse } from '@gregor/protocol/messages/c
 import type { CommittedResponse, RequestId } from '../../runtime/core.ts'
 import { groupResponse } from '../responses.ts'
 
-/** Why a request is rejected. The message tells the client what it can do. */
+/** The error for a rejected request. The message explains what the client should do. */
 export interface Refusal {
   readonly errorCode: number
   readonly errorMessage: string | null
@@ -26,7 +26,7 @@ export function heartbeatFailure({ errorCode, errorMessage }: Refusal): Consumer
   }
 }
 
-/** The response for a member that has left. It echoes the request's epoch. */
+/** Builds the response for a member that has left. The response echoes the request's epoch. */
 export function heartbeatLeft(memberId: string, memberEpoch: number): ConsumerGroupHeartbeatResponse {
   return { ...heartbeatFailure({ errorCode: ErrorCode.NONE, errorMessage: null }), memberId, memberEpoch }
 }

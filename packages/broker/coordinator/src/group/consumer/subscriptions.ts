@@ -50,7 +50,7 @@ export function hashTopics(topics: TopicsView, names: ReadonlySet<string>): numb
 
 const TWO_TO_32 = 2 ** 32
 
-/** Combines two different 32-bit multiplicative hashes into 53 bits, the most that fit in a number. */
+/** Combines two 32-bit multiplicative hashes into 53 bits, the largest integer that a number holds exactly. */
 export function hash53(text: string): number {
   let low = 0x811c9dc5
   let high = 0x9e3779b9

@@ -10,7 +10,7 @@ interface TargetInput {
   readonly groupId: string
   readonly members: Members
   readonly regexes: Regexes
-  /** Returns a member's previous target assignment. A replaced static member is looked up by its new id. */
+  /** Returns a member's previous target assignment. A new static instance inherits the old instance's assignment. */
   readonly previous: (memberId: string) => Assignment | undefined
   readonly topics: TopicsView
   /** Assignor names in the order of group.consumer.assignors. The first is the default. */

@@ -4,7 +4,7 @@ import { joinFailure, syncFailure } from '../classic/responses.ts'
 import { cancelSession } from '../classic/session.ts'
 import type { GroupContext } from '../context.ts'
 
-/** Undoes a downgrade that the log rejected: removes the classic group, if any, and tells its members to retry. */
+/** Undoes a downgrade that the log rejected. Removes the classic group, if any, and makes its members retry. */
 export function dissolveClassicGroup(context: GroupContext, groupId: string): void {
   const classic = context.state.classicGroups.get(groupId)
   if (classic === undefined) return

@@ -31,10 +31,7 @@ export function shouldDowngrade({ settings }: GroupContext, remaining: Members):
   return allowsMigration(settings, 'downgrade')
 }
 
-/**
- * Converts a consumer group with its `remaining` members into a classic group and starts a rebalance. The group epoch
- * becomes the generation. The responses in `answers` are sent once the change is committed.
- */
+/** Converts a consumer group to a classic group and starts a rebalance. The group epoch becomes the generation. */
 export function downgradeGroup(
   context: GroupContext,
   group: ConsumerGroup,

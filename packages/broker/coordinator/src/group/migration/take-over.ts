@@ -41,10 +41,7 @@ function without(group: ConsumerGroup, memberId: string): Members {
   return members
 }
 
-/**
- * Deletes a consumer group, so that a classic group with the same id and offsets can replace it. This happens when a
- * classic member joins an empty consumer group, or replaces the group's only member.
- */
+/** Deletes a consumer group so that a classic group can take over its id and offsets. */
 export function replaceConsumerGroup(context: GroupContext, group: ConsumerGroup): void {
   const { groupId } = group
   const members = [...group.members.keys()]

@@ -124,9 +124,7 @@ function convertMember(context: GroupContext, classic: ClassicGroup, member: Mem
   }
 }
 
-/**
- * Runs just before the conversion is written. Every member gets a session. Members with pending requests must rejoin.
- */
+/** Runs just before the upgrade is written. Every member gets a session, and waiting members must rejoin. */
 export function becomeConsumerGroup(context: GroupContext, classic: ClassicGroup): void {
   const { groupId, members, generation } = classic
   for (const member of members.values()) {

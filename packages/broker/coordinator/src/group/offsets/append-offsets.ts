@@ -10,7 +10,6 @@ interface OffsetsToCommit {
   readonly request: Pick<OffsetCommitRequest, 'groupId' | 'topics'>
   /** The wall-clock time after which the offsets expire, or -1 to use the broker's retention time. */
   readonly expireTimestampMs: number
-  /** Undefined if the offsets are not part of a transaction. */
   readonly transaction?: RecordsTransaction
 }
 

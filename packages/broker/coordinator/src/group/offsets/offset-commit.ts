@@ -10,7 +10,7 @@ import { groupExists, groupTypeOf } from '../groups.ts'
 import type { OffsetCommitInput } from '../inputs.ts'
 import { appendOffsets, commitFailure } from './append-offsets.ts'
 
-/** From this version on, clients support the error GROUP_ID_NOT_FOUND (KIP-848). */
+/** From this version on, clients understand the error GROUP_ID_NOT_FOUND (KIP-848). */
 const GROUP_ID_NOT_FOUND_VERSION = 9
 
 export function commitOffsets(context: GroupContext, { request, requestId, version }: OffsetCommitInput): void {

@@ -6,7 +6,7 @@ type OffsetRecord = Extract<GroupRecord, { readonly type: 'offset' }>
 
 interface PendingOffset {
   readonly record: OffsetRecord
-  /** Increases in log order. */
+  /** The position relative to other pending offsets in the log. */
   readonly order: number
 }
 

@@ -7,7 +7,7 @@ export type ShareAssignorMember = Omit<AssignorMember, 'instanceId'>
 /** Gives each partition to at least one subscriber. The result does not depend on the order of the input. */
 type ShareAssignor = (members: readonly ShareAssignorMember[], partitions: Assignment) => Map<string, Assignment>
 
-/** Topics that have the same subscribers. */
+/** A set of topics that have the same subscribers. */
 interface Pool {
   readonly members: readonly ShareAssignorMember[]
   readonly partitions: Map<string, readonly number[]>

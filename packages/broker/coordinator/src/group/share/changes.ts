@@ -6,7 +6,7 @@ import { shareConfigOf } from './config.ts'
 import type { ShareRecord } from './records.ts'
 import type { ShareGroup } from './share-group.ts'
 
-/** The maximum number of partitions in the target assignments of one append. This many fit easily in a batch. */
+/** The maximum number of assigned partitions per append. This many fit easily in a batch. */
 const PARTITIONS_PER_APPEND_MAX = 50_000
 const RETRY_MS_MIN = 250
 const RETRY_MS_MAX = 10_000
@@ -49,10 +49,7 @@ function split(records: readonly ShareRecord[]): readonly (readonly ShareRecord[
   return parts
 }
 
-/**
- * The rollback may have restored members, which need sessions. It may also have restored states that still have to be
- * initialized or deleted.
- */
+/** The rollback may have restored members that need sessions, and states that must be initialized or deleted. */
 function onRefused(context: GroupContext, groupId: string, errorCode: number): void {
   const group = context.state.shareGroups.get(groupId)
   if (group === undefined) return
@@ -72,7 +69,7 @@ export function watchShareMembers(context: GroupContext, { groupId, members }: S
   }
 }
 
-/** Schedules upkeep of the group's states, to run once this input's records are applied. Backs off after failures. */
+/** Schedules `runUpkeep` to run after this input's records are applied. Backs off after failures. */
 export function planUpkeep(context: GroupContext, groupId: string, leastMs = 0): void {
   const soft = context.shareSoftStateOf(groupId)
   const pauseMs = soft.failure ? Math.min(RETRY_MS_MIN * 2 ** (soft.failure.count - 1), RETRY_MS_MAX) : 0

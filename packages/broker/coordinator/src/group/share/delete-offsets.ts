@@ -50,7 +50,7 @@ function checkTopics(
     const message =
       topicId === ZERO_TOPIC_ID
         ? `Topic ${topicName} does not exist`
-        : `Group ${groupId} has no offsets in ${topicName}`
+        : `Group ${groupId} has no offsets for topic ${topicName}`
     return { topicName, topicId: ZERO_TOPIC_ID, ...refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message) }
   })
 }

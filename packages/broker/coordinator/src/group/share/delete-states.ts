@@ -15,10 +15,7 @@ interface Deletion {
 
 type FinishedDeletion = Deletion & { readonly outcomes: readonly CallOutcome[] }
 
-/**
- * Returns the records and calls that delete all states of these topics. The stored record lists only the topics, not
- * their partitions.
- */
+/** Returns the records and calls that delete all states of these topics. The records do not list the partitions. */
 export function deletionOf(context: GroupContext, group: ShareGroup, topicIds: ReadonlySet<string>): Deletion {
   const { topics } = context.cluster
   const partitions = partitionsOfTopics(topics, namesOf(topics, topicIds))
@@ -35,7 +32,7 @@ export function deletionFailures({ calls, outcomes }: FinishedDeletion): Readonl
   return new Map(byTopic.filter(([, { errorCode }]) => errorCode !== ErrorCode.NONE))
 }
 
-/** Removes the topics whose states are all deleted. The other topics are retried. */
+/** Returns the records that drop the topics whose states were all deleted. Deletion is retried for the rest. */
 export function recordsAfterDeletion(
   context: GroupContext,
   group: ShareGroup,

@@ -9,7 +9,7 @@ import type { ShareGroup } from './share-group.ts'
 import { withNames } from './state-partitions.ts'
 
 interface Change {
-  /** A member that joins or changes. A null value means that it leaves. */
+  /** The member that joins, changes or leaves. `value` is null if the member leaves. */
   readonly member?: { readonly memberId: string; readonly value: ShareMember | null }
   readonly states?: StatePartitions
 }

@@ -47,7 +47,7 @@ function stay(context: GroupContext, group: ShareGroup, input: ShareHeartbeatInp
   } else respondToMember(context, group, input, { member, next })
 }
 
-/** Returns the next epoch if the member is new or has changed. */
+/** Returns the next group epoch if the member is new or has changed. */
 function admit(
   context: GroupContext,
   group: ShareGroup,

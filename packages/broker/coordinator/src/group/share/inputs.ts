@@ -26,7 +26,7 @@ export interface ShareHeartbeatInput extends ShareHeartbeat {
   readonly clientHost: string
 }
 
-/** Signals that a held heartbeat must now get its response. */
+/** Signals that a held heartbeat must be completed now. */
 export interface HeldResponseInput extends ShareHeartbeat {
   readonly type: 'share-answer-timer'
 }

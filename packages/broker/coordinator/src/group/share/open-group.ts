@@ -5,9 +5,7 @@ import type { GroupContext } from '../context.ts'
 import { groupExists, groupTypeOf } from '../groups.ts'
 import { ShareGroup } from './share-group.ts'
 
-/**
- * Returns the share group or an error. If `creates` is set and the id is unused, returns a new group with no records.
- */
+/** Returns the share group or an error. If `creates` is set and the id is unused, returns a new, unsaved group. */
 export function openShareGroup(
   context: GroupContext,
   groupId: string,

@@ -14,9 +14,9 @@ export interface ShareAssignment {
 
 /** The partitions for which a group has state on the share coordinators. The three sets are disjoint. */
 export interface StatePartitions {
-  /** Partitions whose state may not exist yet. Includes only those that existed when the group first subscribed. */
+  /** Partitions whose state may not exist yet. Partitions added after the group first subscribed are not included. */
   readonly initializing: Assignment
-  /** Only initialized partitions are assigned. */
+  /** Partitions whose state exists. Only these partitions are assigned to members. */
   readonly initialized: Assignment
   /** The ids of topics whose states may still exist. */
   readonly deleting: ReadonlySet<string>

@@ -26,7 +26,7 @@ export function isMissingStates({ cluster }: GroupContext, { states }: ShareGrou
   })
 }
 
-/** Moves a member to its target assignment and responds after the commit. `next` is a change caused by the member. */
+/** Moves a member to its target assignment, and responds after the commit. `next` is set if the member changed. */
 export function respondToMember(
   context: GroupContext,
   group: ShareGroup,

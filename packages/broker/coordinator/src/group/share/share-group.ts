@@ -37,7 +37,7 @@ export class ShareGroup {
     this.partitions = new VersionedMap(undoLog)
   }
 
-  /** If a group's offsets were set before it ever had a member, Kafka stores only the record of its partitions. */
+  /** If a group has offsets but never had a member, Kafka stores only its partition metadata record. */
   get exists(): boolean {
     return this.value.has(ONLY) || this.partitions.has(ONLY)
   }
@@ -71,7 +71,7 @@ export class ShareGroup {
     return this.partitions.get(ONLY) ?? NO_STATES
   }
 
-  /** The same fields according to committed records only. */
+  /** The epochs and partition states according to committed records only. */
   get committed(): Pick<ShareGroup, 'epoch' | 'targetEpoch' | 'states'> {
     return {
       epoch: this.value.committed(ONLY)?.epoch ?? FIRST_EPOCH,

@@ -27,7 +27,7 @@ export interface ShareSoftState {
   /** Requests waiting for the job to end. */
   readonly waiting: GroupInput[]
   upkeepTimer: number | undefined
-  /** How many jobs have failed in a row, and why the last one did. */
+  /** The number of consecutive failed jobs, and the last error message. */
   failure: { readonly count: number; readonly message: string } | undefined
   /** The highest state epoch left behind by an earlier group with the same name. */
   foreignStateEpoch: number

@@ -14,14 +14,13 @@ const JOB_TIMEOUT_MS = 30_000
 const WAITING_MAX = 1000
 
 /**
- * A change to a group's states on the share coordinators. A group runs one job at a time, because two jobs would fence
- * each other or replace a state that members are already using.
+ * Changes a group's states on the share coordinators. A group runs one job at a time, because concurrent jobs would
+ * fence each other or replace a state that members are already using.
  */
 interface StateJob {
   /** These records are committed before any call is made, so that another coordinator can resume the job. */
   readonly records: readonly ShareRecord[]
   readonly calls: readonly StateCall[]
-  /** `outcomes` are in the order of the calls. */
   readonly finish: (context: GroupContext, group: ShareGroup, outcomes: readonly CallOutcome[]) => void
   /** Responds to the administrator if the log rejects the records. Not set for jobs that the group starts itself. */
   readonly refuse?: (context: GroupContext, refusal: Refusal) => void
@@ -62,7 +61,7 @@ export function onTaskDone(context: GroupContext, { task, outcomes }: TaskDoneIn
   endJob(context, groupId)
 }
 
-/** A repeated failure is reported only once. */
+/** Records the job's result. A repeated failure is reported only once. */
 function noteFailure(context: GroupContext, groupId: string, failed: Refusal | undefined): void {
   const soft = context.shareSoftStateOf(groupId)
   const before = soft.failure

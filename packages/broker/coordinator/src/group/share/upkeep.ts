@@ -15,10 +15,7 @@ export function onUpkeepTimer(context: GroupContext, groupId: string): void {
   if (group !== undefined) runUpkeep(context, group)
 }
 
-/**
- * Takes the next step that the group's states need. The step is derived from the records alone, so a new coordinator
- * resumes where the previous one stopped.
- */
+/** Initializes or deletes states as needed. This depends only on the records, so a new coordinator can resume it. */
 export function runUpkeep(context: GroupContext, group: ShareGroup): void {
   const { groupId, states } = group
   const { topics } = context.cluster
@@ -44,9 +41,7 @@ function resumeDeletion(context: GroupContext, group: ShareGroup): void {
   })
 }
 
-/**
- * Partitions added to one of the group's topics start at offset 0. With `latest`, their first records would be skipped.
- */
+/** Partitions added to a known topic start at offset 0, because `latest` would skip their first records. */
 function initialize(context: GroupContext, group: ShareGroup, missing: Assignment): void {
   const { states } = group
   const added = filterPartitions(subtract(missing, states.initializing), (topicId) => () => knowsTopic(states, topicId))

@@ -32,7 +32,7 @@ const newerState = withoutState(ErrorCode.FENCED_STATE_EPOCH, 'The state of the 
 const newerLeader = withoutState(ErrorCode.FENCED_LEADER_EPOCH, 'The partition has a newer leader')
 const invalidBatch = withoutState(ErrorCode.INVALID_REQUEST, 'A state batch has invalid offsets, state or count')
 
-/** Replaces the state. A retry leaves it unchanged, because leaders may have advanced it since the first attempt. */
+/** Replaces the state. A retry changes nothing, because leaders may have advanced the state since the first attempt. */
 export function initialize({ shard, now }: ShareContext, input: InputOf<'initialize'>): ShareEffect[] {
   const { requestId, key, stateEpoch, startOffset } = input
   if (!shard.partitionExists(key)) return respond(requestId, unknownPartition)
@@ -115,7 +115,7 @@ export function deleteState({ shard }: ShareContext, { requestId, key }: InputOf
   return [save(shard, { type: 'tombstone', key }, requestId, success)]
 }
 
-/** Reading or writing uninitialized state must fail instead of starting at offset 0. */
+/** Returns the error for missing state. Reads and writes must fail instead of starting at offset 0. */
 const whyMissing = (shard: ShareShard, key: SharePartitionKey): Refusal =>
   shard.partitionExists(key) ? notInitialized : unknownPartition
 

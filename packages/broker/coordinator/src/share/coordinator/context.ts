@@ -14,9 +14,8 @@ export type ShareCoordinatorSettings = Pick<
 export interface ShareCoreOptions {
   readonly settings: ShareCoordinatorSettings
   /**
-   * Whether the partition is in this broker's metadata. A missing partition that has state must have been deleted. A
-   * coordinator creates state only for partitions that it knows about. Its successor knows them too, because the
-   * metadata log records the leadership change after those partitions.
+   * Whether the partition is in this broker's metadata. A missing partition that has state must have been deleted, for
+   * the reason given at `MarkerPorts.leaderOf`.
    */
   readonly partitionExists: (key: SharePartitionKey) => boolean
 }
@@ -35,7 +34,7 @@ export type ShareInput =
   | Call<'delete', StateOutcome>
   | { readonly type: 'topics-deleted' }
   | RelocationInput<ShareStateRecord>
-  /** If the pruning offset has advanced, the response is the new offset. No records below it are needed. */
+  /** The response is the offset below which the log can be deleted, or undefined if that offset has not advanced. */
   | { readonly type: 'prune'; readonly requestId: RequestId<number | undefined>; readonly highWatermark: number }
   /** The log has committed the previous step's snapshots. */
   | { readonly type: 'prune-on'; readonly pruning: Pruning }
@@ -66,7 +65,7 @@ export interface ShareShard extends ShareCoreOptions {
   /** The states with a tombstone in the log. Undefined unless the partition may adopt states from another partition. */
   deletedStates: VersionedMap<string, true> | undefined
   round: number
-  /** The point up to which the next round prunes. */
+  /** The log position up to which the next round prunes. */
   mark: Mark | undefined
   /** True if the log has obsolete records after the mark. */
   hasObsolete: boolean

@@ -1,6 +1,6 @@
 import { DeliveryState, type StateBatch } from '../share-states.ts'
 
-/** Sorted, disjoint batches as (first offset, last offset, rank) triples. Objects would take three times the memory. */
+/** Sorted, disjoint batches as (first offset, last offset, rank) triples, which take a third of objects' memory. */
 export type Ranges = readonly number[]
 
 const WIDTH = 3
@@ -30,7 +30,7 @@ export function isValidBatch({ firstOffset, lastOffset, deliveryState, deliveryC
   return firstOffset >= 0 && firstOffset <= lastOffset && stages.has(deliveryState) && deliveryCount >= 0
 }
 
-/** The batches may be in any order and may overlap. */
+/** Converts batches, which may be unordered and may overlap, to ranges. */
 export function toRanges(batches: readonly StateBatch[]): Ranges {
   let run: number[] = []
   const runs = [run]
@@ -86,10 +86,7 @@ function overlay(left: Ranges, right: Ranges, startOffset: number): number[] {
   }
 }
 
-/**
- * Returns the end of the range at index `at` if that range contains `offset`. Otherwise returns the end of the gap
- * before the range.
- */
+/** Returns the end of the range at index `at` if it contains `offset`, or otherwise the end of the gap before it. */
 function sameUntil(ranges: Ranges, at: number, offset: number): number {
   const first = ranges[at] ?? Infinity
   return offset < first ? first - 1 : ranges[at + 1]!

@@ -1,4 +1,4 @@
-// Moves a share partition's state from the partition where Kafka left it to its own partition.
+// Moves a share partition's state from the partition where Kafka left it to the correct partition.
 import { ErrorCode } from '@gregor/protocol'
 import { type Adoption, COPIED } from '../../relocation/inputs.ts'
 import { committedResponse, type CommittedResponse } from '../../runtime/core.ts'

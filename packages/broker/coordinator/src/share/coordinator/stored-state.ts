@@ -7,7 +7,7 @@ import type { ShareStateRecord } from './record-codec.ts'
 /** An update without batches takes as much space in the log as this many batches. */
 const UPDATE_WEIGHT = 4
 
-/** A snapshot is written once the updates add up to this many batches (about 1 MB), even if there are few updates. */
+/** A snapshot is written once the updates contain this many batches (about 1 MB), even if there are few updates. */
 const UPDATES_WEIGHT_MAX = 50_000
 
 /** Changes that are not merged into the ranges yet, newest first. */
@@ -52,9 +52,7 @@ export function fromSnapshot(key: SharePartitionKey, snapshot: ShareSnapshotValu
   }
 }
 
-/**
- * Merges pending changes once they are as large as the ranges. This is immediate for small states, rare for large ones.
- */
+/** Applies an update. Changes are merged only once they are as large as the ranges, which is rare for large states. */
 export function withUpdate(state: StoredState, update: ShareUpdateValue): StoredState {
   const weight = UPDATE_WEIGHT + update.stateBatches.length
   const startOffset = Math.max(state.startOffset, update.startOffset)

@@ -17,7 +17,7 @@ function failOver(story: GroupStory): GroupStory {
 }
 
 describe('after a failover', () => {
-  test('active members continue undisturbed, and silent members are removed', () => {
+  test('active members keep their assignments, and silent members are removed', () => {
     const before = withTopics(new GroupStory(), { t: 4 })
     const [first, second] = [new StoryConsumer('a'), new StoryConsumer('b', { instanceId: 'i' })]
     first.join(before)

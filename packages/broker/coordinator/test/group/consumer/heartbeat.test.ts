@@ -148,7 +148,7 @@ describe('member epochs', () => {
   })
 })
 
-describe('topics', () => {
+describe('topic changes', () => {
   test('creating, expanding or deleting a topic changes the assignment on the next heartbeat', () => {
     const story = new GroupStory()
     const member = new StoryConsumer('a')

@@ -74,7 +74,7 @@ describe('offsets of a consumer group', () => {
   })
 })
 
-test('ListGroups shows a consumer group with its type and state, but DescribeGroups does not describe it', () => {
+test('ListGroups shows a consumer group with its type and state, but DescribeGroups does not find it', () => {
   const { story } = withMember()
   story.commitOffsets({ t: [1] }, { groupId: 'simple' })
   const listed = { groupId: 'g', groupType: 'consumer', groupState: 'Stable', protocolType: 'consumer' }

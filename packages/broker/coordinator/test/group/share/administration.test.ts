@@ -40,7 +40,7 @@ describe('AlterShareGroupOffsets', () => {
     expect(codes).toEqual([[0, unavailable.errorCode, unknown], [unknown]])
   })
 
-  test('creates the group, and leaves the start offsets of unlisted partitions to the config', () => {
+  test('creates the group, and lets share.auto.offset.reset determine the start offsets of unlisted partitions', () => {
     const story = ShareStory.with({ t: 2 })
     story.served(story.alter({ t: [5] }))
     expect(story.describeShare().groupState).toBe('Empty')
@@ -48,7 +48,7 @@ describe('AlterShareGroupOffsets', () => {
     expect(story.calls).toEqual(['t-1 at -1'])
   })
 
-  test('does not make the next coordinator reset the partition when the request is interrupted', () => {
+  test('is not undone by the next coordinator if a failover interrupts the request', () => {
     const story = emptyGroup()
     story.alter({ t: [5] })
     const next = story.successor()

@@ -64,7 +64,7 @@ test('members lose only the partitions that a new member gets, and at most one m
   fc.assert(property)
 })
 
-test('with different subscriptions, every partition and every subscriber is assigned, regardless of member order', () => {
+test('with different subscriptions, every partition has a member and every subscriber has a partition, in any member order', () => {
   const subscriptions = fc.array(fc.subarray(['t0', 't1', 't2']), { maxLength: 12 })
   const property = fc.property(subscriptions, subscriptions, topics, (earlier, wanted, partitions) => {
     const members = membersOf(wanted, shareAssignors.simple(membersOf(earlier), partitions))

@@ -4,7 +4,7 @@ import { groupRecordCodec } from '../../../src/group/record-codec.ts'
 import type { GroupRecord } from '../../../src/group/records.ts'
 import { ShareStory, unavailable } from '../../support/share-story.ts'
 
-test('members keep their epochs and partitions under a new coordinator, and get sessions', () => {
+test('after a failover, members keep their epochs and partitions, and their sessions restart', () => {
   const story = ShareStory.with({ t: 3 })
   for (const memberId of 'ab') story.enter(memberId)
   const assignments = story.assignments()

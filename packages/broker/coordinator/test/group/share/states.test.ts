@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { ShareStory, unavailable } from '../../support/share-story.ts'
 
 describe('the state of a partition', () => {
-  test('is marked as initializing, created and marked as initialized before the partition is assigned', () => {
+  test('is recorded as initializing, then created, then recorded as initialized before the partition is assigned', () => {
     const story = ShareStory.with({ t: 2 })
     story.holdAppends()
     const joined = story.askToEnter('a')

@@ -27,7 +27,7 @@ export function take(share: Share, topicId: string, partition: number): void {
   share.changed = true
 }
 
-/** Which partitions are assigned, by topic id: one byte per partition. */
+/** Marks the assigned partitions of each topic id, with one byte per partition. */
 export type Taken = ReadonlyMap<string, Uint8Array>
 
 export const createTaken = (partitionCounts: ReadonlyMap<string, number>): Taken =>

@@ -18,10 +18,7 @@ export const assignUniformly: Assignor = (input) => {
   )
 }
 
-/**
- * Members keep their previous partitions if the topic still exists and they still subscribe to it. If two members claim
- * the same partition, the first one keeps it.
- */
+/** Members keep their partitions of existing, subscribed topics. If two members claim one, the first member wins. */
 function keepPrevious({ members }: AssignorInput, taken: Taken): readonly Share[] {
   const ordered = [...members].sort((left, right) => compareText(left.memberId, right.memberId))
   return ordered.map((member) => {

@@ -7,7 +7,7 @@ interface DeadlineOptions {
   readonly timeoutMs: number
 }
 
-/** Gives the member `timeoutMs` for its next request. This replaces an earlier deadline. */
+/** Gives the member `timeoutMs` to send its next request, replacing any earlier deadline. */
 export function setClassicDeadline(context: GroupContext, groupId: string, options: DeadlineOptions): void {
   const { memberId, step, timeoutMs } = options
   cancelClassicDeadline(context, groupId, memberId)

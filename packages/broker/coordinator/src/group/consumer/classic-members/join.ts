@@ -28,7 +28,7 @@ export function joinConsumerGroup(context: GroupContext, group: ConsumerGroup, i
   if (refused !== undefined) context.respond(input.requestId, refused)
 }
 
-/** Returns the error response if the member is rejected, in which case nothing has changed. */
+/** Returns an error response if the member is rejected. In that case, the group is unchanged. */
 function join(context: GroupContext, group: ConsumerGroup, input: JoinInput): JoinGroupResponse | undefined {
   const { request } = input
   const { groupId } = group

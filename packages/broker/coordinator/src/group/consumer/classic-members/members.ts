@@ -46,7 +46,7 @@ export function isCurrentEpoch(
   return generation === previousMemberEpoch && classicDeadlines.get(memberId)?.step === 'sync'
 }
 
-/** Whether the group's epoch is newer than the member's, in which case the member must rejoin. */
+/** Whether the member must rejoin for a newer group epoch. A member that is revoking partitions finishes that first. */
 export const isBehind = (group: ConsumerGroup, memberId: string): boolean => {
   const { memberEpoch, state } = group.currentOf(memberId)
   return group.epoch > memberEpoch && state !== MemberState.unrevoked
@@ -76,7 +76,7 @@ function waitsForOthers(
   return false
 }
 
-/** Classic heartbeats must also check for topic changes, because the group may have no other members. */
+/** Classic heartbeats must also check for topic changes, because the group may have only classic members. */
 function haveTopicsChanged(context: GroupContext, group: ConsumerGroup): boolean {
   const soft = context.softStateOf(group.groupId)
   if (soft.topicChangesSeen === context.state.topicChanges) return false

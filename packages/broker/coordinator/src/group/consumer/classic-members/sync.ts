@@ -41,10 +41,7 @@ function respond(context: GroupContext, group: ConsumerGroup, request: SyncGroup
   return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, protocolType, protocolName, assignment }
 }
 
-/**
- * JoinGroup returned the member's first protocol, so SyncGroup must name that one. Requests before v5 do not include
- * the protocol (KIP-559).
- */
+/** SyncGroup must name the member's first protocol, which JoinGroup returned. Before v5 it names none (KIP-559). */
 function contradicts(
   { classicMemberMetadata }: ClassicMember,
   { protocolType, protocolName }: SyncGroupRequest
