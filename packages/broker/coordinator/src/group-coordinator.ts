@@ -1,5 +1,5 @@
-import type { Clock, Logger, Metrics, Random, Scheduler } from '@gregor/base'
-import { ErrorCode, errorInfo } from '@gregor/protocol'
+import type { Metrics, Random } from '@gregor/base'
+import { ErrorCode } from '@gregor/protocol'
 import type {
   DescribedGroup as DescribedConsumerGroup,
   ConsumerGroupDescribeRequest,
@@ -33,15 +33,15 @@ import type {
 import type { SyncGroupRequest, SyncGroupResponse } from '@gregor/protocol/messages/sync-group'
 import type { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '@gregor/protocol/messages/txn-offset-commit'
 import { joinFailure, syncFailure } from './group/classic/responses.ts'
-import { consumerDescribeFailure } from './group/consumer/describe.ts'
-import { heartbeatFailure } from './group/consumer/responses.ts'
+import { groupDescribeFailure } from './group/consumer/describe.ts'
+import { heartbeatFailure, rejectionOf } from './group/consumer/responses.ts'
 import { deleteResult } from './group/delete-group.ts'
 import { describeFailure } from './group/describe.ts'
 import type { GroupOutput } from './group/events.ts'
 import { GroupCore } from './group/group-core.ts'
 import { createGroupObserver } from './group/group-observer.ts'
 import type { GroupClient, GroupHistory, GroupInput } from './group/inputs.ts'
-import { countGroups, measureGroups, type GroupRuntime } from './group/measure.ts'
+import { measureGroups, type GroupRuntime } from './group/measure.ts'
 import { newMemberUuid } from './group/member-ids.ts'
 import { commitFailure } from './group/offsets/append-offsets.ts'
 import { offsetDeleteFailure } from './group/offsets/offset-delete.ts'
@@ -60,26 +60,21 @@ import type { RelocationPorts } from './relocation/ports.ts'
 import { Relocation } from './relocation/relocation.ts'
 import type { EndTransactionMarker } from './runtime/core.ts'
 import { partitionIn, type TopicLayout } from './runtime/partition-for.ts'
-import type { CoordinatorLog, RuntimeObserver } from './runtime/ports.ts'
+import type { RuntimeObserver, RuntimePorts } from './runtime/ports.ts'
 import { CoordinatorRuntime } from './runtime/runtime.ts'
 import type { ShardRequest } from './runtime/shard.ts'
 import { ShareGroupRequests } from './share-group-requests.ts'
 import type { ShareStates } from './share/share-states.ts'
 
-interface GroupCoordinatorOptions extends TopicLayout {
+interface GroupCoordinatorOptions extends TopicLayout, RuntimePorts {
   readonly settings: GroupSettings
   readonly cluster: ClusterView
-  /** The partitions of __consumer_offsets that this broker leads. */
-  readonly log: CoordinatorLog
   /** Used to query partition leaders. If undefined, group lag is not measured. */
   readonly lag?: LagPorts
   readonly shareStates: ShareStates
   /** If undefined, state that a migration left in the wrong partition is not relocated. */
   readonly relocation?: RelocationPorts
-  readonly clock: Clock
-  readonly scheduler: Scheduler
   readonly random: Random
-  readonly logger: Logger
   readonly metrics: Metrics
 }
 
@@ -116,7 +111,7 @@ export class GroupCoordinator {
       observer: this.createObserver()
     })
     const ports = { topics: cluster.topics, states: options.shareStates, lag: options.lag }
-    this.shareGroups = new ShareGroupRequests({ ...cluster, ...ports, ask: (...request) => this.ask(...request) })
+    this.shareGroups = new ShareGroupRequests({ ...cluster, ...ports, submit: (...request) => this.submit(...request) })
     measureGroups(metrics, this.runtime)
     if (options.lag !== undefined) {
       const groupsMax = settings['group.lag.metrics.groups.max']
@@ -157,13 +152,9 @@ export class GroupCoordinator {
     this.runtime.close()
   }
 
-  groupCounts(): ReturnType<typeof countGroups> {
-    return countGroups(this.runtime)
-  }
-
   /** JoinGroup (key 11), v0-9. Completes when the join phase ends. */
   async join(request: JoinGroupRequest, version: number, client: GroupClient): Promise<JoinGroupResponse> {
-    const response = await this.ask<JoinGroupResponse>(request.groupId, checkJoin(request), {
+    const response = await this.submit<JoinGroupResponse>(request.groupId, checkJoin(request), {
       input: (requestId) => ({
         type: 'join',
         requestId,
@@ -181,14 +172,14 @@ export class GroupCoordinator {
 
   /** SyncGroup (key 14), v0-5. Completes once the leader's assignment is stored. */
   sync(request: SyncGroupRequest, version: number): Promise<SyncGroupResponse> {
-    return this.ask(request.groupId, checkSync(request, version), {
+    return this.submit(request.groupId, checkSync(request, version), {
       input: (requestId) => ({ type: 'sync', requestId, request }),
       failure: syncFailure
     })
   }
 
   heartbeat(request: HeartbeatRequest): Promise<HeartbeatResponse> {
-    return this.ask(request.groupId, checkGroupId(request.groupId), {
+    return this.submit(request.groupId, checkGroupId(request.groupId), {
       input: (requestId) => ({ type: 'heartbeat', requestId, request }),
       failure: (errorCode) => ({ throttleTimeMs: 0, errorCode })
     })
@@ -199,7 +190,7 @@ export class GroupCoordinator {
     const batched = version >= 3
     const { groupId, memberId } = request
     const members = batched ? request.members : [{ memberId, groupInstanceId: null, reason: null }]
-    const response = await this.ask<LeaveGroupResponse>(groupId, checkGroupId(groupId), {
+    const response = await this.submit<LeaveGroupResponse>(groupId, checkGroupId(groupId), {
       input: (requestId) => ({ type: 'leave', requestId, groupId, members }),
       failure: (errorCode) => ({ throttleTimeMs: 0, errorCode, members: [] })
     })
@@ -214,27 +205,25 @@ export class GroupCoordinator {
     version: number,
     client: GroupClient
   ): Promise<ConsumerGroupHeartbeatResponse> {
-    return this.ask(request.groupId, checkOffsetsGroupId(request.groupId), {
+    return this.submit(request.groupId, checkOffsetsGroupId(request.groupId), {
       input: (requestId) => ({
         type: 'consumer-heartbeat',
         requestId,
         request,
         version,
-        clientId: client.clientId,
-        clientHost: client.clientHost,
-        seesTopic: client.seesTopic,
+        ...client,
         newMemberUuid: newMemberUuid(this.options.random)
       }),
-      failure: (errorCode) => heartbeatFailure({ errorCode, errorMessage: errorInfo(errorCode).message })
+      failure: (errorCode) => heartbeatFailure(rejectionOf(errorCode))
     })
   }
 
   async describeConsumerGroups(request: ConsumerGroupDescribeRequest): Promise<ConsumerGroupDescribeResponse> {
     const groups = await Promise.all(
       request.groupIds.map((groupId) =>
-        this.ask<DescribedConsumerGroup>(groupId, checkGroupId(groupId), {
+        this.submit<DescribedConsumerGroup>(groupId, checkGroupId(groupId), {
           input: (requestId) => ({ type: 'consumer-describe', requestId, groupId }),
-          failure: (errorCode) => consumerDescribeFailure(groupId, errorCode, errorInfo(errorCode).message)
+          failure: (errorCode) => groupDescribeFailure(groupId, rejectionOf(errorCode))
         })
       )
     )
@@ -243,7 +232,7 @@ export class GroupCoordinator {
 
   /** OffsetCommit (key 8), v2-10. Completes once the offsets are stored. */
   async commitOffsets(request: OffsetCommitRequest, version: number): Promise<OffsetCommitResponse> {
-    const response = await this.ask<OffsetCommitResponse>(request.groupId, checkOffsetsGroupId(request.groupId), {
+    const response = await this.submit<OffsetCommitResponse>(request.groupId, checkOffsetsGroupId(request.groupId), {
       input: (requestId) => ({ type: 'offset-commit', requestId, request, version }),
       failure: (errorCode) => commitFailure(request, errorCode)
     })
@@ -262,7 +251,7 @@ export class GroupCoordinator {
     request: TxnOffsetCommitRequest,
     guard: number | undefined
   ): Promise<TxnOffsetCommitResponse> {
-    return this.ask<TxnOffsetCommitResponse>(request.groupId, checkOffsetsGroupId(request.groupId), {
+    return this.submit<TxnOffsetCommitResponse>(request.groupId, checkOffsetsGroupId(request.groupId), {
       input: (requestId) => ({ type: 'txn-offset-commit', requestId, request, guard }),
       failure: (errorCode) => commitFailure(request, errorCode)
     })
@@ -283,10 +272,14 @@ export class GroupCoordinator {
     const groups = batched ? request.groups : [fromSingleGroup(request)]
     const responses = await Promise.all(
       groups.map((group) =>
-        this.ask<OffsetFetchResponseGroup>(group.groupId, this.checkOffsetFetch(group.groupId, request.requireStable), {
-          input: (requestId) => ({ type: 'offset-fetch', requestId, group, requireStable: request.requireStable }),
-          failure: (errorCode) => offsetFetchFailure(group, errorCode)
-        })
+        this.submit<OffsetFetchResponseGroup>(
+          group.groupId,
+          this.checkOffsetFetch(group.groupId, request.requireStable),
+          {
+            input: (requestId) => ({ type: 'offset-fetch', requestId, group, requireStable: request.requireStable }),
+            failure: (errorCode) => offsetFetchFailure(group, errorCode)
+          }
+        )
       )
     )
     return batched
@@ -297,7 +290,7 @@ export class GroupCoordinator {
   async describeGroups(request: DescribeGroupsRequest, version: number): Promise<DescribeGroupsResponse> {
     const groups = await Promise.all(
       request.groups.map((groupId) =>
-        this.ask<DescribedGroup>(groupId, checkOffsetsGroupId(groupId), {
+        this.submit<DescribedGroup>(groupId, checkOffsetsGroupId(groupId), {
           input: (requestId) => ({ type: 'describe', requestId, groupId, version }),
           failure: (errorCode) => describeFailure(groupId, errorCode, null)
         })
@@ -307,7 +300,7 @@ export class GroupCoordinator {
   }
 
   history(groupId: string): Promise<GroupHistory> {
-    return this.ask(groupId, checkOffsetsGroupId(groupId), {
+    return this.submit(groupId, checkOffsetsGroupId(groupId), {
       input: (requestId) => ({ type: 'history', requestId, groupId }),
       failure: (errorCode) => ({ errorCode, sinceMs: 0, events: [], members: [] })
     })
@@ -315,10 +308,10 @@ export class GroupCoordinator {
 
   /** ListGroups (key 16), v0-5. Lists the groups that this broker coordinates. */
   async listGroups(request: ListGroupsRequest): Promise<ListGroupsResponse> {
-    const refuse = (errorCode: number): ListGroupsResponse => ({ throttleTimeMs: 0, errorCode, groups: [] })
-    if (this.closed) return refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE)
+    const reject = (errorCode: number): ListGroupsResponse => ({ throttleTimeMs: 0, errorCode, groups: [] })
+    if (this.closed) return reject(ErrorCode.COORDINATOR_NOT_AVAILABLE)
     const isLoading = !this.runtime.loadingPartitions().next().done || this.relocation.isLoading
-    if (isLoading) return refuse(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
+    if (isLoading) return reject(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
     const { statesFilter, typesFilter } = request
     const lists = await Promise.all(
       Array.from(this.runtime.activePartitions(), async (partition) => {
@@ -335,7 +328,7 @@ export class GroupCoordinator {
   async deleteGroups(request: DeleteGroupsRequest): Promise<DeleteGroupsResponse> {
     const results = await Promise.all(
       request.groupsNames.map((groupId) =>
-        this.ask<DeletableGroupResult>(groupId, checkOffsetsGroupId(groupId), {
+        this.submit<DeletableGroupResult>(groupId, checkOffsetsGroupId(groupId), {
           input: (requestId) => ({ type: 'delete-group', requestId, groupId }),
           failure: (errorCode) => deleteResult(groupId, errorCode)
         })
@@ -345,7 +338,7 @@ export class GroupCoordinator {
   }
 
   deleteOffsets(request: OffsetDeleteRequest): Promise<OffsetDeleteResponse> {
-    return this.ask(request.groupId, checkGroupId(request.groupId), {
+    return this.submit(request.groupId, checkGroupId(request.groupId), {
       input: (requestId) => ({ type: 'offset-delete', requestId, request }),
       failure: offsetDeleteFailure
     })
@@ -370,13 +363,13 @@ export class GroupCoordinator {
     return isAwaited ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : checkOffsetsGroupId(groupId)
   }
 
-  private ask<Response>(
+  private submit<Response>(
     groupId: string,
-    refusal: ErrorCode,
+    errorCode: ErrorCode,
     request: ShardRequest<GroupInput, Response>
   ): Promise<Response> {
     if (this.closed) return Promise.resolve(request.failure(ErrorCode.COORDINATOR_NOT_AVAILABLE))
-    if (refusal !== ErrorCode.NONE) return Promise.resolve(request.failure(refusal))
+    if (errorCode !== ErrorCode.NONE) return Promise.resolve(request.failure(errorCode))
     const partition = this.partitionOf(groupId)
     if (partition === undefined) return Promise.resolve(request.failure(ErrorCode.COORDINATOR_NOT_AVAILABLE))
     if (this.relocation.isLoadingKey(partition, groupId)) {

@@ -1,10 +1,10 @@
-import type { Clock, LeaderEpoch, Logger, Metrics, Scheduler, Timer } from '@gregor/base'
+import type { LeaderEpoch, Metrics, Timer } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type { RelocationPorts } from './relocation/ports.ts'
 import { Relocation } from './relocation/relocation.ts'
 import type { RequestId } from './runtime/core.ts'
 import { partitionIn, type TopicLayout } from './runtime/partition-for.ts'
-import type { PrunableLog } from './runtime/ports.ts'
+import type { PrunableLog, RuntimePorts } from './runtime/ports.ts'
 import { CoordinatorRuntime } from './runtime/runtime.ts'
 import type { ShareCoreOptions, ShareInput } from './share/coordinator/context.ts'
 import { createShareObserver, measureShareStates, type ShareRuntime } from './share/coordinator/metrics.ts'
@@ -20,14 +20,11 @@ import type {
   StateSummary
 } from './share/share-states.ts'
 
-interface ShareCoordinatorOptions extends ShareCoreOptions, TopicLayout {
+interface ShareCoordinatorOptions extends ShareCoreOptions, TopicLayout, RuntimePorts {
   /** The partitions of __share_group_state that this broker leads. */
   readonly log: PrunableLog
   /** If undefined, state that a migration left in the wrong partition is not relocated. */
   readonly relocation?: RelocationPorts
-  readonly clock: Clock
-  readonly scheduler: Scheduler
-  readonly logger: Logger
   readonly metrics: Metrics
 }
 
@@ -56,7 +53,7 @@ export class ShareCoordinator implements ShareStates {
       createCore: (partition, epoch) =>
         new ShareCore({ ...options, mayAdopt: this.relocation.begin(partition, epoch) }),
       codec: shareStateCodec,
-      observer: createShareObserver(options)
+      observer: createShareObserver(options.logger, options.metrics)
     })
     measureShareStates(options.metrics, this.#runtime)
   }
@@ -81,7 +78,7 @@ export class ShareCoordinator implements ShareStates {
 
   initialize(key: SharePartitionKey, start: Pick<StateSummary, 'stateEpoch' | 'startOffset'>): Promise<StateOutcome> {
     const { stateEpoch, startOffset } = start
-    return this.#ask<StateOutcome>(key, (requestId) => ({
+    return this.#submit<StateOutcome>(key, (requestId) => ({
       type: 'initialize',
       requestId,
       key,
@@ -91,25 +88,25 @@ export class ShareCoordinator implements ShareStates {
   }
 
   read(key: SharePartitionKey, leaderEpoch: LeaderEpoch): Promise<SavedState> {
-    return this.#ask<SavedState>(key, (requestId) => ({ type: 'read', requestId, key, leaderEpoch }))
+    return this.#submit<SavedState>(key, (requestId) => ({ type: 'read', requestId, key, leaderEpoch }))
   }
 
   write(key: SharePartitionKey, change: StateChange): Promise<StateOutcome> {
-    return this.#ask<StateOutcome>(key, (requestId) => ({ type: 'write', requestId, key, change }))
+    return this.#submit<StateOutcome>(key, (requestId) => ({ type: 'write', requestId, key, change }))
   }
 
   readSummary(key: SharePartitionKey): Promise<StateSummary> {
-    return this.#ask<StateSummary>(key, (requestId) => ({ type: 'read-summary', requestId, key }))
+    return this.#submit<StateSummary>(key, (requestId) => ({ type: 'read-summary', requestId, key }))
   }
 
   delete(key: SharePartitionKey): Promise<StateOutcome> {
-    return this.#ask<StateOutcome>(key, (requestId) => ({ type: 'delete', requestId, key }))
+    return this.#submit<StateOutcome>(key, (requestId) => ({ type: 'delete', requestId, key }))
   }
 
-  #ask<Answer>(
+  #submit<Response>(
     key: SharePartitionKey,
-    input: (requestId: RequestId<Answer | (SavedState & StateSummary)>) => ShareInput
-  ): Promise<Answer | (SavedState & StateSummary)> {
+    input: (requestId: RequestId<Response | (SavedState & StateSummary)>) => ShareInput
+  ): Promise<Response | (SavedState & StateSummary)> {
     const name = shareKeyName(key)
     const partition = partitionIn(this.#options, name)
     if (partition === undefined) return Promise.resolve(withoutState(ErrorCode.COORDINATOR_NOT_AVAILABLE))

@@ -18,25 +18,25 @@ import type {
 } from '@gregor/protocol/messages/share-group-heartbeat'
 import type { ClusterView } from './group/cluster-view.ts'
 import type { Assignment } from './group/consumer/assignment.ts'
-import { heartbeatFailure, refusal, type Refusal, refusalOf } from './group/consumer/responses.ts'
+import { groupDescribeFailure } from './group/consumer/describe.ts'
+import { heartbeatFailure, rejection, type Rejection, rejectionOf } from './group/consumer/responses.ts'
 import type { GroupClient, GroupInput } from './group/inputs.ts'
 import { checkGroupId, checkOffsetsGroupId } from './group/request-checks.ts'
-import { shareDescribeFailure } from './group/share/describe.ts'
 import { offsetsFailure, SUCCESS } from './group/share/offsets-responses.ts'
 import { describeShareOffsets, type ShareOffsetPorts } from './lag/share-offsets.ts'
 import type { ShardRequest } from './runtime/shard.ts'
 
 interface ShareGroupRequestOptions extends ShareOffsetPorts, Pick<ClusterView, 'whyNoShareGroups'> {
   /** Passes a request to the core that owns the group, or fails it with `errorCode` if that is not NONE. */
-  readonly ask: <Response>(
+  readonly submit: <Response>(
     groupId: string,
-    refusal: ErrorCode,
+    errorCode: ErrorCode,
     request: ShardRequest<GroupInput, Response>
   ) => Promise<Response>
 }
 
 interface ShareRequest<Response> extends Pick<ShardRequest<GroupInput, Response>, 'input'> {
-  readonly failure: (refusal: Refusal) => Response
+  readonly failure: (rejection: Rejection) => Response
 }
 
 /** The group coordinator's share group requests (KIP-932). No method rejects. */
@@ -50,16 +50,16 @@ export class ShareGroupRequests {
   /** ShareGroupHeartbeat (key 76), v1. Completes once its changes are stored. */
   heartbeat(request: ShareGroupHeartbeatRequest, client: GroupClient): Promise<ShareGroupHeartbeatResponse> {
     const { clientId, clientHost } = client
-    return this.ask<ShareGroupHeartbeatResponse>(request.groupId, checkOffsetsGroupId(request.groupId), {
+    return this.submit<ShareGroupHeartbeatResponse>(request.groupId, checkOffsetsGroupId(request.groupId), {
       input: (requestId) => ({ type: 'share-heartbeat', requestId, request, clientId, clientHost }),
       failure: heartbeatFailure
     })
   }
 
   describe(groupId: string): Promise<DescribedGroup> {
-    return this.ask(groupId, checkGroupId(groupId), {
+    return this.submit(groupId, checkGroupId(groupId), {
       input: (requestId) => ({ type: 'share-describe', requestId, groupId }),
-      failure: (refused) => shareDescribeFailure(groupId, refused)
+      failure: (rejected) => groupDescribeFailure(groupId, rejected)
     })
   }
 
@@ -68,32 +68,32 @@ export class ShareGroupRequests {
     requested: DescribeShareGroupOffsetsRequestGroup
   ): Promise<DescribeShareGroupOffsetsResponseGroup> {
     const { groupId } = requested
-    const found = await this.ask<Assignment | Refusal>(groupId, checkGroupId(groupId), {
+    const found = await this.submit<Assignment | Rejection>(groupId, checkGroupId(groupId), {
       input: (requestId) => ({ type: 'share-partitions', requestId, groupId }),
-      failure: (refused) => refused
+      failure: (rejected) => rejected
     })
     if ('errorCode' in found) return { groupId, topics: [], ...found }
     return { groupId, topics: await describeShareOffsets(this.options, requested, found), ...SUCCESS }
   }
 
   alterOffsets(request: AlterShareGroupOffsetsRequest): Promise<AlterShareGroupOffsetsResponse> {
-    return this.ask<AlterShareGroupOffsetsResponse>(request.groupId, checkGroupId(request.groupId), {
+    return this.submit<AlterShareGroupOffsetsResponse>(request.groupId, checkGroupId(request.groupId), {
       input: (requestId) => ({ type: 'share-alter-offsets', requestId, request }),
       failure: offsetsFailure
     })
   }
 
   deleteOffsets(request: DeleteShareGroupOffsetsRequest): Promise<DeleteShareGroupOffsetsResponse> {
-    return this.ask<DeleteShareGroupOffsetsResponse>(request.groupId, checkGroupId(request.groupId), {
+    return this.submit<DeleteShareGroupOffsetsResponse>(request.groupId, checkGroupId(request.groupId), {
       input: (requestId) => ({ type: 'share-delete-offsets', requestId, request }),
       failure: offsetsFailure
     })
   }
 
-  private ask<Response>(groupId: string, check: ErrorCode, request: ShareRequest<Response>): Promise<Response> {
+  private submit<Response>(groupId: string, check: ErrorCode, request: ShareRequest<Response>): Promise<Response> {
     const { input, failure } = request
     const off = this.options.whyNoShareGroups()
-    if (off !== undefined) return Promise.resolve(failure(refusal(ErrorCode.UNSUPPORTED_VERSION, off)))
-    return this.options.ask(groupId, check, { input, failure: (errorCode) => failure(refusalOf(errorCode)) })
+    if (off !== undefined) return Promise.resolve(failure(rejection(ErrorCode.UNSUPPORTED_VERSION, off)))
+    return this.options.submit(groupId, check, { input, failure: (errorCode) => failure(rejectionOf(errorCode)) })
   }
 }

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Metrics, Scheduler } from '@gregor/base'
+import type { Metrics } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type {
   DescribeTransactionsRequest,
@@ -13,15 +13,16 @@ import type {
 import { type MarkerPorts, MarkerWriter } from './markers/marker-writer.ts'
 import type { RelocationPorts } from './relocation/ports.ts'
 import { Relocation } from './relocation/relocation.ts'
+import type { RequestId } from './runtime/core.ts'
 import { partitionIn, type TopicLayout } from './runtime/partition-for.ts'
-import type { CoordinatorLog } from './runtime/ports.ts'
+import type { RuntimePorts } from './runtime/ports.ts'
 import { CoordinatorRuntime } from './runtime/runtime.ts'
 import type { ShardRequest } from './runtime/shard.ts'
 import {
   NEEDS_PRODUCER_ID,
   type NeedsProducerId,
   type ProducerResponse,
-  refusedProducer
+  producerFailure
 } from './transaction/responses.ts'
 import { describeFailure, idFilter } from './transaction/describe.ts'
 import type { ProducerClaim, TransactionInput } from './transaction/inputs.ts'
@@ -36,27 +37,19 @@ import { TransactionCore } from './transaction/transaction-core.ts'
 import { transactionCoordinatorMetrics } from './transaction/transaction-metrics.ts'
 import { createTransactionObserver } from './transaction/transaction-observer.ts'
 
-interface TransactionCoordinatorOptions extends TopicLayout {
+interface TransactionCoordinatorOptions extends TopicLayout, RuntimePorts {
   readonly settings: TransactionSettings
-  /** The partitions of __transaction_state that this broker leads. */
-  readonly log: CoordinatorLog
   /** Returns a producer id that was never used. Rejects if the controller cannot be reached. */
   readonly takeProducerId: () => Promise<number>
   readonly markers: MarkerPorts
   /** If undefined, state that a migration left in the wrong partition is not relocated. */
   readonly relocation?: RelocationPorts
-  readonly clock: Clock
-  readonly scheduler: Scheduler
-  readonly logger: Logger
   readonly metrics: Metrics
 }
 
-interface InitTransactionalProducer {
-  readonly transactionalId: string
+/** The id and epoch are those that the producer wants to continue with (KIP-360), or -1 for a new producer. */
+interface InitTransactionalProducer extends ProducerClaim {
   readonly timeoutMs: number
-  /** The id and epoch that the producer wants to continue with (KIP-360). Both are -1 for a new producer. */
-  readonly producerId: number
-  readonly producerEpoch: number
 }
 
 interface AddPartitions extends ProducerClaim {
@@ -148,18 +141,12 @@ export class TransactionCoordinator {
     this.runtime.close()
   }
 
-  async initProducer({
-    transactionalId,
-    timeoutMs,
-    producerId,
-    producerEpoch
-  }: InitTransactionalProducer): Promise<ProducerResponse> {
-    const claimed = { producerId, producerEpoch }
-    const refusal = checkTransactionalId(transactionalId) || checkExpected(claimed)
-    if (refusal !== ErrorCode.NONE) return refusedProducer(refusal)
+  async initProducer({ transactionalId, timeoutMs, ...claimed }: InitTransactionalProducer): Promise<ProducerResponse> {
+    const rejection = checkTransactionalId(transactionalId) || checkExpected(claimed)
+    if (rejection !== ErrorCode.NONE) return producerFailure(rejection)
     const timeoutMsMax = this.options.settings['transaction.max.timeout.ms']
-    if (timeoutMs <= 0 || timeoutMs > timeoutMsMax) return refusedProducer(ErrorCode.INVALID_TRANSACTION_TIMEOUT)
-    const expected = producerId < 0 ? undefined : claimed
+    if (timeoutMs <= 0 || timeoutMs > timeoutMsMax) return producerFailure(ErrorCode.INVALID_TRANSACTION_TIMEOUT)
+    const expected = claimed.producerId < 0 ? undefined : claimed
     return this.submitWithId(transactionalId, (requestId, freshProducerId) => ({
       type: 'init',
       requestId,
@@ -172,7 +159,7 @@ export class TransactionCoordinator {
 
   /** Adds partitions to the current transaction, or starts a new one. Resolves with an error code. */
   addPartitions(request: AddPartitions): Promise<number> {
-    return this.ask<number>(request.transactionalId, {
+    return this.submit<number>(request.transactionalId, {
       input: (requestId) => ({ type: 'add-partitions', requestId, ...request }),
       failure: (errorCode) => errorCode
     })
@@ -180,7 +167,7 @@ export class TransactionCoordinator {
 
   /** Resolves with an error code for each partition. Partitions not in the transaction get TRANSACTION_ABORTABLE. */
   verifyPartitions(claim: ProducerClaim): Promise<(topic: string, partition: number) => number> {
-    return this.ask<(topic: string, partition: number) => number>(claim.transactionalId, {
+    return this.submit<(topic: string, partition: number) => number>(claim.transactionalId, {
       input: (requestId) => ({ type: 'verify-partitions', requestId, ...claim }),
       failure: (errorCode) => () => errorCode
     })
@@ -199,7 +186,7 @@ export class TransactionCoordinator {
   async describeTransactions({ transactionalIds }: DescribeTransactionsRequest): Promise<DescribeTransactionsResponse> {
     const transactionStates = await Promise.all(
       transactionalIds.map((transactionalId) =>
-        this.ask<DescribedTransaction>(transactionalId, {
+        this.submit<DescribedTransaction>(transactionalId, {
           input: (requestId) => ({ type: 'describe', requestId, transactionalId }),
           failure: (errorCode) => describeFailure(transactionalId, errorCode)
         })
@@ -237,21 +224,21 @@ export class TransactionCoordinator {
   private async submitWithId(
     transactionalId: string,
     input: (
-      requestId: Parameters<ShardRequest<TransactionInput, ProducerResponse | NeedsProducerId>['input']>[0],
+      requestId: RequestId<ProducerResponse | NeedsProducerId>,
       freshProducerId: number | undefined
     ) => TransactionInput
   ): Promise<ProducerResponse> {
-    const askOnce = (freshProducerId: number | undefined) =>
-      this.ask<ProducerResponse | NeedsProducerId>(transactionalId, {
+    const submitOnce = (freshProducerId: number | undefined) =>
+      this.submit<ProducerResponse | NeedsProducerId>(transactionalId, {
         input: (requestId) => input(requestId, freshProducerId),
-        failure: refusedProducer
+        failure: producerFailure
       })
-    const first = await askOnce(undefined)
+    const first = await submitOnce(undefined)
     if (first !== NEEDS_PRODUCER_ID) return first
     const freshProducerId = await this.takeProducerId()
-    if (freshProducerId === undefined) return refusedProducer(ErrorCode.COORDINATOR_NOT_AVAILABLE)
-    const second = await askOnce(freshProducerId)
-    return second === NEEDS_PRODUCER_ID ? refusedProducer(ErrorCode.COORDINATOR_NOT_AVAILABLE) : second
+    if (freshProducerId === undefined) return producerFailure(ErrorCode.COORDINATOR_NOT_AVAILABLE)
+    const second = await submitOnce(freshProducerId)
+    return second === NEEDS_PRODUCER_ID ? producerFailure(ErrorCode.COORDINATOR_NOT_AVAILABLE) : second
   }
 
   /** If no producer id is available, the abort is retried at the next timeout check. */
@@ -271,10 +258,13 @@ export class TransactionCoordinator {
     }
   }
 
-  private ask<Response>(transactionalId: string, request: ShardRequest<TransactionInput, Response>): Promise<Response> {
+  private submit<Response>(
+    transactionalId: string,
+    request: ShardRequest<TransactionInput, Response>
+  ): Promise<Response> {
     if (this.closed) return Promise.resolve(request.failure(ErrorCode.COORDINATOR_NOT_AVAILABLE))
-    const refusal = checkTransactionalId(transactionalId)
-    if (refusal !== ErrorCode.NONE) return Promise.resolve(request.failure(refusal))
+    const rejection = checkTransactionalId(transactionalId)
+    if (rejection !== ErrorCode.NONE) return Promise.resolve(request.failure(rejection))
     const partition = this.partitionOf(transactionalId)
     if (partition === undefined) return Promise.resolve(request.failure(ErrorCode.COORDINATOR_NOT_AVAILABLE))
     if (

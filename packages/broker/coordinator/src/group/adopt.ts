@@ -35,7 +35,7 @@ export function adoptGroup(adopting: Adopting, requestId: RequestId<Adoption | n
   const response = committedResponse<Adoption | number>(requestId, { ...COPIED, isAwaited }, (errorCode) => errorCode)
   for (let start = 0; start < records.length; start += RECORDS_PER_APPEND_MAX) {
     const end = start + RECORDS_PER_APPEND_MAX
-    context.append(records.slice(start, end), { answers: end < records.length ? [] : [response] })
+    context.append(records.slice(start, end), { responses: end < records.length ? [] : [response] })
   }
 }
 

@@ -29,7 +29,7 @@ export interface GroupCoreOptions extends RelocationCoreOptions {
 
 /** The responses are sent first. Then `whenComplete` is called with the append's error code (0 on success). */
 export interface GroupCompletion {
-  readonly answers?: readonly CommittedResponse[]
+  readonly responses?: readonly CommittedResponse[]
   readonly whenComplete?: (context: GroupContext, errorCode: number) => void
 }
 
@@ -117,7 +117,7 @@ export class GroupContext {
     }
   }
 
-  private completionOf({ answers = [], whenComplete }: GroupCompletion): Completion<GroupEffect> {
-    return whenComplete === undefined ? { answers } : { answers, whenComplete: this.later(whenComplete) }
+  private completionOf({ responses = [], whenComplete }: GroupCompletion): Completion<GroupEffect> {
+    return whenComplete === undefined ? { responses } : { responses, whenComplete: this.later(whenComplete) }
   }
 }

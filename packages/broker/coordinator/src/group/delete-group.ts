@@ -31,25 +31,23 @@ export function deleteGroup(context: GroupContext, input: DeleteGroupInput): voi
   const response = groupResponse(requestId, deleteResult(groupId, ErrorCode.NONE), (code) =>
     deleteResult(groupId, code)
   )
-  appendDeletion(context, groupId, { records, cause: 'request', answers: [response] })
+  appendDeletion(context, groupId, { records, cause: 'request', responses: [response] })
+}
+
+interface Deletion {
+  readonly records: readonly GroupRecord[]
+  readonly cause: 'request' | 'expiry'
+  readonly responses?: readonly CommittedResponse[]
 }
 
 /** Appends a group's final tombstones. The group is deleted once they are committed. */
 export function appendDeletion(
   context: GroupContext,
   groupId: string,
-  {
-    records,
-    cause,
-    answers = []
-  }: {
-    readonly records: readonly GroupRecord[]
-    readonly cause: 'request' | 'expiry'
-    readonly answers?: readonly CommittedResponse[]
-  }
+  { records, cause, responses = [] }: Deletion
 ): void {
   appendTombstones(context, groupId, records, {
-    answers,
+    responses,
     whenComplete(next, errorCode) {
       if (errorCode !== ErrorCode.NONE) return
       dropSoftState(next, groupId)

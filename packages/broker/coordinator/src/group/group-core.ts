@@ -1,5 +1,4 @@
 import { ErrorCode } from '@gregor/protocol'
-import type { RelocationInput } from '../relocation/inputs.ts'
 import { committedResponse, type Now, type ShardCore } from '../runtime/core.ts'
 import { UndoLog } from '../runtime/undo-log.ts'
 import { VersionedMap } from '../runtime/versioned-map.ts'
@@ -24,7 +23,7 @@ import { deleteGroup } from './delete-group.ts'
 import { describeGroup, describeHistory, listGroups } from './describe.ts'
 import type { GroupOutput } from './events.ts'
 import { sweep } from './expiry.ts'
-import { GroupStore } from './group-store.ts'
+import { GroupStore, put } from './group-store.ts'
 import { GroupHistories } from './history.ts'
 import type { GroupInput } from './inputs.ts'
 import { listMisplacedGroups, releaseGroup } from './misplaced.ts'
@@ -55,7 +54,6 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput
     const { undoLog } = this
     const offsets = new OffsetStore(undoLog)
     this.state = {
-      undoLog,
       groupMetadata: new VersionedMap(undoLog),
       consumerGroups: new GroupStore((groupId) => new ConsumerGroup(groupId, undoLog)),
       shareGroups: new GroupStore((groupId) => new ShareGroup(groupId, undoLog)),
@@ -82,8 +80,7 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput
         else offsets.set(record.key, record.value)
         break
       case 'group':
-        if (record.value === null) groupMetadata.delete(record.group)
-        else groupMetadata.set(record.group, record.value)
+        put(groupMetadata, record.group, record.value)
         break
       case 'consumer-group':
       case 'consumer-member':
@@ -113,7 +110,7 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput
   }
 
   loaded(now: Now): readonly GroupEffect[] {
-    const context = this.context(now)
+    const context = new GroupContext(this.state, this.options, now)
     this.state.loadedAtMs = now.wallMs
     for (const groupId of this.state.offsets.groupIds()) this.state.offsets.prune(groupId)
     for (const [groupId, value] of this.state.groupMetadata.entries()) {
@@ -132,15 +129,11 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput
   }
 
   handle(input: GroupInput, now: Now): readonly GroupEffect[] {
-    const context = this.context(now)
+    const context = new GroupContext(this.state, this.options, now)
     dispatch(context, input)
     const groupId = groupIdOf(input)
     if (groupId !== undefined) forgetStoredGroup(this.state, groupId)
     return context.effects
-  }
-
-  private context(now: Now): GroupContext {
-    return new GroupContext(this.state, this.options, now)
   }
 
   /** Restores a non-empty group that was loaded from the log, and starts a session for each member. */
@@ -164,19 +157,6 @@ function onTopicsChanged(context: GroupContext, topics: ReadonlySet<string>): vo
   for (const group of context.state.shareGroups) runUpkeep(context, group)
 }
 
-function relocate(context: GroupContext, input: RelocationInput<GroupRecord>): void {
-  switch (input.type) {
-    case 'list-misplaced':
-      return context.respond(input.requestId, listMisplacedGroups(context, input.isMisplaced))
-    case 'adopt':
-      return adoptGroup({ context, superseded: context.state.superseded!, misplaced: input.misplaced }, input.requestId)
-    case 'release':
-      return releaseGroup(context, input.key, input.requestId)
-    case 'relocation-done':
-      context.state.superseded = undefined
-  }
-}
-
 function dispatch(context: GroupContext, input: GroupInput): void {
   switch (input.type) {
     case 'join':
@@ -193,7 +173,7 @@ function dispatch(context: GroupContext, input: GroupInput): void {
       return commitTransactionalOffsets(context, input)
     case 'end-transaction':
       return context.appendMarker(input.marker, {
-        answers: [committedResponse(input.requestId, ErrorCode.NONE, (code) => code)]
+        responses: [committedResponse(input.requestId, ErrorCode.NONE, (code) => code)]
       })
     case 'offset-fetch':
       return fetchOffsets(context, input)
@@ -224,10 +204,14 @@ function dispatch(context: GroupContext, input: GroupInput): void {
     case 'sweep-timer':
       return sweep(context)
     case 'list-misplaced':
+      return context.respond(input.requestId, listMisplacedGroups(context, input.isMisplaced))
     case 'adopt':
+      return adoptGroup({ context, superseded: context.state.superseded!, misplaced: input.misplaced }, input.requestId)
     case 'release':
+      return releaseGroup(context, input.key, input.requestId)
     case 'relocation-done':
-      return relocate(context, input)
+      context.state.superseded = undefined
+      return
     case 'session-timer':
     case 'pending-timer':
     case 'initial-delay-timer':

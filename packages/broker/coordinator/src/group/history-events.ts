@@ -1,14 +1,12 @@
 import type { Now } from '../runtime/core.ts'
 import { type Assignment, partitionsIn } from './consumer/assignment.ts'
 import type { ClusterView } from './cluster-view.ts'
-import type { GroupEvent } from './events.ts'
+import { describeReason, type GroupEvent } from './events.ts'
 import type { HeldPartition, HistoryEvent } from './history.ts'
 import type { GroupsState } from './state.ts'
 
 /** The maximum number of partitions listed in an event. */
 const PARTITIONS_MAX = 20
-/** The maximum number of characters kept from a client's reason (KIP-800). */
-const REASON_MAX = 255
 
 interface EventContext {
   readonly state: GroupsState
@@ -70,11 +68,8 @@ function describe(event: Exclude<GroupEvent, { readonly type: 'group-deleted' }>
       return { what: 'offsets removed', detail: `${event.count} offsets, ${event.cause}` }
     case 'member-joined':
       return { what: 'joined', detail: `using the ${event.protocol} protocol`, ...identity(event) }
-    case 'member-removed': {
-      const { cause, reason } = event
-      const said = reason === null || reason === '' ? '' : ` (client: ${reason.slice(0, REASON_MAX)})`
-      return { what: 'left', detail: `${cause}${said}`, ...identity(event) }
-    }
+    case 'member-removed':
+      return { what: 'left', detail: describeReason(event.cause, event.reason), ...identity(event) }
     case 'assignment-stored':
       return undefined
   }

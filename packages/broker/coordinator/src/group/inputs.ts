@@ -15,8 +15,8 @@ import type { OffsetFetchRequestGroup, OffsetFetchResponseGroup } from '@gregor/
 import type { SyncGroupRequest, SyncGroupResponse } from '@gregor/protocol/messages/sync-group'
 import type { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '@gregor/protocol/messages/txn-offset-commit'
 import type { RelocationInput } from '../relocation/inputs.ts'
-import type { RequestId, EndTransactionMarker } from '../runtime/core.ts'
-import type { ClassicStep, ConsumerSessionTimer } from './consumer/soft-state.ts'
+import type { EndTransactionMarker, RequestId, RequestInput } from '../runtime/core.ts'
+import type { ClassicStepTimer, ConsumerRebalanceTimer, ConsumerSessionTimer } from './consumer/soft-state.ts'
 import type { HistoryEvent } from './history.ts'
 import type { GroupRecord } from './records.ts'
 import type { ShareInput } from './share/inputs.ts'
@@ -27,49 +27,35 @@ export interface GroupClient {
   /** In Kafka's format, such as "/127.0.0.1". */
   readonly clientHost: string
   /** Whether the client's regular expression is allowed to match a topic. If undefined, all topics are allowed. */
-  readonly seesTopic?: (topic: string) => boolean
+  readonly seesTopic?: ((topic: string) => boolean) | undefined
 }
 
-export interface JoinInput {
-  readonly type: 'join'
-  readonly requestId: RequestId<JoinGroupResponse>
+export interface JoinInput extends RequestInput<'join', JoinGroupResponse>, GroupClient {
   readonly request: JoinGroupRequest
   readonly version: number
-  readonly clientId: string
-  readonly clientHost: string
   /** A random uuid, in case the member needs an id. */
   readonly newMemberUuid: string
 }
 
-export interface SyncInput {
-  readonly type: 'sync'
-  readonly requestId: RequestId<SyncGroupResponse>
+export interface SyncInput extends RequestInput<'sync', SyncGroupResponse> {
   readonly request: SyncGroupRequest
 }
 
-export interface HeartbeatInput {
-  readonly type: 'heartbeat'
-  readonly requestId: RequestId<HeartbeatResponse>
+export interface HeartbeatInput extends RequestInput<'heartbeat', HeartbeatResponse> {
   readonly request: HeartbeatRequest
 }
 
-export interface LeaveInput {
-  readonly type: 'leave'
-  readonly requestId: RequestId<LeaveGroupResponse>
+export interface LeaveInput extends RequestInput<'leave', LeaveGroupResponse> {
   readonly groupId: string
   readonly members: readonly MemberIdentity[]
 }
 
-export interface OffsetCommitInput {
-  readonly type: 'offset-commit'
-  readonly requestId: RequestId<OffsetCommitResponse>
+export interface OffsetCommitInput extends RequestInput<'offset-commit', OffsetCommitResponse> {
   readonly request: OffsetCommitRequest
   readonly version: number
 }
 
-export interface TxnOffsetCommitInput {
-  readonly type: 'txn-offset-commit'
-  readonly requestId: RequestId<TxnOffsetCommitResponse>
+export interface TxnOffsetCommitInput extends RequestInput<'txn-offset-commit', TxnOffsetCommitResponse> {
   readonly request: TxnOffsetCommitRequest
   /** The guard from the log's verification, or undefined if the transaction was already open in the log. */
   readonly guard: number | undefined
@@ -82,17 +68,13 @@ interface EndTransactionInput {
   readonly marker: EndTransactionMarker
 }
 
-export interface OffsetFetchInput {
-  readonly type: 'offset-fetch'
-  readonly requestId: RequestId<OffsetFetchResponseGroup>
+export interface OffsetFetchInput extends RequestInput<'offset-fetch', OffsetFetchResponseGroup> {
   readonly group: OffsetFetchRequestGroup
   /** If true, an error is returned for offsets that an open transaction may still change (KIP-447). */
   readonly requireStable: boolean
 }
 
-export interface DescribeInput {
-  readonly type: 'describe'
-  readonly requestId: RequestId<DescribedGroup>
+export interface DescribeInput extends RequestInput<'describe', DescribedGroup> {
   readonly groupId: string
   readonly version: number
 }
@@ -111,47 +93,32 @@ export interface HeardMember {
   readonly heardAtMs: number
 }
 
-export interface HistoryInput {
-  readonly type: 'history'
-  readonly requestId: RequestId<GroupHistory>
+export interface HistoryInput extends RequestInput<'history', GroupHistory> {
   readonly groupId: string
 }
 
-export interface ListInput {
-  readonly type: 'list'
-  readonly requestId: RequestId<readonly ListedGroup[]>
+export interface ListInput extends RequestInput<'list', readonly ListedGroup[]> {
   readonly statesFilter: readonly string[]
   readonly typesFilter: readonly string[]
 }
 
-export interface DeleteGroupInput {
-  readonly type: 'delete-group'
-  readonly requestId: RequestId<DeletableGroupResult>
+export interface DeleteGroupInput extends RequestInput<'delete-group', DeletableGroupResult> {
   readonly groupId: string
 }
 
-export interface OffsetDeleteInput {
-  readonly type: 'offset-delete'
-  readonly requestId: RequestId<OffsetDeleteResponse>
+export interface OffsetDeleteInput extends RequestInput<'offset-delete', OffsetDeleteResponse> {
   readonly request: OffsetDeleteRequest
 }
 
-export interface ConsumerGroupHeartbeatInput {
-  readonly type: 'consumer-heartbeat'
-  readonly requestId: RequestId<ConsumerGroupHeartbeatResponse>
+export interface ConsumerGroupHeartbeatInput
+  extends RequestInput<'consumer-heartbeat', ConsumerGroupHeartbeatResponse>, GroupClient {
   readonly request: ConsumerGroupHeartbeatRequest
   readonly version: number
-  readonly clientId: string
-  readonly clientHost: string
-  /** Whether the member's regular expression is allowed to match a topic. If undefined, all topics are allowed. */
-  readonly seesTopic?: ((topic: string) => boolean) | undefined
   /** A random uuid, in case the member needs an id. */
   readonly newMemberUuid: string
 }
 
-export interface ConsumerDescribeInput {
-  readonly type: 'consumer-describe'
-  readonly requestId: RequestId<DescribedConsumerGroup>
+export interface ConsumerDescribeInput extends RequestInput<'consumer-describe', DescribedConsumerGroup> {
   readonly groupId: string
 }
 
@@ -187,16 +154,6 @@ export type GroupInput =
   | { readonly type: 'join-timer'; readonly groupId: string }
   | { readonly type: 'sync-timer'; readonly groupId: string; readonly generation: number }
   | ConsumerSessionTimer
-  | {
-      readonly type: 'consumer-rebalance-timer'
-      readonly groupId: string
-      readonly memberId: string
-      readonly memberEpoch: number
-    }
-  | {
-      readonly type: 'classic-step-timer'
-      readonly groupId: string
-      readonly memberId: string
-      readonly step: ClassicStep
-    }
+  | ConsumerRebalanceTimer
+  | ClassicStepTimer
   | { readonly type: 'sweep-timer' }

@@ -12,17 +12,8 @@ import { ShareStateName } from './share/share-group.ts'
 
 export type GroupRuntime = CoordinatorRuntime<GroupRecord, GroupInput, GroupOutput>
 
-interface GroupCounts {
-  readonly byState: ReadonlyMap<string, number>
-  readonly consumerGroupsByState: ReadonlyMap<string, number>
-  readonly shareGroupsByState: ReadonlyMap<string, number>
-  readonly groups: number
-  readonly members: number
-  readonly offsets: number
-}
-
 /** Iterates over every group in the loaded partitions, so call this only for metric scrapes. */
-export function countGroups(runtime: GroupRuntime): GroupCounts {
+function countGroups(runtime: GroupRuntime) {
   const byType = {
     classic: new Map<string, number>(),
     consumer: new Map<string, number>(),
@@ -42,12 +33,7 @@ export function countGroups(runtime: GroupRuntime): GroupCounts {
     for (const { members } of [...state.consumerGroups, ...state.shareGroups]) totals.members += members.size
     totals.offsets += state.offsets.count()
   }
-  return {
-    byState: byType.classic,
-    consumerGroupsByState: byType.consumer,
-    shareGroupsByState: byType.share,
-    ...totals
-  }
+  return { ...byType, ...totals }
 }
 
 export function measureGroups(metrics: Metrics, runtime: GroupRuntime): void {
@@ -71,9 +57,9 @@ export function measureGroups(metrics: Metrics, runtime: GroupRuntime): void {
   const active = metrics.gauge(table.partitions, { state: 'active' })
   metrics.onScrape(() => {
     const counts = countGroups(runtime)
-    for (const [state, gauge] of byState) gauge.set(counts.byState.get(state) ?? 0)
-    for (const [state, gauge] of consumerGroupsByState) gauge.set(counts.consumerGroupsByState.get(state) ?? 0)
-    for (const [state, gauge] of shareGroupsByState) gauge.set(counts.shareGroupsByState.get(state) ?? 0)
+    for (const [state, gauge] of byState) gauge.set(counts.classic.get(state) ?? 0)
+    for (const [state, gauge] of consumerGroupsByState) gauge.set(counts.consumer.get(state) ?? 0)
+    for (const [state, gauge] of shareGroupsByState) gauge.set(counts.share.get(state) ?? 0)
     groups.set(counts.groups)
     members.set(counts.members)
     offsets.set(counts.offsets)

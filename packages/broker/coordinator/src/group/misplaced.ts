@@ -65,12 +65,12 @@ function emptyGroupRecords({ state, cluster, now }: GroupContext, group: string)
 /** Deletes the group's records. A share group's partition states are kept, because the relocated group uses them. */
 export function releaseGroup(context: GroupContext, group: string, requestId: RequestId<number>): void {
   if (!isFinal(context, group)) return context.respond(requestId, ErrorCode.NONE)
-  const answers = [committedResponse(requestId, ErrorCode.NONE, (errorCode) => errorCode)]
+  const responses = [committedResponse(requestId, ErrorCode.NONE, (errorCode) => errorCode)]
   if (groupTypeOf(context.state, group) === 'share') {
-    return appendShareChange(context, group, shareGroupTombstones(group), { answers })
+    return appendShareChange(context, group, shareGroupTombstones(group), { responses })
   }
   appendTombstones(context, group, [...offsetTombstones(context, group), ...groupRecordTombstones(context, group)], {
-    answers,
+    responses,
     whenComplete(next, errorCode) {
       if (errorCode === ErrorCode.NONE) dropSoftState(next, group)
     }

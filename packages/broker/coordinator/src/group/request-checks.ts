@@ -1,21 +1,16 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { JoinGroupRequest } from '@gregor/protocol/messages/join-group'
 import type { SyncGroupRequest } from '@gregor/protocol/messages/sync-group'
-
-/** The maximum number of bytes in a record's string field. */
-const STRING_BYTES_MAX = 0x7fff
-
-const fits = (text: string): boolean =>
-  text.length * 3 <= STRING_BYTES_MAX || Buffer.byteLength(text) <= STRING_BYTES_MAX
+import { fitsInRecord } from '../runtime/record-strings.ts'
 
 /** Requests about group membership require a non-empty group id. */
 export function checkGroupId(groupId: string): ErrorCode {
-  return groupId !== '' && fits(groupId) ? ErrorCode.NONE : ErrorCode.INVALID_GROUP_ID
+  return groupId !== '' && fitsInRecord(groupId) ? ErrorCode.NONE : ErrorCode.INVALID_GROUP_ID
 }
 
 /** Offsets may be committed with an empty group id, because clients without a group have always done so. */
 export function checkOffsetsGroupId(groupId: string): ErrorCode {
-  return fits(groupId) ? ErrorCode.NONE : ErrorCode.INVALID_GROUP_ID
+  return fitsInRecord(groupId) ? ErrorCode.NONE : ErrorCode.INVALID_GROUP_ID
 }
 
 /** All strings must fit into the group's record. */
@@ -23,9 +18,9 @@ export function checkJoin(request: JoinGroupRequest): ErrorCode {
   const groupId = checkGroupId(request.groupId)
   if (groupId !== ErrorCode.NONE) return groupId
   const instance = request.groupInstanceId
-  if (instance !== null && !fits(instance)) return ErrorCode.INVALID_REQUEST
-  const names = request.protocols.every(({ name }) => fits(name))
-  return names && fits(request.protocolType) ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST
+  if (instance !== null && !fitsInRecord(instance)) return ErrorCode.INVALID_REQUEST
+  const names = request.protocols.every(({ name }) => fitsInRecord(name))
+  return names && fitsInRecord(request.protocolType) ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST
 }
 
 /** From this version on, a member must include its group's protocol in the request (KIP-559). */

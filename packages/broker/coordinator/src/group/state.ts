@@ -1,5 +1,4 @@
 import type { GroupMetadataValue } from '@gregor/protocol/messages/group-metadata-value'
-import type { UndoLog } from '../runtime/undo-log.ts'
 import type { VersionedMap } from '../runtime/versioned-map.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
 import type { ConsumerGroup } from './consumer/consumer-group.ts'
@@ -15,7 +14,6 @@ import type { ShareSoftState } from './share/soft-state.ts'
 import type { Superseded } from './superseded.ts'
 
 export interface GroupsState {
-  readonly undoLog: UndoLog
   /** Hard state: the latest record of each classic group. */
   readonly groupMetadata: VersionedMap<string, GroupMetadataValue>
   /** Hard state: the consumer groups (KIP-848). No group id is both a classic group and a consumer group. */

@@ -25,7 +25,7 @@ interface Lag {
 export class LagMeter {
   private readonly options: LagMeterOptions
   private readonly shown = new Set<string>()
-  private asking = false
+  private isMeasuring = false
 
   constructor(options: LagMeterOptions) {
     this.options = options
@@ -37,8 +37,8 @@ export class LagMeter {
   }
 
   async refresh(): Promise<void> {
-    if (this.asking) return
-    this.asking = true
+    if (this.isMeasuring) return
+    this.isMeasuring = true
     try {
       const { groups, groupsMax, metrics } = this.options
       const all = groups()
@@ -48,7 +48,7 @@ export class LagMeter {
     } catch (error) {
       this.options.logger.debug({ err: error }, 'Could not measure group lag')
     } finally {
-      this.asking = false
+      this.isMeasuring = false
     }
   }
 

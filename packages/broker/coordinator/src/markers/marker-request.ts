@@ -1,3 +1,4 @@
+import { groupBy } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type {
   WritableTxnMarkerInput,
@@ -14,24 +15,18 @@ export interface Marker {
 
 /** Builds one WriteTxnMarkers request with all markers for a broker, grouped by transaction. */
 export function markerRequest(markers: readonly Marker[]): WriteTxnMarkersRequestInput {
-  const byTask = new Map<MarkerTask, Map<string, number[]>>()
-  for (const { task, topic, partition } of markers) {
-    let topics = byTask.get(task)
-    if (topics === undefined) byTask.set(task, (topics = new Map()))
-    const partitions = topics.get(topic)
-    if (partitions === undefined) topics.set(topic, [partition])
-    else partitions.push(partition)
-  }
-  return { markers: Array.from(byTask, ([task, topics]) => markerOf(task, topics)) }
+  const byTask = groupBy(markers, ({ task }) => task)
+  return { markers: Array.from(byTask, ([task, own]) => markerOf(task, own)) }
 }
 
-function markerOf(task: MarkerTask, topics: ReadonlyMap<string, readonly number[]>): WritableTxnMarkerInput {
+function markerOf(task: MarkerTask, markers: readonly Marker[]): WritableTxnMarkerInput {
+  const byTopic = groupBy(markers, ({ topic }) => topic)
   const { producerId, producerEpoch, commit, coordinatorEpoch, transactionVersion } = task
   return {
     producerId,
     producerEpoch,
     transactionResult: commit,
-    topics: Array.from(topics, ([name, partitionIndexes]) => ({ name, partitionIndexes })),
+    topics: Array.from(byTopic, ([name, own]) => ({ name, partitionIndexes: own.map(({ partition }) => partition) })),
     coordinatorEpoch,
     transactionVersion
   }

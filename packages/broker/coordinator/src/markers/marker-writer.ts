@@ -63,7 +63,7 @@ export class MarkerWriter {
 
   constructor(options: MarkerWriterOptions) {
     this.options = options
-    this.completions = new TimeSlicedQueue(options, (answer) => answer())
+    this.completions = new TimeSlicedQueue(options, (complete) => complete())
   }
 
   /** The number of markers not yet confirmed as written. */
@@ -97,9 +97,7 @@ export class MarkerWriter {
 
   /** Called when the metadata changes, because partitions may have new leaders. */
   leadersChanged(): void {
-    const stranded = this.stranded
-    this.stranded = []
-    for (const item of stranded) this.route(item)
+    for (const item of this.stranded.splice(0)) this.route(item)
   }
 
   close(): void {
@@ -157,7 +155,7 @@ export class MarkerWriter {
     try {
       const response = await this.options.ports.send(broker, markerRequest(items))
       const codeOf = responseCodes(response)
-      for (const item of items) this.completions.add(() => this.answered(item, codeOf(item)))
+      for (const item of items) this.completions.add(() => this.onResponse(item, codeOf(item)))
     } catch (error) {
       this.options.onFailure('no response')
       this.options.logger.debug({ broker, err: asError(error) }, 'A broker did not respond to transaction markers')
@@ -168,7 +166,7 @@ export class MarkerWriter {
     if (destination.waiting.length > 0) this.flushLater()
   }
 
-  private answered(item: Item, errorCode: number): void {
+  private onResponse(item: Item, errorCode: number): void {
     if (item.ending.dropped) return
     const { topic, partition, task } = item
     const outcome = markerOutcome(errorCode)

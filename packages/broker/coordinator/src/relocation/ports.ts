@@ -1,4 +1,4 @@
-import type { Release } from './inputs.ts'
+import type { Misplaced, Release } from './inputs.ts'
 
 /** Asks the leader of a partition to delete released state, and to list the misplaced state that it still has. */
 export interface MisplacedStateRequest {
@@ -9,12 +9,7 @@ export interface MisplacedStateRequest {
 export interface MisplacedStateResponse {
   readonly errorCode: number
   readonly leaderEpoch: number
-  readonly entries: readonly {
-    readonly key: string
-    readonly records: readonly { readonly key: Buffer; readonly value: Buffer }[]
-    readonly isUndecided: boolean
-    readonly isFinal: boolean
-  }[]
+  readonly entries: readonly Misplaced<{ readonly key: Buffer; readonly value: Buffer }>[]
   /** True if more entries will follow once these are released. */
   readonly hasMore: boolean
 }

@@ -94,7 +94,7 @@ export class Relocation<Record> {
     const { submit, partitionCount } = this.#options
     const count = partitionCount()
     if (count === 0 || !this.#isAllowed(partnerOf(partition, count), partition)) {
-      return refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE)
+      return rejection(ErrorCode.COORDINATOR_NOT_AVAILABLE)
     }
     const isMisplaced = (key: string): boolean => this.isMisplaced(partition, key)
     const errorCodes = await Promise.all(
@@ -108,12 +108,12 @@ export class Relocation<Record> {
         )
     )
     const errorCode = errorCodes.find((code) => code !== ErrorCode.NONE)
-    if (errorCode !== undefined) return refusal(errorCode)
+    if (errorCode !== undefined) return rejection(errorCode)
     const listed = await submit<readonly Misplaced<Record>[] | number>(partition, {
       input: (requestId) => ({ type: 'list-misplaced', requestId, isMisplaced }),
       failure: (code) => code
     })
-    return typeof listed === 'number' ? refusal(listed) : this.#respond(partition, listed)
+    return typeof listed === 'number' ? rejection(listed) : this.#respond(partition, listed)
   }
 
   #respond(partition: number, listed: readonly Misplaced<Record>[]): MisplacedStateResponse {
@@ -148,7 +148,7 @@ export class Relocation<Record> {
   }
 }
 
-const refusal = (errorCode: number): MisplacedStateResponse => ({
+const rejection = (errorCode: number): MisplacedStateResponse => ({
   errorCode,
   leaderEpoch: -1,
   entries: [],

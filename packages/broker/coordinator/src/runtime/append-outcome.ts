@@ -14,7 +14,7 @@ const producerErrors: ReadonlySet<number> = new Set([
   ErrorCode.TRANSACTION_COORDINATOR_FENCED
 ])
 
-const refusals: ReadonlySet<number> = new Set([
+const rejections: ReadonlySet<number> = new Set([
   ...producerErrors,
   ErrorCode.NOT_ENOUGH_REPLICAS,
   ErrorCode.MESSAGE_TOO_LARGE,
@@ -39,7 +39,7 @@ export function appendOutcome(errorCode: number): AppendOutcome {
   if (errorCode === ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND || errorCode === ErrorCode.REQUEST_TIMED_OUT) {
     return 'in-log'
   }
-  return refusals.has(errorCode) ? 'refused' : 'unknown'
+  return rejections.has(errorCode) ? 'refused' : 'unknown'
 }
 
 /** Maps a log error to the error for clients. Returns undefined if the record itself is the cause. */

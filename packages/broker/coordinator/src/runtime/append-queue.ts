@@ -62,10 +62,8 @@ export class AppendQueue<Effect> {
   }
 
   takeAll(): readonly PendingAppend<Effect>[] {
-    const all = this.waiting
-    this.waiting = []
     this.waitingBytes = 0
-    return all
+    return this.waiting.splice(0)
   }
 }
 

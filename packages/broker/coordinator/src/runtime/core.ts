@@ -6,6 +6,12 @@ declare const respondsWith: unique symbol
 /** Identifies a pending request. The type parameter is the type of its response. */
 export type RequestId<Response> = number & { readonly [respondsWith]: (response: Response) => void }
 
+/** An input that is completed by a response. */
+export interface RequestInput<Type, Response> {
+  readonly type: Type
+  readonly requestId: RequestId<Response>
+}
+
 /** The time of an input: monotonic for deadlines, wall clock for timestamps in records. */
 export interface Now {
   readonly monotonicMs: number
@@ -48,7 +54,7 @@ export function committedResponse<Response>(
 /** What happens after an append, like the response and the future in Kafka's CoordinatorResult. */
 export interface Completion<Effect> {
   /** Until the append completes, a core may add more responses that depend on the same records. */
-  readonly answers: readonly CommittedResponse[]
+  readonly responses: readonly CommittedResponse[]
   /**
    * Runs after the responses are sent. The error code is 0 if the records were committed. On an error, the records have
    * already been rolled back, unless they are in the leader's log and may still be committed.
@@ -58,14 +64,14 @@ export interface Completion<Effect> {
 
 /** Returns the effects of a completed append. An error code of 0 means that the append is committed. */
 export function complete<Record, Input, Event>(
-  { answers, whenComplete }: Completion<Effect<Record, Input, Event>>,
+  { responses, whenComplete }: Completion<Effect<Record, Input, Event>>,
   errorCode: number,
   now: Now
 ): readonly Effect<Record, Input, Event>[] {
-  const responses = answers.map(({ request, response, failure }) => {
+  const effects = responses.map(({ request, response, failure }) => {
     return { type: 'respond', request, response: errorCode === ErrorCode.NONE ? response : failure(errorCode) } as const
   })
-  return whenComplete === undefined ? responses : [...responses, ...whenComplete(errorCode, now)]
+  return whenComplete === undefined ? effects : [...effects, ...whenComplete(errorCode, now)]
 }
 
 /** An action that a core requests from the runtime. Effects run in order after the core has returned. */

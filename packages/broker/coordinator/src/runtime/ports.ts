@@ -1,3 +1,5 @@
+import type { Clock, Logger, Scheduler } from '@gregor/base'
+
 export interface AppendOptions {
   readonly guard?: number | undefined
   readonly transactionVersion?: number | undefined
@@ -31,10 +33,17 @@ export interface PrunableLog extends CoordinatorLog {
   deleteBelow(partition: number, offset: number): Promise<void>
 }
 
+export interface RuntimePorts {
+  readonly log: CoordinatorLog
+  readonly clock: Clock
+  readonly scheduler: Scheduler
+  readonly logger: Logger
+}
+
 /** Receives core events and runtime activity, for logs and metrics. */
 export interface RuntimeObserver<Event> {
   event(event: Event, partition: number): void
   loaded(load: { readonly partition: number; readonly durationMs: number; readonly recordCount: number }): void
-  appended(batch: { readonly partition: number; readonly recordCount: number; readonly sizeBytes: number }): void
+  appended(batch: { readonly partition: number; readonly recordCount: number }): void
   appendFailed(failure: { readonly partition: number; readonly errorCode: number }): void
 }

@@ -1,7 +1,7 @@
-import type { Clock, Logger, Scheduler, Timer } from '@gregor/base'
+import type { Timer } from '@gregor/base'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { RecordCodec, ShardCore } from './core.ts'
-import type { CoordinatorLog, RuntimeObserver } from './ports.ts'
+import type { RuntimeObserver, RuntimePorts } from './ports.ts'
 import { CoordinatorShard, type ShardRequest } from './shard.ts'
 
 const LOAD_RETRY_MS_MIN = 100
@@ -9,14 +9,10 @@ const LOAD_RETRY_MS_MAX = 30_000
 const BATCH_BYTES_MAX = 512 * 1024
 const QUEUED_BYTES_MAX = 64 * 1024 * 1024
 
-interface RuntimeOptions<Record, Input, Event> {
+interface RuntimeOptions<Record, Input, Event> extends RuntimePorts {
   /** Creates the core that serves a partition in the given leader epoch. */
   readonly createCore: (partition: number, epoch: number) => ShardCore<Record, Input, Event>
   readonly codec: RecordCodec<Record>
-  readonly log: CoordinatorLog
-  readonly clock: Clock
-  readonly scheduler: Scheduler
-  readonly logger: Logger
   readonly observer: RuntimeObserver<Event>
   /** The maximum size of a batch that combines several appends. */
   readonly batchBytesMax?: number

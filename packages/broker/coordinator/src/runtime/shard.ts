@@ -1,4 +1,4 @@
-import { TimestampMs, unreachable, type Clock, type Logger, type Scheduler, type Timer } from '@gregor/base'
+import { TimestampMs, unreachable, type Timer } from '@gregor/base'
 import { ErrorCode, ProtocolError, type NewRecord } from '@gregor/protocol'
 import { appendOutcome, dependentError } from './append-outcome.ts'
 import { AppendQueue, optionsOf, sizeOf, toBatch, type PendingAppend } from './append-queue.ts'
@@ -13,17 +13,13 @@ import {
   type RequestId,
   type ShardCore
 } from './core.ts'
-import type { CoordinatorLog, RuntimeObserver } from './ports.ts'
+import type { RuntimeObserver, RuntimePorts } from './ports.ts'
 import { replayBatches } from './replay-log.ts'
 
-interface ShardOptions<Record, Input, Event> {
+interface ShardOptions<Record, Input, Event> extends RuntimePorts {
   readonly partition: number
   readonly core: ShardCore<Record, Input, Event>
   readonly codec: RecordCodec<Record>
-  readonly log: CoordinatorLog
-  readonly clock: Clock
-  readonly scheduler: Scheduler
-  readonly logger: Logger
   readonly observer: RuntimeObserver<Event>
   readonly batchBytesMax: number
   readonly queuedBytesMax: number
@@ -89,9 +85,7 @@ export class CoordinatorShard<Record, Input, Event> {
     this.core.undoLog.startRecording()
     observer.loaded({ partition, durationMs: clock.monotonicMs() - start, recordCount })
     this.perform(this.core.loaded(this.now()))
-    const deferred = this.deferred
-    this.deferred = []
-    for (const input of deferred) this.inject(input)
+    for (const input of this.deferred.splice(0)) this.inject(input)
   }
 
   submit<Response>({ input, failure }: ShardRequest<Input, Response>): Promise<Response> {
@@ -240,28 +234,20 @@ export class CoordinatorShard<Record, Input, Event> {
     const batch = this.queue.takeBatch()
     this.inFlight = batch
     const records = toBatch(batch, this.options.clock.wallMs())
-    const sizeBytes = records.length
     const done = (errorCode: number): void => {
-      if (this.currentState === 'active') this.appended(batch, { errorCode, sizeBytes })
+      if (this.currentState === 'active') this.appended(batch, errorCode)
     }
     this.options.log.append(this.options.partition, records, done, optionsOf(batch))
   }
 
-  private appended(
-    batch: readonly PendingAppend<Effect<Record, Input, Event>>[],
-    { errorCode, sizeBytes }: { readonly errorCode: number; readonly sizeBytes: number }
-  ): void {
+  private appended(batch: readonly PendingAppend<Effect<Record, Input, Event>>[], errorCode: number): void {
     const { observer, partition } = this.options
     this.inFlight = undefined
     const outcome = appendOutcome(errorCode)
     if (outcome !== 'committed') observer.appendFailed({ partition, errorCode })
     switch (outcome) {
       case 'committed':
-        observer.appended({
-          partition,
-          recordCount: batch.reduce((sum, { records }) => sum + records.length, 0),
-          sizeBytes
-        })
+        observer.appended({ partition, recordCount: batch.reduce((sum, { records }) => sum + records.length, 0) })
         this.core.undoLog.commit(batch.at(-1)!.end)
         this.complete(batch, errorCode)
         break

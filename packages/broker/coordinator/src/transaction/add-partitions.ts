@@ -20,8 +20,8 @@ export function addPartitions(context: TransactionContext, input: AddPartitionsI
   if (transaction !== undefined && isPrepared(transaction.state)) {
     return context.respond(requestId, ErrorCode.CONCURRENT_TRANSACTIONS)
   }
-  const refusal = checkClaim(transaction, input)
-  if (transaction === undefined || refusal !== ErrorCode.NONE) return context.respond(requestId, refusal)
+  const rejection = checkClaim(transaction, input)
+  if (transaction === undefined || rejection !== ErrorCode.NONE) return context.respond(requestId, rejection)
   const committed = transactions.committed(transactionalId)
   const inLog =
     committed === transaction &&
@@ -30,7 +30,7 @@ export function addPartitions(context: TransactionContext, input: AddPartitionsI
   if (inLog) return context.respond(requestId, ErrorCode.NONE)
   const value = withPartitions(transaction, { added: topics, clientVersion, nowMs: context.now.wallMs })
   context.append(transactionalId, value, {
-    answers: [committedResponse(requestId, ErrorCode.NONE, transactionAppendError)]
+    responses: [committedResponse(requestId, ErrorCode.NONE, transactionAppendError)]
   })
   deadlineOf(context, transactionalId, value)
   armTimeouts(context)
@@ -39,10 +39,10 @@ export function addPartitions(context: TransactionContext, input: AddPartitionsI
 /** AddPartitionsToTxn with verifyOnly (KIP-890, part 1). Only committed state is considered. */
 export function verifyPartitions(context: TransactionContext, input: VerifyPartitionsInput): void {
   const transaction = context.state.transactions.committed(input.transactionalId)
-  const refusal = checkClaim(transaction, input)
+  const rejection = checkClaim(transaction, input)
   const respond = (codeOf: (topic: string, partition: number) => number): void =>
     context.respond(input.requestId, codeOf)
-  if (transaction === undefined || refusal !== ErrorCode.NONE) return respond(() => refusal)
+  if (transaction === undefined || rejection !== ErrorCode.NONE) return respond(() => rejection)
   if (isPrepared(transaction.state)) return respond(() => ErrorCode.CONCURRENT_TRANSACTIONS)
   const { partitions } = transaction
   return respond((topic, partition) =>

@@ -19,7 +19,7 @@ export interface TransactionCoreOptions extends RelocationCoreOptions {
 
 /** The responses are sent first. Then `whenComplete` is called with the append's error code (0 on success). */
 interface TransactionCompletion {
-  readonly answers?: readonly CommittedResponse[]
+  readonly responses?: readonly CommittedResponse[]
   readonly whenComplete?: (context: TransactionContext, errorCode: number) => void
 }
 
@@ -62,11 +62,11 @@ export class TransactionContext {
     this.effects.push({ type: 'event', event })
   }
 
-  private completionOf({ answers = [], whenComplete }: TransactionCompletion): Completion<TransactionEffect> {
-    if (whenComplete === undefined) return { answers }
+  private completionOf({ responses = [], whenComplete }: TransactionCompletion): Completion<TransactionEffect> {
+    if (whenComplete === undefined) return { responses }
     const { state, options } = this
     return {
-      answers,
+      responses,
       whenComplete(errorCode, now) {
         const context = new TransactionContext(state, options, now)
         whenComplete(context, errorCode)

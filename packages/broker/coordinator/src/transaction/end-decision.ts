@@ -7,23 +7,23 @@ import { isComplete, isPrepared, TransactionState } from './states.ts'
 /** An error code (NONE if the transaction has already ended as requested), or 'prepare' to store the outcome. */
 type EndDecision = { readonly errorCode: ErrorCode } | 'prepare'
 
-const refuse = (errorCode: ErrorCode): EndDecision => ({ errorCode })
-const done = refuse(ErrorCode.NONE)
-const invalid = refuse(ErrorCode.INVALID_TXN_STATE)
-const wait = refuse(ErrorCode.CONCURRENT_TRANSACTIONS)
+const reject = (errorCode: ErrorCode): EndDecision => ({ errorCode })
+const done = reject(ErrorCode.NONE)
+const invalid = reject(ErrorCode.INVALID_TXN_STATE)
+const wait = reject(ErrorCode.CONCURRENT_TRANSACTIONS)
 
 /** Whether the producer gets a new epoch at the end of each transaction, as with EndTxn v5 (KIP-890). */
 export const bumpsEpochs = (clientVersion: TransactionVersion): boolean => clientVersion >= TransactionVersion.v2
 
 export function decideEnd(transaction: TransactionMetadata | undefined, input: EndInput): EndDecision {
-  if (transaction === undefined) return refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
+  if (transaction === undefined) return reject(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
   return bumpsEpochs(input.clientVersion) ? decideWithBump(transaction, input) : decideWithoutBump(transaction, input)
 }
 
 /** The producer uses one epoch for many transactions. If the last one ended as requested, there is nothing to do. */
 function decideWithoutBump(transaction: TransactionMetadata, input: EndInput): EndDecision {
-  const refusal = checkClaim(transaction, input)
-  if (refusal !== ErrorCode.NONE) return refuse(refusal)
+  const rejection = checkClaim(transaction, input)
+  if (rejection !== ErrorCode.NONE) return reject(rejection)
   const { state } = transaction
   if (state === TransactionState.ongoing) return 'prepare'
   if (isPrepared(state)) return wait
@@ -43,9 +43,9 @@ function decideWithBump(transaction: TransactionMetadata, input: EndInput): EndD
   const { state, producerId, producerEpoch } = transaction
   if (isPrepared(state)) return wait
   const repeats = repeatsLast(transaction, input)
-  if (producerId !== input.producerId && !repeats) return refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
+  if (producerId !== input.producerId && !repeats) return reject(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
   if (isComplete(state) && repeats) return state === outcomeOf(input) ? done : invalid
-  if (producerId !== input.producerId || producerEpoch !== input.producerEpoch) return refuse(ErrorCode.PRODUCER_FENCED)
+  if (producerId !== input.producerId || producerEpoch !== input.producerEpoch) return reject(ErrorCode.PRODUCER_FENCED)
   if (state === TransactionState.ongoing) return 'prepare'
   return input.commit ? invalid : 'prepare'
 }

@@ -1,7 +1,7 @@
 import { invariant } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type { CommittedResponse } from '../runtime/core.ts'
-import { acceptedProducer, NEEDS_PRODUCER_ID, refusedProducer, committedProducer } from './responses.ts'
+import { acceptedProducer, NEEDS_PRODUCER_ID, producerFailure, committedProducer } from './responses.ts'
 import type { TransactionContext } from './context.ts'
 import { armTimeouts } from './deadlines.ts'
 import { bumpsEpochs, decideEnd, needsNextProducer } from './end-decision.ts'
@@ -29,14 +29,14 @@ export function endTransaction(context: TransactionContext, input: EndInput): vo
     nextProducerId: needsNext ? freshProducerId! : NONE,
     nowMs: context.now.wallMs
   })
-  const response = bumpsEpochs(clientVersion) ? acceptedProducer(identityAfter(value)) : refusedProducer(ErrorCode.NONE)
-  return appendPrepared(context, transactionalId, { value, answers: [committedProducer(requestId, response)] })
+  const response = bumpsEpochs(clientVersion) ? acceptedProducer(identityAfter(value)) : producerFailure(ErrorCode.NONE)
+  return appendPrepared(context, transactionalId, { value, responses: [committedProducer(requestId, response)] })
 }
 
 /** A retried request gets the same response as the original. */
 function alreadyDecided(errorCode: ErrorCode, transaction: TransactionMetadata | undefined, input: EndInput) {
   const reports = errorCode === ErrorCode.NONE && transaction !== undefined && bumpsEpochs(input.clientVersion)
-  return reports ? acceptedProducer(transaction) : refusedProducer(errorCode)
+  return reports ? acceptedProducer(transaction) : producerFailure(errorCode)
 }
 
 /**
@@ -49,12 +49,12 @@ export function prepareFencingAbort(
   transactionalId: string,
   options: {
     readonly transaction: TransactionMetadata
-    readonly freshProducerId: number | undefined
+    readonly freshProducerId?: number | undefined
     readonly cause: Extract<TransactionEvent, { readonly type: 'aborting' }>['cause']
-    readonly answers: readonly CommittedResponse[]
+    readonly responses?: readonly CommittedResponse[]
   }
 ): void {
-  const { transaction, freshProducerId, cause, answers } = options
+  const { transaction, freshProducerId, cause, responses = [] } = options
   const needsNext = isExhausted(transaction.producerEpoch)
   invariant(!needsNext || freshProducerId !== undefined, 'a producer id whose epochs are exhausted has a successor', {
     transactionalId
@@ -67,16 +67,16 @@ export function prepareFencingAbort(
     nowMs: context.now.wallMs
   })
   context.emit({ type: 'aborting', transactionalId, producerId: transaction.producerId, cause })
-  appendPrepared(context, transactionalId, { value, answers })
+  appendPrepared(context, transactionalId, { value, responses })
 }
 
 function appendPrepared(
   context: TransactionContext,
   transactionalId: string,
-  { value, answers }: { readonly value: TransactionMetadata; readonly answers: readonly CommittedResponse[] }
+  { value, responses }: { readonly value: TransactionMetadata; readonly responses: readonly CommittedResponse[] }
 ): void {
   context.append(transactionalId, value, {
-    answers,
+    responses,
     whenComplete: (next, errorCode) => onPreparedStored(next, transactionalId, errorCode)
   })
 }
@@ -100,5 +100,5 @@ export function confirmPrepared(context: TransactionContext, transactionalId: st
   const transaction = context.state.transactions.get(transactionalId)
   if (transaction === undefined || !isPrepared(transaction.state)) return
   if (context.state.ending.get(transactionalId)?.prepared === transaction) return
-  appendPrepared(context, transactionalId, { value: transaction, answers: [] })
+  appendPrepared(context, transactionalId, { value: transaction, responses: [] })
 }

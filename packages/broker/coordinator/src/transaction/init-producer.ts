@@ -1,5 +1,5 @@
 import { ErrorCode } from '@gregor/protocol'
-import { acceptedProducer, NEEDS_PRODUCER_ID, refusedProducer, committedProducer } from './responses.ts'
+import { acceptedProducer, NEEDS_PRODUCER_ID, producerFailure, committedProducer } from './responses.ts'
 import type { TransactionContext } from './context.ts'
 import { armExpiry } from './deadlines.ts'
 import { prepareFencingAbort } from './end-transaction.ts'
@@ -14,28 +14,28 @@ import { isPrepared, TransactionState } from './states.ts'
 export function initProducer(context: TransactionContext, input: InitInput): void {
   const { transactionalId, timeoutMs, requestId, freshProducerId } = input
   const transaction = context.state.transactions.get(transactionalId)
-  const refuse = (errorCode: ErrorCode): void => context.respond(requestId, refusedProducer(errorCode))
+  const reject = (errorCode: ErrorCode): void => context.respond(requestId, producerFailure(errorCode))
   if (transaction === undefined) {
     if (freshProducerId === undefined) return context.respond(requestId, NEEDS_PRODUCER_ID)
-    return store(context, input, created({ producerId: freshProducerId, timeoutMs, nowMs: context.now.wallMs }))
+    return store(context, input, created(freshProducerId, timeoutMs, context.now.wallMs))
   }
-  if (isPrepared(transaction.state)) return refuse(ErrorCode.CONCURRENT_TRANSACTIONS)
-  if (!canContinue(transaction, input)) return refuse(ErrorCode.PRODUCER_FENCED)
+  if (isPrepared(transaction.state)) return reject(ErrorCode.CONCURRENT_TRANSACTIONS)
+  if (!canContinue(transaction, input)) return reject(ErrorCode.PRODUCER_FENCED)
   if (transaction.state === TransactionState.ongoing) {
     if (isExhausted(transaction.producerEpoch) && freshProducerId === undefined) {
       return context.respond(requestId, NEEDS_PRODUCER_ID)
     }
-    const response = refusedProducer(ErrorCode.CONCURRENT_TRANSACTIONS)
+    const response = producerFailure(ErrorCode.CONCURRENT_TRANSACTIONS)
     return prepareFencingAbort(context, transactionalId, {
       transaction,
       freshProducerId,
       cause: 'a new instance of the producer',
-      answers: [committedProducer(requestId, response)]
+      responses: [committedProducer(requestId, response)]
     })
   }
   if (rotates(transaction, input)) return rotate(context, input, transaction)
   const next = nextEpoch(transaction, input)
-  if (next === undefined) return refuse(ErrorCode.PRODUCER_FENCED)
+  if (next === undefined) return reject(ErrorCode.PRODUCER_FENCED)
   const { producerId } = transaction
   return store(context, input, restarted(transaction, { producerId, ...next, timeoutMs, nowMs: context.now.wallMs }))
 }
@@ -86,7 +86,7 @@ function store(
 ): void {
   const { producerId, producerEpoch } = value
   context.append(transactionalId, value, {
-    answers: [committedProducer(requestId, acceptedProducer(value))],
+    responses: [committedProducer(requestId, acceptedProducer(value))],
     whenComplete(next, errorCode) {
       if (errorCode !== ErrorCode.NONE) return
       next.emit({ type: 'initialized', transactionalId, producerId, producerEpoch })

@@ -2,33 +2,27 @@ import type { ListTransactionsRequest } from '@gregor/protocol/messages/list-tra
 import type { TransactionState as ListedTransaction } from '@gregor/protocol/messages/list-transactions'
 import type { TransactionState as DescribedTransaction } from '@gregor/protocol/messages/describe-transactions'
 import type { RelocationInput } from '../relocation/inputs.ts'
-import type { RequestId } from '../runtime/core.ts'
+import type { RequestId, RequestInput } from '../runtime/core.ts'
 import type { NeedsProducerId, ProducerResponse } from './responses.ts'
 import type { MarkerTask } from './marker-task.ts'
-import type { TransactionVersion } from './metadata.ts'
+import type { ProducerIdentity, TransactionVersion } from './metadata.ts'
 import type { TopicPartitions } from './partitions.ts'
 import type { TransactionRecord } from './record-codec.ts'
 
-export interface ProducerClaim {
+export interface ProducerClaim extends ProducerIdentity {
   readonly transactionalId: string
-  readonly producerId: number
-  readonly producerEpoch: number
 }
 
-export interface InitInput {
-  readonly type: 'init'
-  readonly requestId: RequestId<ProducerResponse | NeedsProducerId>
+export interface InitInput extends RequestInput<'init', ProducerResponse | NeedsProducerId> {
   readonly transactionalId: string
   readonly timeoutMs: number
   /** The producer's current id and epoch, which it wants to continue with (KIP-360). */
-  readonly expected: { readonly producerId: number; readonly producerEpoch: number } | undefined
+  readonly expected: ProducerIdentity | undefined
   /** A new producer id, if the core requested one. */
   readonly freshProducerId: number | undefined
 }
 
-export interface AddPartitionsInput extends ProducerClaim {
-  readonly type: 'add-partitions'
-  readonly requestId: RequestId<number>
+export interface AddPartitionsInput extends RequestInput<'add-partitions', number>, ProducerClaim {
   readonly topics: readonly TopicPartitions[]
   readonly clientVersion: TransactionVersion
 }
@@ -40,23 +34,17 @@ export interface VerifyPartitionsInput extends ProducerClaim {
   readonly requestId: RequestId<(topic: string, partition: number) => number>
 }
 
-export interface EndInput extends ProducerClaim {
-  readonly type: 'end'
-  readonly requestId: RequestId<ProducerResponse | NeedsProducerId>
+export interface EndInput extends RequestInput<'end', ProducerResponse | NeedsProducerId>, ProducerClaim {
   readonly commit: boolean
   readonly clientVersion: TransactionVersion
   readonly freshProducerId: number | undefined
 }
 
-export interface DescribeInput {
-  readonly type: 'describe'
-  readonly requestId: RequestId<DescribedTransaction>
+export interface DescribeInput extends RequestInput<'describe', DescribedTransaction> {
   readonly transactionalId: string
 }
 
-export interface ListInput {
-  readonly type: 'list'
-  readonly requestId: RequestId<readonly ListedTransaction[]>
+export interface ListInput extends RequestInput<'list', readonly ListedTransaction[]> {
   readonly filters: Pick<ListTransactionsRequest, 'stateFilters' | 'producerIdFilters' | 'durationFilter'>
   readonly matchesId: (transactionalId: string) => boolean
 }

@@ -1,13 +1,12 @@
+import type { ProducerIdentity } from './metadata.ts'
 import type { TopicPartitions } from './partitions.ts'
 
 /**
  * The markers to write for one transaction. The core compares tasks by identity. This way, a report about a previous
  * core's task cannot be mistaken for a report about a later transaction of the same producer.
  */
-export interface MarkerTask {
+export interface MarkerTask extends ProducerIdentity {
   readonly transactionalId: string
-  readonly producerId: number
-  readonly producerEpoch: number
   readonly commit: boolean
   readonly topics: readonly TopicPartitions[]
   /** The leader epoch of the __transaction_state partition. Partitions reject markers with an older epoch. */

@@ -11,14 +11,17 @@ export const EPOCH_MAX = 32_767
 export const TransactionVersion = { v0: 0, v1: 1, v2: 2 } as const
 export type TransactionVersion = (typeof TransactionVersion)[keyof typeof TransactionVersion]
 
-/** The record of a transactional id: its producer, and the current or last transaction. */
-export interface TransactionMetadata {
+export interface ProducerIdentity {
   readonly producerId: number
+  readonly producerEpoch: number
+}
+
+/** The record of a transactional id: its producer, and the current or last transaction. */
+export interface TransactionMetadata extends ProducerIdentity {
   /** The previous producer id; -1 if there is none. */
   readonly previousProducerId: number
   /** The producer id to use after this transaction if the current one has run out of epochs, otherwise -1. */
   readonly nextProducerId: number
-  readonly producerEpoch: number
   /**
    * The previous epoch, for a producer that retries InitProducerId (KIP-360); -1 if there is none. It is not stored, so
    * a producer that retries the request after a failover is fenced, as in Kafka.
@@ -37,12 +40,7 @@ export interface TransactionMetadata {
 
 export const isExhausted = (epoch: number): boolean => epoch >= EPOCH_MAX - 1
 
-export function created(options: {
-  readonly producerId: number
-  readonly timeoutMs: number
-  readonly nowMs: number
-}): TransactionMetadata {
-  const { producerId, timeoutMs, nowMs } = options
+export function created(producerId: number, timeoutMs: number, nowMs: number): TransactionMetadata {
   return {
     producerId,
     previousProducerId: NONE,
@@ -61,13 +59,7 @@ export function created(options: {
 /** Returns the record for a producer that restarts with this id and epoch. */
 export function restarted(
   transaction: TransactionMetadata,
-  change: {
-    readonly producerId: number
-    readonly producerEpoch: number
-    readonly lastProducerEpoch: number
-    readonly timeoutMs: number
-    readonly nowMs: number
-  }
+  change: ProducerIdentity & { readonly lastProducerEpoch: number; readonly timeoutMs: number; readonly nowMs: number }
 ): TransactionMetadata {
   const { producerId, producerEpoch, lastProducerEpoch, timeoutMs, nowMs } = change
   const rotated = producerId !== transaction.producerId
@@ -149,9 +141,6 @@ export function completed(transaction: TransactionMetadata, nowMs: number): Tran
 }
 
 /** The producer's id and epoch after a prepared transaction is complete. */
-export function identityAfter({ producerId, producerEpoch, nextProducerId }: TransactionMetadata): {
-  readonly producerId: number
-  readonly producerEpoch: number
-} {
+export function identityAfter({ producerId, producerEpoch, nextProducerId }: TransactionMetadata): ProducerIdentity {
   return nextProducerId === NONE ? { producerId, producerEpoch } : { producerId: nextProducerId, producerEpoch: 0 }
 }

@@ -8,10 +8,6 @@ export interface TopicPartitions {
 
 export const NO_PARTITIONS: Partitions = new Map()
 
-export function partitionsOf(topics: readonly TopicPartitions[]): Partitions {
-  return union(NO_PARTITIONS, topics)
-}
-
 export function union(partitions: Partitions, added: readonly TopicPartitions[]): Partitions {
   const all = new Map(partitions)
   for (const { topic, partitions: indexes } of added) all.set(topic, new Set([...(all.get(topic) ?? []), ...indexes]))

@@ -3,7 +3,7 @@ import { decodeTransactionLogKey, encodeTransactionLogKey } from '@gregor/protoc
 import { decodeTransactionLogValue, encodeTransactionLogValue } from '@gregor/protocol/messages/transaction-log-value'
 import type { RecordCodec } from '../runtime/core.ts'
 import { NONE, type TransactionMetadata } from './metadata.ts'
-import { listed, partitionsOf } from './partitions.ts'
+import { listed, NO_PARTITIONS, union } from './partitions.ts'
 import { stateNumber, stateOfNumber } from './states.ts'
 
 /** A record of __transaction_state; a null value is a tombstone. */
@@ -71,7 +71,7 @@ function decodeValue(bytes: Buffer): TransactionMetadata {
     lastProducerEpoch: NONE,
     timeoutMs: value.transactionTimeoutMs,
     state,
-    partitions: partitionsOf(topics),
+    partitions: union(NO_PARTITIONS, topics),
     startMs: value.transactionStartTimestampMs,
     lastUpdateMs: value.transactionLastUpdateTimestampMs,
     clientVersion: value.clientTransactionVersion

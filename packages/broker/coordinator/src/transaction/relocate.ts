@@ -45,7 +45,7 @@ export function adoptId(context: TransactionContext, { requestId, misplaced }: I
       isAwaited: isUndecided && !isKnown
     })
   }
-  context.append(key, value, { answers: [committedResponse<Adoption | number>(requestId, COPIED, (code) => code)] })
+  context.append(key, value, { responses: [committedResponse<Adoption | number>(requestId, COPIED, (code) => code)] })
   if (value.state === TransactionState.ongoing) armTimeouts(context)
   armExpiry(context)
 }
@@ -54,9 +54,9 @@ export function adoptId(context: TransactionContext, { requestId, misplaced }: I
 export function releaseId(context: TransactionContext, { requestId, key, isSuperseded }: InputOf<'release'>): void {
   if (!isAtRest(context, key)) return context.respond(requestId, ErrorCode.NONE)
   const transaction = context.state.transactions.get(key)!
-  const answers = [committedResponse(requestId, ErrorCode.NONE, (code) => code)]
-  if (!isSuperseded || transaction.state !== TransactionState.ongoing) return context.append(key, null, { answers })
+  const responses = [committedResponse(requestId, ErrorCode.NONE, (code) => code)]
+  if (!isSuperseded || transaction.state !== TransactionState.ongoing) return context.append(key, null, { responses })
   // No producer will continue with this record, so it does not need a new producer id.
   const cause = 'a new instance of the producer'
-  prepareFencingAbort(context, key, { transaction, freshProducerId: NONE, cause, answers })
+  prepareFencingAbort(context, key, { transaction, freshProducerId: NONE, cause, responses })
 }

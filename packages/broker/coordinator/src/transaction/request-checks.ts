@@ -1,22 +1,14 @@
 import { ErrorCode } from '@gregor/protocol'
+import { fitsInRecord } from '../runtime/record-strings.ts'
 import type { ProducerClaim } from './inputs.ts'
-import type { TransactionMetadata } from './metadata.ts'
-
-const STRING_BYTES_MAX = 0x7fff
+import type { ProducerIdentity, TransactionMetadata } from './metadata.ts'
 
 export function checkTransactionalId(transactionalId: string): ErrorCode {
-  const fits = transactionalId.length * 3 <= STRING_BYTES_MAX || Buffer.byteLength(transactionalId) <= STRING_BYTES_MAX
-  return transactionalId !== '' && fits ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST
+  return transactionalId !== '' && fitsInRecord(transactionalId) ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST
 }
 
 /** A request must have both a producer id and an epoch, or neither. */
-export function checkExpected({
-  producerId,
-  producerEpoch
-}: {
-  readonly producerId: number
-  readonly producerEpoch: number
-}): ErrorCode {
+export function checkExpected({ producerId, producerEpoch }: ProducerIdentity): ErrorCode {
   return producerId < 0 === producerEpoch < 0 ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST
 }
 

@@ -1,30 +1,22 @@
 import { ErrorCode } from '@gregor/protocol'
 import { coordinatorAppendError } from '../runtime/append-outcome.ts'
 import { committedResponse, type CommittedResponse, type RequestId } from '../runtime/core.ts'
-import { NONE } from './metadata.ts'
+import { NONE, type ProducerIdentity } from './metadata.ts'
 
 /** The result of InitProducerId or EndTxn. The id and epoch are -1 on error and in versions without them. */
-export interface ProducerResponse {
+export interface ProducerResponse extends ProducerIdentity {
   readonly errorCode: number
-  readonly producerId: number
-  readonly producerEpoch: number
 }
 
 /** Signals that the core needs a new producer id, and that the request must be resubmitted with one. */
 export const NEEDS_PRODUCER_ID = 'needs-producer-id'
 export type NeedsProducerId = typeof NEEDS_PRODUCER_ID
 
-export function refusedProducer(errorCode: number): ProducerResponse {
+export function producerFailure(errorCode: number): ProducerResponse {
   return { errorCode, producerId: NONE, producerEpoch: NONE }
 }
 
-export function acceptedProducer({
-  producerId,
-  producerEpoch
-}: {
-  readonly producerId: number
-  readonly producerEpoch: number
-}): ProducerResponse {
+export function acceptedProducer({ producerId, producerEpoch }: ProducerIdentity): ProducerResponse {
   return { errorCode: ErrorCode.NONE, producerId, producerEpoch }
 }
 
@@ -33,7 +25,7 @@ export function committedProducer(
   requestId: RequestId<ProducerResponse | NeedsProducerId>,
   response: ProducerResponse
 ): CommittedResponse {
-  return committedResponse(requestId, response, (errorCode) => refusedProducer(transactionAppendError(errorCode)))
+  return committedResponse(requestId, response, (errorCode) => producerFailure(transactionAppendError(errorCode)))
 }
 
 /** Maps a log error to an error code that makes producers retry, rediscover the coordinator, or fail. */

@@ -1,10 +1,8 @@
-import type { UndoLog } from '../runtime/undo-log.ts'
 import type { VersionedMap } from '../runtime/versioned-map.ts'
 import type { MarkerTask } from './marker-task.ts'
 import type { TransactionMetadata } from './metadata.ts'
 
 export interface TransactionsState {
-  readonly undoLog: UndoLog
   /** Hard state: the latest record of each transactional id. */
   readonly transactions: VersionedMap<string, TransactionMetadata>
   /** Soft state: transactions whose markers are being written, by transactional id. */

@@ -13,16 +13,7 @@ export const TransactionState = {
 } as const
 export type TransactionState = (typeof TransactionState)[keyof typeof TransactionState]
 
-const byNumber: readonly TransactionState[] = [
-  TransactionState.empty,
-  TransactionState.ongoing,
-  TransactionState.prepareCommit,
-  TransactionState.prepareAbort,
-  TransactionState.completeCommit,
-  TransactionState.completeAbort,
-  TransactionState.dead,
-  TransactionState.prepareEpochFence
-]
+const byNumber: readonly TransactionState[] = Object.values(TransactionState)
 
 export const stateNumber = (state: TransactionState): number => byNumber.indexOf(state)
 

@@ -21,7 +21,7 @@ export function abortTimedOut(context: TransactionContext): void {
     ongoing++
     if (!isTimedOut(context, transactionalId, transaction)) continue
     if (isExhausted(transaction.producerEpoch)) context.emit({ type: 'producer-id-due', transactionalId })
-    else abort(context, transactionalId, { transaction, freshProducerId: undefined })
+    else prepareFencingAbort(context, transactionalId, { transaction, cause: 'timeout' })
   }
   if (ongoing > 0) armTimeouts(context)
 }
@@ -33,20 +33,12 @@ export function abortWithProducerId(
 ): void {
   const transaction = context.state.transactions.get(transactionalId)
   if (transaction?.state !== TransactionState.ongoing || !isTimedOut(context, transactionalId, transaction)) return
-  abort(context, transactionalId, { transaction, freshProducerId })
+  prepareFencingAbort(context, transactionalId, { transaction, freshProducerId, cause: 'timeout' })
 }
 
 function isTimedOut(context: TransactionContext, transactionalId: string, transaction: TransactionMetadata): boolean {
   if (context.isOffered(transactionalId)) return false
   return deadlineOf(context, transactionalId, transaction).monotonicMs < context.now.monotonicMs
-}
-
-function abort(
-  context: TransactionContext,
-  transactionalId: string,
-  options: { readonly transaction: TransactionMetadata; readonly freshProducerId: number | undefined }
-): void {
-  prepareFencingAbort(context, transactionalId, { ...options, cause: 'timeout', answers: [] })
 }
 
 /** Deletes transactional ids that have no open transaction and have been idle for transactional.id.expiration.ms. */

@@ -28,7 +28,6 @@ export class TransactionCore implements ShardCore<TransactionRecord, Transaction
     this.options = options
     const { undoLog } = this
     this.state = {
-      undoLog,
       transactions: new VersionedMap(undoLog),
       ending: new Map(),
       deadlines: new Map(),
@@ -47,7 +46,7 @@ export class TransactionCore implements ShardCore<TransactionRecord, Transaction
 
   /** Completes the transactions whose outcome is already in the log. */
   loaded(now: Now): readonly TransactionEffect[] {
-    const context = this.context(now)
+    const context = new TransactionContext(this.state, this.options, now)
     const { transactions } = this.state
     for (const [transactionalId, transaction] of transactions.entries()) {
       if (isPrepared(transaction.state)) beginMarkers(context, transactionalId, transaction)
@@ -61,13 +60,9 @@ export class TransactionCore implements ShardCore<TransactionRecord, Transaction
   }
 
   handle(input: TransactionInput, now: Now): readonly TransactionEffect[] {
-    const context = this.context(now)
+    const context = new TransactionContext(this.state, this.options, now)
     dispatch(context, input)
     return context.effects
-  }
-
-  private context(now: Now): TransactionContext {
-    return new TransactionContext(this.state, this.options, now)
   }
 }
 

@@ -1,9 +1,16 @@
-import { type Logger, type Metrics, unreachable } from '@gregor/base'
+import type { Logger, Metrics } from '@gregor/base'
 import { errorInfo } from '@gregor/protocol'
 import type { RuntimeObserver } from '../runtime/ports.ts'
 import type { TransactionEvent } from './events.ts'
 import type { MarkerTask } from './marker-task.ts'
 import { transactionCoordinatorMetrics } from './transaction-metrics.ts'
+
+const logLines = {
+  initialized: ['info', 'Initialized the producer for a transactional id'],
+  completed: ['debug', 'Transaction is complete'],
+  aborting: ['info', 'Aborting transaction and fencing its producer'],
+  expired: ['info', 'Transactional id expired']
+} as const
 
 export function createTransactionObserver(options: {
   readonly logger: Logger
@@ -18,30 +25,15 @@ export function createTransactionObserver(options: {
     abort: metrics.counter(table.ended, { outcome: 'abort' })
   }
   const loadSeconds = metrics.histogram(table.loadSeconds)
-  const logged = ({
-    type,
-    ...fields
-  }: Exclude<TransactionEvent, { type: 'markers-due' | 'producer-id-due' }>): void => {
-    switch (type) {
-      case 'initialized':
-        return logger.info(fields, 'Initialized the producer for a transactional id')
-      case 'completed':
-        return logger.debug(fields, 'Transaction is complete')
-      case 'aborting':
-        return logger.info(fields, 'Aborting transaction and fencing its producer')
-      case 'expired':
-        return logger.info(fields, 'Transactional id expired')
-      default:
-        return unreachable(type)
-    }
-  }
   return {
     event(event, partition) {
       if (event.type === 'markers-due') return onMarkersDue(event.task, partition)
       if (event.type === 'producer-id-due') return onProducerIdDue(event.transactionalId, partition)
       if (event.type === 'completed') ended[event.commit ? 'commit' : 'abort'].inc()
       if (event.type === 'aborting') metrics.counter(table.fenced, { cause: event.cause }).inc()
-      return logged(event)
+      const { type, ...fields } = event
+      const [level, message] = logLines[type]
+      logger[level](fields, message)
     },
     loaded({ partition, durationMs, recordCount }) {
       loadSeconds.observe(durationMs / 1000)

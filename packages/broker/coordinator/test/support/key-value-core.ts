@@ -55,7 +55,7 @@ export class KeyValueCore implements ShardCore<KeyValue, KeyValueInput, string> 
         const { request, key, value } = input
         const before = this.map.get(key)
         const response = committedResponse(request, { before, errorCode: 0 }, (errorCode) => ({ before, errorCode }))
-        return [{ type: 'append', records: [{ key, value }], completion: { answers: [response] } }]
+        return [{ type: 'append', records: [{ key, value }], completion: { responses: [response] } }]
       }
       case 'read':
         return [{ type: 'respond', request: input.request, response: this.map.committed(input.key) }]

@@ -51,7 +51,7 @@ describe('adding partitions to a transaction', () => {
     expect(story.describe().topics).toEqual([{ topic: 'a', partitions: [1] }])
   })
 
-  test("lets partition leaders verify that their partitions are in the transaction", () => {
+  test('lets partition leaders verify that their partitions are in the transaction', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })

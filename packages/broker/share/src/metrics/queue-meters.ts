@@ -2,6 +2,7 @@ import type { Counter, Logger, MetricDefinition, Metrics, Summary } from '@grego
 import type { Acknowledgement } from '../core/acknowledgements.ts'
 import { stallOf } from '../core/deliver.ts'
 import { sizeOf } from '../core/record-range.ts'
+import type { RecordWindow } from '../core/record-window.ts'
 import type { Cause, ShareObserver, ShareState } from '../core/share-state.ts'
 import { shareMetrics } from './share-metrics.ts'
 
@@ -86,26 +87,14 @@ export class QueueMeters implements ShareObserver {
     const windows = partitions.flatMap(({ state }) => state?.window ?? [])
     const set = (definition: MetricDefinition, value: number, more?: Labels): void =>
       this.#metrics.gauge(definition, this.#labelsOf(definition, more)).set(value)
-    const sum = (valueOf: (window: (typeof windows)[number]) => number): number =>
-      windows.reduce((total, window) => total + valueOf(window), 0)
-    set(
-      shareMetrics.inFlightRecords,
-      sum(({ openRecords }) => openRecords)
-    )
-    set(
-      shareMetrics.inFlightBatches,
-      sum(({ open }) => open.size)
-    )
-    set(
-      shareMetrics.backoffRecords,
-      sum(({ counts }) => counts.backoff)
-    )
-    for (const state of STATES)
-      set(
-        shareMetrics.records,
-        sum(({ counts }) => counts[state]),
-        { state }
-      )
+    const setSum = (definition: MetricDefinition, valueOf: (window: RecordWindow) => number, more?: Labels): void => {
+      const sum = windows.reduce((total, window) => total + valueOf(window), 0)
+      set(definition, sum, more)
+    }
+    setSum(shareMetrics.inFlightRecords, ({ openRecords }) => openRecords)
+    setSum(shareMetrics.inFlightBatches, ({ open }) => open.size)
+    setSum(shareMetrics.backoffRecords, ({ counts }) => counts.backoff)
+    for (const state of STATES) setSum(shareMetrics.records, ({ counts }) => counts[state], { state })
     const stalls = partitions.map(({ state, persister, isLowOnMemory }) =>
       persister.problem === undefined ? state && stallOf(state, isLowOnMemory) : 'coordinator'
     )

@@ -171,7 +171,9 @@ class Encoder {
 
 const specific = (reason: () => string): Mismatch => ({ path: [], reason, isSpecific: true })
 
-const notUnicode = specific(() => 'contains an unpaired surrogate, which UTF-8 cannot encode. Send the complete character')
+const notUnicode = specific(
+  () => 'contains an unpaired surrogate, which UTF-8 cannot encode. Send the complete character'
+)
 
 /** When several branches fail, the deepest mismatch most likely comes from the intended branch. */
 const weightOf = ({ path, isSpecific }: Mismatch): number => 2 * path.length + (isSpecific ? 1 : 0)

@@ -50,7 +50,7 @@ class Parser {
       case 'error':
         return this.#record(json, namespace)
       case 'enum': {
-        const symbols = texts(json, 'symbols') ?? lacks(json, 'symbols')
+        const symbols = texts(json, 'symbols') ?? missingKey(json, 'symbols')
         const head = named(json, namespace, ['symbols', 'default'])
         return this.#define({ kind, ...head, symbols, default: optionalText(json, 'default') })
       }
@@ -59,7 +59,7 @@ class Parser {
       case 'array':
       case 'map': {
         const key = elementKeys[kind]
-        const element = this.type(json.get(key) ?? lacks(json, key), namespace)
+        const element = this.type(json.get(key) ?? missingKey(json, key), namespace)
         return { kind, element, properties: propertiesOf(json, [key]) }
       }
       default:
@@ -93,7 +93,7 @@ class Parser {
     if (!isJsonObject(json)) invalid(`The field ${excerpt(json)} of ${record.name} must be an object.`)
     return {
       name: requiredText(json, 'name'),
-      type: this.type(json.get('type') ?? lacks(json, 'type'), scopeOf(record.name)),
+      type: this.type(json.get('type') ?? missingKey(json, 'type'), scopeOf(record.name)),
       doc: optionalText(json, 'doc'),
       default: json.get('default'),
       order: optionalText(json, 'order')?.toLowerCase() ?? 'ascending',
@@ -152,4 +152,4 @@ function texts(json: JsonObject, key: string): readonly string[] | undefined {
   return invalid(`${excerpt(json)} needs "${key}" as an array of strings.`)
 }
 
-const lacks = (json: JsonObject, key: string): never => invalid(`${excerpt(json)} lacks "${key}".`)
+const missingKey = (json: JsonObject, key: string): never => invalid(`${excerpt(json)} is missing "${key}".`)

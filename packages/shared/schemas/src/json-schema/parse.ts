@@ -61,7 +61,7 @@ class Parser {
       return this.#shapes.get(json)!
     }
     if (typeof json !== 'boolean')
-      this.#refuse(`The schema at ${path} must be an object, true or false, but is ${excerpt(json)}.`)
+      this.#reject(`The schema at ${path} must be an object, true or false, but is ${excerpt(json)}.`)
     return json === false ? { path, kinds: [] } : { path }
   }
 
@@ -95,7 +95,7 @@ class Parser {
     const advice = ref.startsWith('#')
       ? ''
       : ' Remote schemas are not fetched: register that schema and list it in "references".'
-    return this.#refuse(`The $ref "${ref}" at ${path} cannot be resolved.${advice}`)
+    return this.#reject(`The $ref "${ref}" at ${path} cannot be resolved.${advice}`)
   }
 
   #fillValues(shape: Shape, json: JsonObject): void {
@@ -170,14 +170,14 @@ class Parser {
   #get<Value extends Json>(parent: JsonObject, keyword: string, [description, test]: Form<Value>): Value | undefined {
     const json = parent.get(keyword)
     if (json === undefined || test(json)) return json
-    return this.#refuse(`The keyword ${this.#path(parent, keyword)} must be ${description}, but is ${excerpt(json)}.`)
+    return this.#reject(`The keyword ${this.#path(parent, keyword)} must be ${description}, but is ${excerpt(json)}.`)
   }
 
   #path(parent: JsonObject, steps: string): string {
     return `${this.#shapes.get(parent)!.path}/${steps}`
   }
 
-  #refuse(message: string): undefined {
+  #reject(message: string): undefined {
     return this.#strict ? invalid(message) : undefined
   }
 }

@@ -46,7 +46,7 @@ export function readValues(reader: Shape, written: Written, walk: Walk): Finding
   const missing =
     written.values && [...written.values].filter(([key]) => !values.has(key)).map(([, value]) => excerpt(value))
   if (missing?.length === 0) return []
-  const demand = missing === undefined ? 'allows only listed values' : `refuses ${listed(missing)}`
+  const demand = missing === undefined ? 'allows only listed values' : `rejects ${listed(missing)}`
   return [stricter('ENUM_ARRAY_NARROWED', reader, demand, walk)]
 }
 
@@ -62,7 +62,7 @@ export function readBounds(reader: Shape, written: Written, walk: Walk): Finding
       )
         continue
       const code = changeOf(keyword, written, bound.sign > 0 ? 'DECREASED' : 'INCREASED')
-      findings.push(stricter(code, reader, `asks for "${keyword}": ${limit.text}`, walk))
+      findings.push(stricter(code, reader, `requires "${keyword}": ${limit.text}`, walk))
     }
   }
   return findings

@@ -61,7 +61,7 @@ class Difference {
       const reader = this.#reader.symbols.find(`.${name}`)
       if (reader?.kind === 'message') this.#pair(reader, { kind: 'message', name, message })
       else
-        this.#refuse('MESSAGE_REMOVED', `The message ${name} is in ${writerName}, but not in ${readerName}. ${advice}`)
+        this.#reject('MESSAGE_REMOVED', `The message ${name} is in ${writerName}, but not in ${readerName}. ${advice}`)
     }
   }
 
@@ -79,7 +79,7 @@ class Difference {
       const other = written.get(field.number)
       const number = numbers.get(field.name) ?? field.number
       if (isRequired(field) && !(other && isRequired(other))) {
-        this.#refuse(
+        this.#reject(
           'REQUIRED_FIELD_ADDED',
           `${subject} is required in ${readerName}, but not in ${writerName}. Only optional fields can be added or removed.`
         )
@@ -96,7 +96,7 @@ class Difference {
       this.#labelsAndNames(subject, field, other, type)
     }
     for (const { name } of writer.message.fields.filter((field) => isRequired(field) && !read.has(field.number))) {
-      this.#refuse(
+      this.#reject(
         'REQUIRED_FIELD_REMOVED',
         `The field ${writer.name}.${name} is required in ${writerName}, but missing from ${readerName}. Only optional fields can be added or removed.`
       )
@@ -104,17 +104,17 @@ class Difference {
   }
 
   #types(subject: string, reader: Type, writer: Type): void {
-    const refuse = (code: string) =>
-      this.#refuse(
+    const reject = (code: string) =>
+      this.#reject(
         code,
         `${subject} ${this.#differs(reader.name, writer.name)}. Keep its type, or add a field with a new number.`
       )
     if (reader.kind === 'message' && writer.kind === 'message') {
       if (reader.name === writer.name || (isMapEntry(reader.message) && isMapEntry(writer.message)))
         this.#pair(reader, writer)
-      else refuse('FIELD_NAMED_TYPE_CHANGED')
-    } else if (reader.kind === 'message' || writer.kind === 'message') refuse('FIELD_KIND_CHANGED')
-    else if (groupOf(reader) !== groupOf(writer)) refuse('FIELD_SCALAR_KIND_CHANGED')
+      else reject('FIELD_NAMED_TYPE_CHANGED')
+    } else if (reader.kind === 'message' || writer.kind === 'message') reject('FIELD_KIND_CHANGED')
+    else if (groupOf(reader) !== groupOf(writer)) reject('FIELD_SCALAR_KIND_CHANGED')
   }
 
   #labelsAndNames(subject: string, reader: Field, writer: Field, type: Type): void {
@@ -129,7 +129,7 @@ class Difference {
     const text =
       `${subject} ${this.#differs(reader.label ?? 'singular', writer.label ?? 'singular')}. ` +
       'Repeated numbers are encoded differently, so add a field with a new number.'
-    if (reader.label !== undefined && writer.label !== undefined) this.#refuse('FIELD_NUMERIC_LABEL_CHANGED', text)
+    if (reader.label !== undefined && writer.label !== undefined) this.#reject('FIELD_NUMERIC_LABEL_CHANGED', text)
     else this.#warn('FIELD_NUMERIC_LABEL_CHANGED', text)
   }
 
@@ -145,7 +145,7 @@ class Difference {
         const advice = readerIsNew
           ? 'Keep its fields.'
           : 'The compatibility level BACKWARD_TRANSITIVE allows new fields in a oneof.'
-        this.#refuse(
+        this.#reject(
           'ONEOF_FIELD_REMOVED',
           `${subject} is missing ${namesOf(lost)}, which ${writerName} may set. ${advice}`
         )
@@ -153,7 +153,7 @@ class Difference {
       const known = fields.flatMap(({ number }) => written.get(number) ?? [])
       if (new Set(known.map((field) => field.oneof ?? field.number)).size > 1) {
         const code = writtenOneofs.has(oneof) ? 'FIELD_MOVED_TO_EXISTING_ONEOF' : 'MULTIPLE_FIELDS_MOVED_TO_ONEOF'
-        this.#refuse(
+        this.#reject(
           code,
           `${subject} keeps only one of ${namesOf(known)}, but ${writerName} may set several. Do not move these fields into the oneof.`
         )
@@ -167,7 +167,7 @@ class Difference {
     return `is ${(readerIsNew ? sides.toReversed() : sides).join(' and ')}`
   }
 
-  #refuse(code: string, text: string): void {
+  #reject(code: string, text: string): void {
     this.#findings.push({ code, text })
   }
 

@@ -75,7 +75,7 @@ class Converter {
     if (type === 'float' || type === 'double') return floatOf(field, type, json)
     if (type === 'bool') return typeof json === 'boolean' ? json : wrong(field, 'true or false', json)
     if (type === 'string')
-      return typeof json === 'string' && isUnicode(json) ? json : wrong(field, 'a valid Unicode string', json)
+      return typeof json === 'string' && isUnicode(json) ? json : wrong(field, 'a string of valid Unicode', json)
     if (type === 'bytes') return bytesOf(field, json)
     const integer = integerOf(field, type, json)
     if (!type.endsWith('64')) return Number(integer)

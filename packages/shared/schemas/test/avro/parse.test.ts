@@ -39,7 +39,7 @@ describe('Avro schemas', () => {
     ['two fields named a', record([...field('int').fields, ...field('int').fields])],
     ['the type int twice', ['int', 'int']],
     ['another union', [['int']]],
-    ['lacks "items"', { type: 'array' }],
+    ['is missing "items"', { type: 'array' }],
     ['needs "size"', { type: 'fixed', name: 'F', size: -1 }],
     ['nested deeper', '{"type":"array","items":'.repeat(20_000)]
   ])('are rejected with the error "%s"', (reason, schema) => {

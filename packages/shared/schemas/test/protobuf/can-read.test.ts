@@ -60,7 +60,7 @@ describe('Protobuf compatibility', () => {
   test.each([
     ['repeated int32 a = 1;', 'encoded differently'],
     ['int32 a = 2;', 'values would be lost'],
-    ['int32 c = 1;', 'JSON forms differ']
+    ['int32 c = 1;', 'JSON encodings differ']
   ])('%s passes with a warning', (field, warning) => {
     expect(verdictOf(holding(a), holding(field))).toEqual({
       compatible: true,

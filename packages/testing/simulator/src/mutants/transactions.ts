@@ -30,7 +30,7 @@ export const transactionMutants: readonly Mutant[] = [
     name: 'transaction-next-end-fenced',
     in: 'decideWithBump',
     find: 'if (isPrepared(state))\n        return wait;\n    const repeats',
-    replace: 'if (isPrepared(state))\n        return refuse(ErrorCode.PRODUCER_FENCED);\n    const repeats',
+    replace: 'if (isPrepared(state))\n        return reject(ErrorCode.PRODUCER_FENCED);\n    const repeats',
     breaks: 'A producer is fenced if it ends its next transaction before the previous one has completed.',
     violates: ['T2']
   },

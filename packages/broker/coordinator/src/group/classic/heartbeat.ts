@@ -18,8 +18,8 @@ export function heartbeat(context: GroupContext, input: HeartbeatInput): void {
 function receive(context: GroupContext, request: HeartbeatRequest): ErrorCode {
   const group = context.state.classicGroups.get(request.groupId)
   if (group === undefined) return ErrorCode.UNKNOWN_MEMBER_ID
-  const refusal = validateMember(group, request)
-  if (refusal !== ErrorCode.NONE) return refusal
+  const rejection = validateMember(group, request)
+  if (rejection !== ErrorCode.NONE) return rejection
   if (!isCurrentGeneration(group, request.memberId, request.generationId)) return ErrorCode.ILLEGAL_GENERATION
   extendSession(context, group, group.members.get(request.memberId)!)
   return group.state === GroupStateName.preparingRebalance ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE

@@ -2,6 +2,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { JoinGroupRequest } from '@gregor/protocol/messages/join-group'
 import { joinConsumerGroup } from '../consumer/classic-members/join.ts'
 import type { GroupContext } from '../context.ts'
+import { describeReason } from '../events.ts'
 import { groupTypeOf } from '../groups.ts'
 import type { JoinInput } from '../inputs.ts'
 import { memberIdFor, needsMemberId } from '../member-ids.ts'
@@ -16,44 +17,39 @@ import { rejoinStaticMember } from './static-rejoin.ts'
 
 /** The maximum number of pending member ids (assigned but not yet joined) per group. */
 const PENDING_MEMBERS_MAX = 10_000
-/** The maximum number of characters logged from a client's reason (KIP-800). */
-const REASON_MAX = 255
 
 export function join(context: GroupContext, input: JoinInput): void {
   const { request, requestId } = input
-  const refuse = (errorCode: number): void => context.respond(requestId, joinFailure(errorCode, request.memberId))
+  const reject = (errorCode: number): void => context.respond(requestId, joinFailure(errorCode, request.memberId))
   const sessionMs = request.sessionTimeoutMs
   if (
     sessionMs < context.settings['group.min.session.timeout.ms'] ||
     sessionMs > context.settings['group.max.session.timeout.ms']
   ) {
-    return refuse(ErrorCode.INVALID_SESSION_TIMEOUT)
+    return reject(ErrorCode.INVALID_SESSION_TIMEOUT)
   }
-  if (groupTypeOf(context.state, request.groupId) === 'share') return refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
+  if (groupTypeOf(context.state, request.groupId) === 'share') return reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
   const consumerGroup = context.state.consumerGroups.get(request.groupId)
   if (consumerGroup !== undefined && consumerGroup.members.size > 0) {
     if (!takesOverFromLast(context, consumerGroup, request)) return joinConsumerGroup(context, consumerGroup, input)
     takeOverFromLast(context, consumerGroup, request)
   } else if (consumerGroup !== undefined && request.memberId === '') replaceConsumerGroup(context, consumerGroup)
+  const { classicGroups } = context.state
   const group =
-    request.memberId === '' ? getOrCreateGroup(context, request.groupId) : liveGroup(context, request.groupId)
-  if (group === undefined) return refuse(ErrorCode.UNKNOWN_MEMBER_ID)
+    request.memberId === '' ? getOrCreateGroup(context, request.groupId) : classicGroups.get(request.groupId)
+  if (group === undefined) return reject(ErrorCode.UNKNOWN_MEMBER_ID)
   if (!hasCapacity(context, group, request.memberId)) {
-    dropRefusedMember(context, group, request.memberId)
+    dropRejectedMember(context, group, request.memberId)
     return context.respond(requestId, joinFailure(ErrorCode.GROUP_MAX_SIZE_REACHED, ''))
   }
-  if (!supportsProtocols(group, request)) return refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
+  if (!supportsProtocols(group, request)) return reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
   if (request.memberId === '') joinNewMember(context, group, input)
   else joinKnownMember(context, group, input)
 }
 
-function liveGroup(context: GroupContext, groupId: string): ClassicGroup | undefined {
-  return context.state.classicGroups.get(groupId)
-}
-
 /** A group without members resumes at its stored generation, even if its record has an uncommitted tombstone. */
 function getOrCreateGroup(context: GroupContext, groupId: string): ClassicGroup {
-  const known = liveGroup(context, groupId)
+  const known = context.state.classicGroups.get(groupId)
   if (known !== undefined) return known
   const { groupMetadata } = context.state
   const generation = (groupMetadata.get(groupId) ?? groupMetadata.committed(groupId))?.generation ?? 0
@@ -79,7 +75,7 @@ function hasCapacity(context: GroupContext, group: ClassicGroup, memberId: strin
   }
 }
 
-function dropRefusedMember(context: GroupContext, group: ClassicGroup, memberId: string): void {
+function dropRejectedMember(context: GroupContext, group: ClassicGroup, memberId: string): void {
   forgetPendingMember(context, group, memberId)
   const member = group.members.get(memberId)
   if (member === undefined) return
@@ -131,29 +127,17 @@ function joinKnownMember(context: GroupContext, group: ClassicGroup, input: Join
     context.respond(requestId, joinFailure(errorCode, request.memberId))
     return
   }
-  rejoin(context, group, { member: group.members.get(request.memberId)!, input })
+  rejoin(context, group, group.members.get(request.memberId)!, input)
 }
 
-function rejoin(
-  context: GroupContext,
-  group: ClassicGroup,
-  { member, input }: { readonly member: Member; readonly input: JoinInput }
-): void {
+function rejoin(context: GroupContext, group: ClassicGroup, member: Member, input: JoinInput): void {
   const unchanged = sameProtocols(member.protocols, input.request.protocols)
   const leads = group.leaderId === member.memberId
-  switch (group.state) {
-    case GroupStateName.completingRebalance:
-      // The response to the first JoinGroup may have been lost, so send it again.
-      if (unchanged) return context.respond(input.requestId, joinSuccess(group, member))
-      break
-    case GroupStateName.stable:
-      // A leader rejoins to trigger a rebalance, for example after topics have changed.
-      if (unchanged && !leads) return context.respond(input.requestId, joinSuccess(group, member))
-      break
-    case GroupStateName.preparingRebalance:
-    case GroupStateName.empty:
-      break
-  }
+  // While the assignment is pending, the first response may have been lost, so it is sent again. In a stable group, a
+  // leader rejoins to trigger a rebalance, for example after topics have changed.
+  const isRetry =
+    group.state === GroupStateName.completingRebalance || (group.state === GroupStateName.stable && !leads)
+  if (unchanged && isRetry) return context.respond(input.requestId, joinSuccess(group, member))
   updateMember(group, member, input.request)
   awaitJoin(context, group, member, input.requestId)
   const what = leads && unchanged ? 'leader rejoined' : 'member changed its protocols or metadata'
@@ -170,9 +154,6 @@ function addAndRebalance(context: GroupContext, group: ClassicGroup, member: Mem
   extendSession(context, group, member, NEW_MEMBER_JOIN_TIMEOUT_MS)
   prepareRebalanceOrCompleteJoin(context, group, describeReason(`new member ${member.memberId}`, reason))
 }
-
-const describeReason = (what: string, reason: string | null): string =>
-  reason === null || reason === '' ? what : `${what} (client: ${reason.slice(0, REASON_MAX)})`
 
 /** Creates a member that is waiting for the response to its JoinGroup. */
 function joiningMember({ request, requestId, clientId, clientHost }: JoinInput, memberId: string): Member {

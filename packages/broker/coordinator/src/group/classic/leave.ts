@@ -1,5 +1,5 @@
 import { ErrorCode } from '@gregor/protocol'
-import type { MemberIdentity, MemberResponse } from '@gregor/protocol/messages/leave-group'
+import type { MemberIdentity } from '@gregor/protocol/messages/leave-group'
 import { removeFromConsumerGroup } from '../consumer/remove-members.ts'
 import type { GroupContext } from '../context.ts'
 import type { LeaveInput } from '../inputs.ts'
@@ -22,7 +22,11 @@ export function leave(context: GroupContext, input: LeaveInput): void {
     errorCode: group === undefined ? ErrorCode.UNKNOWN_MEMBER_ID : leaveOne(context, group, member)
   }))
   context.respond(requestId, { throttleTimeMs: 0, errorCode: ErrorCode.NONE, members: responses })
-  if (group !== undefined) rebalanceWithout(context, group, { sizeBefore, responses })
+  if (group === undefined || !responses.some(({ errorCode }) => errorCode === ErrorCode.NONE)) return
+  const left = sizeBefore - group.members.size
+  if (left > 0 && group.state !== GroupStateName.empty) {
+    prepareRebalanceOrCompleteJoin(context, group, `${left} members left`)
+  } else maybeCompleteJoin(context, group)
 }
 
 function leaveOne(context: GroupContext, group: ClassicGroup, identity: MemberIdentity): ErrorCode {
@@ -34,20 +38,8 @@ function leaveOne(context: GroupContext, group: ClassicGroup, identity: MemberId
     return ErrorCode.NONE
   }
   if (forgetPendingMember(context, group, memberId)) return ErrorCode.NONE
-  const refusal = validateMember(group, identity)
-  if (refusal !== ErrorCode.NONE) return refusal
+  const rejection = validateMember(group, identity)
+  if (rejection !== ErrorCode.NONE) return rejection
   removeMember(context, group, { member: group.members.get(memberId)!, cause: 'left', reason })
   return ErrorCode.NONE
-}
-
-function rebalanceWithout(
-  context: GroupContext,
-  group: ClassicGroup,
-  { sizeBefore, responses }: { readonly sizeBefore: number; readonly responses: readonly MemberResponse[] }
-): void {
-  if (!responses.some(({ errorCode }) => errorCode === ErrorCode.NONE)) return
-  const left = sizeBefore - group.members.size
-  if (left > 0 && group.state !== GroupStateName.empty) {
-    prepareRebalanceOrCompleteJoin(context, group, `${left} members left`)
-  } else maybeCompleteJoin(context, group)
 }

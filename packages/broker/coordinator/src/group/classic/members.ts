@@ -60,31 +60,23 @@ export function emitRemoval(
   group: ClassicGroup,
   { member, cause, reason }: { member: Member; cause: RemovalCause; reason: string | null }
 ): void {
-  context.emit(
-    {
-      type: 'member-removed',
-      group: group.groupId,
-      member: member.memberId,
-      instance: member.groupInstanceId,
-      clientId: member.clientId,
-      clientHost: member.clientHost,
-      cause,
-      reason
-    },
-    decodeAssignment(member.assignment, context.cluster.topics)
-  )
+  const held = decodeAssignment(member.assignment, context.cluster.topics)
+  context.emit({ type: 'member-removed', ...eventFields(group, member), cause, reason }, held)
 }
 
 export function emitJoin(context: GroupContext, group: ClassicGroup, member: Member): void {
-  context.emit({
-    type: 'member-joined',
-    group: group.groupId,
-    member: member.memberId,
-    instance: member.groupInstanceId,
-    clientId: member.clientId,
-    clientHost: member.clientHost,
-    protocol: 'classic'
-  })
+  context.emit({ type: 'member-joined', ...eventFields(group, member), protocol: 'classic' })
+}
+
+function eventFields({ groupId }: ClassicGroup, { memberId, groupInstanceId, clientId, clientHost }: Member) {
+  return { group: groupId, member: memberId, instance: groupInstanceId, clientId, clientHost }
+}
+
+/** Fails the member's pending requests and ends its session. */
+export function disconnect(context: GroupContext, group: ClassicGroup, member: Member, errorCode: number): void {
+  respondToJoin(context, group, member, joinFailure(errorCode, member.memberId))
+  respondToSync(context, member, syncFailure(errorCode))
+  cancelSession(context, member)
 }
 
 /** Holds the member's JoinGroup until the next generation, and fails any earlier one, which the client abandoned. */

@@ -33,7 +33,7 @@ export function joinSuccess(group: ClassicGroup, member: Member): JoinGroupRespo
   }
 }
 
-export function joinedMembers(group: ClassicGroup): readonly JoinGroupResponseMember[] {
+function joinedMembers(group: ClassicGroup): readonly JoinGroupResponseMember[] {
   return Array.from(group.members.values(), (member) => ({
     memberId: member.memberId,
     groupInstanceId: member.groupInstanceId,

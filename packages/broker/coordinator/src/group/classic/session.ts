@@ -14,8 +14,7 @@ export function extendSession(
   const deadlineMs = context.now.monotonicMs + timeoutMs
   member.sessionDeadlineMs = deadlineMs
   if (member.sessionTimer !== undefined && member.sessionTimer.atMs <= deadlineMs) return
-  context.cancelTimer(member.sessionTimer?.timer)
-  member.sessionTimer = undefined
+  cancelSession(context, member)
   setSessionTimer(context, group, member)
 }
 
@@ -24,21 +23,19 @@ export function cancelSession(context: GroupContext, member: Member): void {
   member.sessionTimer = undefined
 }
 
-type SessionVerdict = 'alive' | 'waiting' | 'expired'
-
 /**
  * Called when a member's session timer fires. Returns whether the session has expired. A member sends no heartbeats
  * while it waits for a rebalance, so its session is suspended until it gets a response. The exception is a new member,
  * which may have abandoned its request.
  */
-export function checkSession(context: GroupContext, group: ClassicGroup, member: Member): SessionVerdict {
+export function hasSessionExpired(context: GroupContext, group: ClassicGroup, member: Member): boolean {
   member.sessionTimer = undefined
   if (context.now.monotonicMs < member.sessionDeadlineMs) {
     setSessionTimer(context, group, member)
-    return 'alive'
+    return false
   }
   const waits = member.awaitingJoin !== undefined || member.awaitingSync !== undefined
-  return waits && !member.isNew ? 'waiting' : 'expired'
+  return !waits || member.isNew
 }
 
 function setSessionTimer(context: GroupContext, group: ClassicGroup, member: Member): void {

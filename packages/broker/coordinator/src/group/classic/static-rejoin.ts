@@ -4,10 +4,10 @@ import type { GroupContext } from '../context.ts'
 import type { JoinInput } from '../inputs.ts'
 import { GroupStateName, type ClassicGroup, type Member } from './classic-group.ts'
 import { groupMetadataRecord } from './group-record.ts'
-import { respondToJoin, respondToSync, emitJoin, emitRemoval } from './members.ts'
+import { disconnect, emitJoin, emitRemoval, respondToJoin } from './members.ts'
 import { countProtocols, selectProtocol } from './protocols.ts'
 import { maybeCompleteJoin, prepareRebalance } from './rebalance.ts'
-import { joinedMembers, joinFailure, joinSuccess, syncFailure } from './responses.ts'
+import { joinFailure, joinSuccess } from './responses.ts'
 import { cancelSession, extendSession } from './session.ts'
 
 /** From this version on, the response can instruct a leader to skip the assignment (KIP-814). */
@@ -36,7 +36,7 @@ export function rejoinStaticMember(
   { replaced, member, input }: { readonly replaced: Member; readonly member: Member; readonly input: JoinInput }
 ): void {
   const leaderBefore = group.leaderId ?? ''
-  takeOver(context, group, { replaced, member })
+  takeOver(context, group, replaced, member)
   extendSession(context, group, member)
   switch (group.state) {
     case GroupStateName.stable: {
@@ -71,22 +71,14 @@ export function rejoinStaticMember(
 }
 
 /** Replaces a member with its new instance. Pending requests of the old instance fail with FENCED_INSTANCE_ID. */
-function takeOver(
-  context: GroupContext,
-  group: ClassicGroup,
-  { replaced, member }: { readonly replaced: Member; readonly member: Member }
-): void {
-  const leads = group.leaderId === replaced.memberId
-  respondToJoin(context, group, replaced, joinFailure(ErrorCode.FENCED_INSTANCE_ID, replaced.memberId))
-  respondToSync(context, replaced, syncFailure(ErrorCode.FENCED_INSTANCE_ID))
-  cancelSession(context, replaced)
+function takeOver(context: GroupContext, group: ClassicGroup, replaced: Member, member: Member): void {
+  disconnect(context, group, replaced, ErrorCode.FENCED_INSTANCE_ID)
   emitRemoval(context, group, { member: replaced, cause: 'replaced by a new instance', reason: null })
   member.assignment = replaced.assignment
   member.isNew = replaced.isNew
   swapMembers(group, replaced, member)
   emitJoin(context, group, member)
   if (member.awaitingJoin !== undefined) group.awaitingJoinCount++
-  if (leads) group.leaderId = member.memberId
 }
 
 function swapMembers(group: ClassicGroup, from: Member, to: Member): void {
@@ -96,6 +88,7 @@ function swapMembers(group: ClassicGroup, from: Member, to: Member): void {
   group.members.set(to.memberId, to)
   countProtocols(group, to.protocols, 1)
   if (to.groupInstanceId !== null) group.staticMembers.set(to.groupInstanceId, to.memberId)
+  if (group.leaderId === from.memberId) group.leaderId = to.memberId
 }
 
 /** If a rebalance has started in the meantime, the member joins the next generation instead. */
@@ -104,24 +97,18 @@ function onReplacementStored(context: GroupContext, replacement: Replacement, er
   const member = group?.members.get(replacement.memberId)
   if (group?.state !== GroupStateName.stable || member?.awaitingJoin !== replacement.requestId) return
   if (errorCode !== ErrorCode.NONE) revertTakeOver(context, group, { member, replacement, errorCode })
-  else respondToRejoined(context, group, { member, replacement })
+  else respondToRejoined(context, group, member, replacement)
 }
 
 /**
  * A leader is instructed to skip the assignment. If its request version does not support that, the response names the old
  * member id as the leader. The member then acts as a follower and fetches its previous assignment.
  */
-function respondToRejoined(
-  context: GroupContext,
-  group: ClassicGroup,
-  { member, replacement }: { readonly member: Member; readonly replacement: Replacement }
-): void {
+function respondToRejoined(context: GroupContext, group: ClassicGroup, member: Member, replacement: Replacement): void {
   const leads = group.leaderId === member.memberId
   const response = joinSuccess(group, member)
-  if (replacement.canSkipAssignment) {
-    const members = leads ? joinedMembers(group) : []
-    respondToJoin(context, group, member, { ...response, members, skipAssignment: leads })
-  } else respondToJoin(context, group, member, { ...response, members: [], leader: replacement.leaderBefore })
+  if (replacement.canSkipAssignment) respondToJoin(context, group, member, { ...response, skipAssignment: leads })
+  else respondToJoin(context, group, member, { ...response, members: [], leader: replacement.leaderBefore })
   member.isNew = false
   extendSession(context, group, member)
 }
@@ -135,8 +122,6 @@ function revertTakeOver(
   respondToJoin(context, group, member, joinFailure(groupAppendError(errorCode), ''))
   cancelSession(context, member)
   const restored: Member = { ...member, ...replacement.replaced, isNew: false, sessionTimer: undefined }
-  const leads = group.leaderId === member.memberId
   swapMembers(group, member, restored)
-  if (leads) group.leaderId = restored.memberId
   extendSession(context, group, restored)
 }

@@ -17,9 +17,9 @@ export function sync(context: GroupContext, input: SyncInput): void {
   const consumerGroup = context.state.consumerGroups.get(request.groupId)
   if (consumerGroup !== undefined) return syncWithConsumerGroup(context, consumerGroup, input)
   const group = context.state.classicGroups.get(request.groupId)
-  const refusal = group === undefined ? ErrorCode.UNKNOWN_MEMBER_ID : validateSync(group, request)
-  if (group === undefined || refusal !== ErrorCode.NONE) {
-    context.respond(requestId, syncFailure(refusal))
+  const rejection = group === undefined ? ErrorCode.UNKNOWN_MEMBER_ID : validateSync(group, request)
+  if (group === undefined || rejection !== ErrorCode.NONE) {
+    context.respond(requestId, syncFailure(rejection))
     return
   }
   const member = group.members.get(request.memberId)!
@@ -54,28 +54,15 @@ function storeAssignment(context: GroupContext, group: ClassicGroup, request: Sy
     if (group.members.has(memberId)) assignments.set(memberId, Buffer.from(assignment))
   }
   const { groupId, generation } = group
-  context.append([groupMetadataRecord(group, ({ memberId }) => assignments.get(memberId) ?? NO_ASSIGNMENT)], {
-    whenComplete: (next, errorCode) => onAssignmentStored(next, { groupId, generation, assignments }, errorCode)
-  })
-}
-
-/** Called when the assignment is committed or rejected. Does nothing if a rebalance has started in the meantime. */
-function onAssignmentStored(
-  context: GroupContext,
-  {
-    groupId,
-    generation,
-    assignments
-  }: { readonly groupId: string; readonly generation: number; readonly assignments: ReadonlyMap<string, Buffer> },
-  errorCode: number
-): void {
-  const group = context.state.classicGroups.get(groupId)
-  if (group?.state !== GroupStateName.completingRebalance || group.generation !== generation) return
-  if (errorCode === ErrorCode.NONE) {
-    applyAssignment(context, group, assignments)
-    return
+  const whenComplete = (next: GroupContext, errorCode: number): void => {
+    const current = next.state.classicGroups.get(groupId)
+    // A rebalance may have started in the meantime.
+    if (current?.state !== GroupStateName.completingRebalance || current.generation !== generation) return
+    if (errorCode === ErrorCode.NONE) return applyAssignment(next, current, assignments)
+    next.emit({ type: 'assignment-failed', group: groupId, generation, errorCode })
+    failAssignment(next, current, groupAppendError(errorCode))
+    prepareRebalance(next, current, 'the assignment could not be stored')
   }
-  context.emit({ type: 'assignment-failed', group: groupId, generation, errorCode })
-  failAssignment(context, group, groupAppendError(errorCode))
-  prepareRebalance(context, group, 'the assignment could not be stored')
+  const record = groupMetadataRecord(group, ({ memberId }) => assignments.get(memberId) ?? NO_ASSIGNMENT)
+  context.append([record], { whenComplete })
 }

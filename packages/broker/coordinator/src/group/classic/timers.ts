@@ -10,7 +10,7 @@ import {
   onSyncDeadline,
   prepareRebalanceOrCompleteJoin
 } from './rebalance.ts'
-import { checkSession } from './session.ts'
+import { hasSessionExpired } from './session.ts'
 
 type ClassicTimer = Extract<
   GroupInput,
@@ -40,7 +40,7 @@ export function onClassicTimer(context: GroupContext, input: ClassicTimer): void
 
 function onSessionTimer(context: GroupContext, group: ClassicGroup, memberId: string): void {
   const member = group.members.get(memberId)
-  if (member === undefined || checkSession(context, group, member) !== 'expired') return
+  if (member === undefined || !hasSessionExpired(context, group, member)) return
   removeMember(context, group, { member, cause: 'session timeout' })
   if (group.state === GroupStateName.empty) return
   prepareRebalanceOrCompleteJoin(context, group, `session timeout of ${memberId}`)

@@ -9,7 +9,7 @@ import type { KnownMember } from './members.ts'
 import { reconcile } from './reconcile.ts'
 import type { ConsumerMember, MemberAssignment } from './records.ts'
 import { updateRegexes } from './regexes.ts'
-import type { Refusal } from './responses.ts'
+import type { Rejection } from './responses.ts'
 import { hashTopics, type Members, type Regexes, sameSubscription, subscribedTopics } from './subscriptions.ts'
 import { computeTarget } from './target.ts'
 
@@ -35,11 +35,11 @@ export function advanceMember(
   context: GroupContext,
   group: ConsumerGroup,
   update: MemberUpdate
-): { readonly current: MemberAssignment } | { readonly refusal: Refusal } {
+): { readonly current: MemberAssignment } | { readonly rejection: Rejection } {
   const target = isQuiet(context, group, update)
     ? { epoch: group.targetEpoch, assignment: group.target.get(update.memberId) ?? NO_PARTITIONS }
     : updateGroup(context, group, update)
-  return 'refusal' in target ? target : { current: reconcileMember(group, update, target) }
+  return 'rejection' in target ? target : { current: reconcileMember(group, update, target) }
 }
 
 /** Whether at most the member's own partitions have changed. Most heartbeats can therefore skip the other members. */
@@ -63,10 +63,10 @@ function updateGroup(
   context: GroupContext,
   group: ConsumerGroup,
   update: MemberUpdate
-): MemberTarget | { readonly refusal: Refusal } {
+): MemberTarget | { readonly rejection: Rejection } {
   const { memberId, known, member, records, seesTopic } = update
   const regexes = updateRegexes(context, group, { memberId, member, replaces: known.replaces, seesTopic })
-  if ('refusal' in regexes) return regexes
+  if ('rejection' in regexes) return regexes
   if (known.replaces !== undefined) {
     const cause = 'replaced by a new instance'
     emitConsumerRemoval(context, group, { memberId: known.replaces, cause, reason: null })

@@ -11,16 +11,16 @@ import { watchMembers } from './sessions.ts'
 interface Change {
   readonly records: readonly GroupRecord[]
   /** The responses to send once the change is committed. */
-  readonly answers: CommittedResponse[]
+  readonly responses: CommittedResponse[]
   /** The classic group that this change upgrades. It is restored if the log rejects the change. */
   readonly classic?: ClassicGroup | undefined
 }
 
 export function appendChange(context: GroupContext, groupId: string, change: Change): void {
-  const { records, answers } = change
-  context.softStateOf(groupId).pendingResponses = answers
+  const { records, responses } = change
+  context.softStateOf(groupId).pendingResponses = responses
   context.append(records, {
-    answers,
+    responses,
     whenComplete: (next, errorCode) => onChangeStored(next, groupId, { change, errorCode })
   })
 }
@@ -35,10 +35,10 @@ export function respondWhenCommitted(context: GroupContext, groupId: string, res
 function onChangeStored(
   context: GroupContext,
   groupId: string,
-  { change: { answers, classic }, errorCode }: { readonly change: Change; readonly errorCode: number }
+  { change: { responses, classic }, errorCode }: { readonly change: Change; readonly errorCode: number }
 ): void {
   const soft = context.softStateOf(groupId)
-  if (soft.pendingResponses === answers) soft.pendingResponses = undefined
+  if (soft.pendingResponses === responses) soft.pendingResponses = undefined
   const group = context.state.consumerGroups.get(groupId)
   if (errorCode !== ErrorCode.NONE) {
     // The rollback may have undone the last topic check. It may also have restored members, which need timers.

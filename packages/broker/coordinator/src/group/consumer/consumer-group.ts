@@ -104,23 +104,14 @@ export class ConsumerGroup {
 
   /** The group state, including uncommitted records. */
   get state(): ConsumerStateName {
-    return stateOf({
-      epoch: this.epoch,
-      targetEpoch: this.targetEpoch,
-      members: Array.from(this.members.keys(), (memberId) => this.currentOf(memberId))
-    })
+    const members = Array.from(this.members.keys(), (memberId) => this.currentOf(memberId))
+    return stateOf(members, this.epoch, this.targetEpoch)
   }
 
   /** The group state according to committed records only. */
   get committedState(): ConsumerStateName {
-    return stateOf({
-      epoch: this.committedEpoch,
-      targetEpoch: this.committedTargetEpoch,
-      members: Array.from(
-        this.members.committedEntries(),
-        ([memberId]) => this.current.committed(memberId) ?? NEW_ASSIGNMENT
-      )
-    })
+    const members = Array.from(this.members.committedEntries(), ([id]) => this.current.committed(id) ?? NEW_ASSIGNMENT)
+    return stateOf(members, this.committedEpoch, this.committedTargetEpoch)
   }
 
   replay(record: ConsumerRecord): void {
@@ -178,14 +169,10 @@ export class ConsumerGroup {
 export const isReconciled = ({ state, memberEpoch }: MemberAssignment, targetEpoch: number): boolean =>
   state === MemberState.stable && memberEpoch === targetEpoch
 
-function stateOf(group: {
-  readonly epoch: number
-  readonly targetEpoch: number
-  readonly members: readonly MemberAssignment[]
-}): ConsumerStateName {
-  if (group.members.length === 0) return ConsumerStateName.empty
-  if (group.epoch > group.targetEpoch) return ConsumerStateName.assigning
-  const reconciled = group.members.every((member) => isReconciled(member, group.targetEpoch))
+function stateOf(members: readonly MemberAssignment[], epoch: number, targetEpoch: number): ConsumerStateName {
+  if (members.length === 0) return ConsumerStateName.empty
+  if (epoch > targetEpoch) return ConsumerStateName.assigning
+  const reconciled = members.every((member) => isReconciled(member, targetEpoch))
   return reconciled ? ConsumerStateName.stable : ConsumerStateName.reconciling
 }
 

@@ -6,6 +6,7 @@ import type { ConsumerDescribeInput } from '../inputs.ts'
 import { namedLists, NO_PARTITIONS, type Assignment } from './assignment.ts'
 import { NEW_ASSIGNMENT, type ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './records.ts'
+import { type Rejection, rejection } from './responses.ts'
 import { chooseAssignor } from './target.ts'
 
 /** The default value of authorizedOperations. The request handler replaces it if the client requested the field. */
@@ -22,7 +23,7 @@ export function describeConsumerGroup(context: GroupContext, { groupId, requestI
       groupTypeOf(context.state, groupId) === 'share'
         ? `Group ${groupId} is not a consumer group. It is a share group: use ShareGroupDescribe`
         : `Group ${groupId} is not a consumer group, or does not exist`
-    context.respond(requestId, consumerDescribeFailure(groupId, ErrorCode.GROUP_ID_NOT_FOUND, message))
+    context.respond(requestId, groupDescribeFailure(groupId, rejection(ErrorCode.GROUP_ID_NOT_FOUND, message)))
     return
   }
   const members = [...group.members.committedEntries()]
@@ -42,11 +43,8 @@ export function describeConsumerGroup(context: GroupContext, { groupId, requestI
   })
 }
 
-export function consumerDescribeFailure(
-  groupId: string,
-  errorCode: number,
-  errorMessage: string | null
-): DescribedGroup {
+/** Builds the error result of ConsumerGroupDescribe or ShareGroupDescribe. */
+export function groupDescribeFailure(groupId: string, { errorCode, errorMessage }: Rejection): DescribedGroup {
   return {
     errorCode,
     errorMessage,

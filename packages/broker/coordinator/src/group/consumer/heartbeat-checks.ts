@@ -1,6 +1,6 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { ConsumerGroupHeartbeatRequest } from '@gregor/protocol/messages/consumer-group-heartbeat'
-import { refusal, type Refusal } from './responses.ts'
+import { rejection, type Rejection } from './responses.ts'
 
 export const MemberEpoch = {
   joining: 0,
@@ -16,7 +16,7 @@ const MEMBER_ID_BY_CLIENT_VERSION = 1
 export function checkHeartbeat(
   request: ConsumerGroupHeartbeatRequest,
   { version, assignors }: { readonly version: number; readonly assignors: readonly string[] }
-): Refusal | undefined {
+): Rejection | undefined {
   const { groupId, memberId, memberEpoch, instanceId, rackId, serverAssignor } = request
   if (groupId === '') return invalidHeartbeat('the group id is empty')
   if (instanceId === '') return invalidHeartbeat('the instance id is empty: omit it or set a value')
@@ -35,13 +35,13 @@ export function checkHeartbeat(
   }
   if (serverAssignor !== null && !assignors.includes(serverAssignor)) {
     const message = `The assignor ${serverAssignor} is not supported; choose one of ${assignors.join(', ')}`
-    return refusal(ErrorCode.UNSUPPORTED_ASSIGNOR, message)
+    return rejection(ErrorCode.UNSUPPORTED_ASSIGNOR, message)
   }
   return undefined
 }
 
 /** A joining member must send all its fields and must not own any partitions. */
-function checkJoining(request: ConsumerGroupHeartbeatRequest): Refusal | undefined {
+function checkJoining(request: ConsumerGroupHeartbeatRequest): Rejection | undefined {
   const { rebalanceTimeoutMs, topicPartitions, subscribedTopicNames, subscribedTopicRegex } = request
   if (rebalanceTimeoutMs === -1) return invalidHeartbeat('a joining member must provide its rebalance timeout')
   if (topicPartitions === null || topicPartitions.length > 0) {
@@ -53,5 +53,5 @@ function checkJoining(request: ConsumerGroupHeartbeatRequest): Refusal | undefin
   return undefined
 }
 
-export const invalidHeartbeat = (message: string): Refusal =>
-  refusal(ErrorCode.INVALID_REQUEST, `Invalid heartbeat: ${message}`)
+export const invalidHeartbeat = (message: string): Rejection =>
+  rejection(ErrorCode.INVALID_REQUEST, `Invalid heartbeat: ${message}`)

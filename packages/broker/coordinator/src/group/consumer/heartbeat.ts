@@ -21,7 +21,7 @@ import { checkHeartbeat, MemberEpoch } from './heartbeat-checks.ts'
 import { leaveConsumerGroup } from './leave.ts'
 import { identify } from './members.ts'
 import type { ConsumerMember, MemberAssignment } from './records.ts'
-import { heartbeatResponse, heartbeatFailure, refusal, type Refusal } from './responses.ts'
+import { heartbeatResponse, heartbeatFailure, rejection, type Rejection } from './responses.ts'
 import { cancelMemberTimers, extendConsumerSession, updateRebalanceTimer } from './sessions.ts'
 import { normalizedNames } from './subscriptions.ts'
 
@@ -31,7 +31,7 @@ export function consumerHeartbeat(context: GroupContext, input: ConsumerGroupHea
   const { settings } = context
   const problem = settings['group.coordinator.rebalance.protocols'].includes('consumer')
     ? checkHeartbeat(input.request, { version, assignors: settings['group.consumer.assignors'] })
-    : refusal(
+    : rejection(
         ErrorCode.UNSUPPORTED_VERSION,
         'The consumer group protocol is disabled (group.coordinator.rebalance.protocols)'
       )
@@ -45,32 +45,32 @@ export function consumerHeartbeat(context: GroupContext, input: ConsumerGroupHea
   }
   const memberId = input.request.memberId === '' ? input.newMemberUuid : input.request.memberId
   const request = { ...input.request, memberId }
-  const refused = stay(context, { ...input, request })
-  if (refused === undefined) return
-  context.respond(requestId, heartbeatFailure(refused))
+  const rejected = stay(context, { ...input, request })
+  if (rejected === undefined) return
+  context.respond(requestId, heartbeatFailure(rejected))
   forgetUncreated(context, request.groupId)
 }
 
 /** Drops the soft state of a group whose creation failed. */
 function forgetUncreated({ state }: GroupContext, groupId: string): void {
-  const isBorn =
+  const exists =
     state.consumerGroups.get(groupId) !== undefined ||
     state.consumerSoftState.get(groupId)?.pendingResponses !== undefined
-  if (!isBorn) state.consumerSoftState.delete(groupId)
+  if (!exists) state.consumerSoftState.delete(groupId)
 }
 
 /** Handles a heartbeat from a member that is not leaving. If an error is returned, nothing has changed. */
-function stay(context: GroupContext, input: ConsumerGroupHeartbeatInput): Refusal | undefined {
+function stay(context: GroupContext, input: ConsumerGroupHeartbeatInput): Rejection | undefined {
   const { request } = input
   const { groupId, memberId } = request
   const opened = openGroup(context, request)
-  if ('refusal' in opened) return opened.refusal
+  if ('rejection' in opened) return opened.rejection
   const { group } = opened
   const known = identify(group, request)
-  if ('refusal' in known) return known.refusal
+  if ('rejection' in known) return known.rejection
   if (known.member === undefined && group.members.size >= context.settings['group.consumer.max.size']) {
     const message = `Group ${groupId} has reached its maximum number of members (group.consumer.max.size)`
-    return refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, message)
+    return rejection(ErrorCode.GROUP_MAX_SIZE_REACHED, message)
   }
   const member = updatedMember(known.member, input)
   const records: GroupRecord[] = [...opened.records]
@@ -83,7 +83,7 @@ function stay(context: GroupContext, input: ConsumerGroupHeartbeatInput): Refusa
     records,
     seesTopic: input.seesTopic
   })
-  if ('refusal' in advanced) return advanced.refusal
+  if ('rejection' in advanced) return advanced.rejection
   const { current } = advanced
 
   const { classic } = opened
@@ -95,10 +95,10 @@ function stay(context: GroupContext, input: ConsumerGroupHeartbeatInput): Refusa
   if (current !== known.current) {
     updateRebalanceTimer(context, groupId, { memberId, rebalanceTimeoutMs: member.rebalanceTimeoutMs, ...current })
   }
-  const response = success(context, { request, before: known.current, current })
-  const answer = heartbeatResponse(input.requestId, response)
-  if (records.length === 0) respondWhenCommitted(context, groupId, answer)
-  else appendChange(context, groupId, { records, answers: [answer], classic })
+  const response = success(context, request, known.current, current)
+  const reply = heartbeatResponse(input.requestId, response)
+  if (records.length === 0) respondWhenCommitted(context, groupId, reply)
+  else appendChange(context, groupId, { records, responses: [reply], classic })
   return undefined
 }
 
@@ -113,23 +113,23 @@ interface OpenedGroup {
 function openGroup(
   context: GroupContext,
   { groupId, memberEpoch }: ConsumerGroupHeartbeatRequest
-): { readonly refusal: Refusal } | OpenedGroup {
+): { readonly rejection: Rejection } | OpenedGroup {
   const group = context.state.consumerGroups.get(groupId)
   if (group !== undefined) return { group, records: [] }
   if (groupTypeOf(context.state, groupId) === 'share') {
     const message = `Group ${groupId} is not a consumer group. It is a share group: use another group id, or a share consumer`
-    return { refusal: refusal(ErrorCode.GROUP_ID_NOT_FOUND, message) }
+    return { rejection: rejection(ErrorCode.GROUP_ID_NOT_FOUND, message) }
   }
   if (memberEpoch !== MemberEpoch.joining) {
     const message = `Consumer group ${groupId} does not exist: join again with member epoch 0`
-    return { refusal: refusal(ErrorCode.GROUP_ID_NOT_FOUND, message) }
+    return { rejection: rejection(ErrorCode.GROUP_ID_NOT_FOUND, message) }
   }
   const created = new ConsumerGroup(groupId, new UndoLog())
   const classic = context.state.classicGroups.get(groupId)
   if (classic === undefined || classic.members.size === 0)
     return { group: created, records: classicTombstone(context, groupId) }
   const converted = convertClassicGroup(context, classic)
-  if ('refusal' in converted) return converted
+  if ('rejection' in converted) return converted
   for (const record of converted.records) created.replay(record)
   return { group: created, records: [...classicTombstone(context, groupId), ...converted.records], classic }
 }
@@ -160,15 +160,9 @@ function updatedMember(
 /** The assignment is included if it has changed, or if a full request suggests that the member has lost it. */
 function success(
   context: GroupContext,
-  {
-    request,
-    before,
-    current
-  }: {
-    readonly request: ConsumerGroupHeartbeatRequest
-    readonly before: MemberAssignment
-    readonly current: MemberAssignment
-  }
+  request: ConsumerGroupHeartbeatRequest,
+  before: MemberAssignment,
+  current: MemberAssignment
 ): ConsumerGroupHeartbeatResponse {
   const { groupId, memberId, memberEpoch, rebalanceTimeoutMs, topicPartitions } = request
   const subscribes = request.subscribedTopicNames !== null || request.subscribedTopicRegex !== null

@@ -12,7 +12,7 @@ import { emitConsumerRemoval } from './member-events.ts'
 import { membersOf, memberTombstones, regexesOf } from './member-records.ts'
 import { findMember } from './members.ts'
 import { MemberState, type ConsumerRecord } from './records.ts'
-import { heartbeatResponse, heartbeatFailure, heartbeatLeft, refusal } from './responses.ts'
+import { heartbeatResponse, heartbeatFailure, heartbeatLeft, rejection } from './responses.ts'
 import { cancelMemberTimers } from './sessions.ts'
 import { hashTopics, subscribedTopics } from './subscriptions.ts'
 
@@ -21,25 +21,25 @@ export function leaveConsumerGroup(context: GroupContext, { request, requestId }
   const { groupId, memberId, memberEpoch } = request
   const group = context.state.consumerGroups.get(groupId)
   if (group === undefined) {
-    const response = refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Consumer group ${groupId} does not exist`)
+    const response = rejection(ErrorCode.GROUP_ID_NOT_FOUND, `Consumer group ${groupId} does not exist`)
     context.respond(requestId, heartbeatFailure(response))
     return
   }
   const found = findMember(group, request)
-  if ('refusal' in found) {
-    context.respond(requestId, heartbeatFailure(found.refusal))
+  if ('rejection' in found) {
+    context.respond(requestId, heartbeatFailure(found.rejection))
     return
   }
-  const answers: CommittedResponse[] = [heartbeatResponse(requestId, heartbeatLeft(memberId, memberEpoch))]
-  if (memberEpoch === MemberEpoch.leavingTemporarily) leaveTemporarily(context, group, { memberId, answers })
-  else fenceMember(context, group, { memberId, cause: 'left', answers })
+  const responses: CommittedResponse[] = [heartbeatResponse(requestId, heartbeatLeft(memberId, memberEpoch))]
+  if (memberEpoch === MemberEpoch.leavingTemporarily) leaveTemporarily(context, group, { memberId, responses })
+  else fenceMembers(context, group, [memberId], { cause: 'left', responses })
 }
 
 /** The member keeps its partitions until its session expires, except those pending revocation. */
 function leaveTemporarily(
   context: GroupContext,
   group: ConsumerGroup,
-  { memberId, answers }: { readonly memberId: string; readonly answers: CommittedResponse[] }
+  { memberId, responses }: { readonly memberId: string; readonly responses: CommittedResponse[] }
 ): void {
   const value = {
     ...group.currentOf(memberId),
@@ -49,37 +49,21 @@ function leaveTemporarily(
   }
   const { groupId } = group
   const records = [{ type: 'consumer-current', group: groupId, member: memberId, value } as const]
-  appendChange(context, groupId, { records, answers })
+  appendChange(context, groupId, { records, responses })
 }
 
-/** Removes a member and bumps the group epoch. The next heartbeat computes a new target assignment. */
-export function fenceMember(
-  context: GroupContext,
-  group: ConsumerGroup,
-  options: {
-    readonly memberId: string
-    readonly cause: RemovalCause
-    readonly reason?: string | null
-    readonly answers?: CommittedResponse[]
-  }
-): void {
-  fenceMembers(context, group, { ...options, memberIds: [options.memberId] })
+interface Removal {
+  readonly cause: RemovalCause
+  readonly reason?: string | null
+  readonly responses?: CommittedResponse[]
 }
 
+/** Removes members and bumps the group epoch. The next heartbeat computes a new target assignment. */
 export function fenceMembers(
   context: GroupContext,
   group: ConsumerGroup,
-  {
-    memberIds,
-    cause,
-    reason = null,
-    answers = []
-  }: {
-    readonly memberIds: readonly string[]
-    readonly cause: RemovalCause
-    readonly reason?: string | null
-    readonly answers?: CommittedResponse[]
-  }
+  memberIds: readonly string[],
+  { cause, reason = null, responses = [] }: Removal
 ): void {
   const { groupId } = group
   const left = membersOf(group)
@@ -91,7 +75,7 @@ export function fenceMembers(
     emitConsumerRemoval(context, group, { memberId, cause, reason })
   }
   if (shouldDowngrade(context, left)) {
-    downgradeGroup(context, group, { remaining: left, answers })
+    downgradeGroup(context, group, { remaining: left, responses })
     return
   }
   const wanted = new Set(Array.from(left.values(), ({ subscribedTopicRegex }) => subscribedTopicRegex))
@@ -101,5 +85,5 @@ export function fenceMembers(
   const metadataHash = hashTopics(context.cluster.topics, subscribedTopics(left, regexesOf(group)))
   records.push({ type: 'consumer-group', group: groupId, value: { epoch: group.epoch + 1, metadataHash } })
   if (left.size === 0) context.emit({ type: 'became-empty', group: groupId, generation: group.epoch + 1 })
-  appendChange(context, groupId, { records, answers })
+  appendChange(context, groupId, { records, responses })
 }

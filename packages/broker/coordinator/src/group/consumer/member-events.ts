@@ -10,21 +10,9 @@ export function emitConsumerRemoval(
   removal: { readonly memberId: string; readonly cause: RemovalCause; readonly reason: string | null }
 ): void {
   const { memberId, cause, reason } = removal
-  const { instanceId, clientId, clientHost } = group.members.get(memberId)!
+  const fields = eventFields(group.groupId, memberId, group.members.get(memberId)!)
   const { assigned, pendingRevocation } = group.currentOf(memberId)
-  context.emit(
-    {
-      type: 'member-removed',
-      group: group.groupId,
-      member: memberId,
-      instance: instanceId,
-      clientId,
-      clientHost,
-      cause,
-      reason
-    },
-    union(assigned, pendingRevocation)
-  )
+  context.emit({ type: 'member-removed', ...fields, cause, reason }, union(assigned, pendingRevocation))
 }
 
 export function emitConsumerJoin(
@@ -32,14 +20,10 @@ export function emitConsumerJoin(
   groupId: string,
   { memberId, member }: { readonly memberId: string; readonly member: ConsumerMember }
 ): void {
-  const { instanceId, clientId, clientHost, classicMemberMetadata } = member
-  context.emit({
-    type: 'member-joined',
-    group: groupId,
-    member: memberId,
-    instance: instanceId,
-    clientId,
-    clientHost,
-    protocol: classicMemberMetadata === null ? 'consumer' : 'classic'
-  })
+  const protocol = member.classicMemberMetadata === null ? 'consumer' : 'classic'
+  context.emit({ type: 'member-joined', ...eventFields(groupId, memberId, member), protocol })
+}
+
+function eventFields(group: string, member: string, { instanceId, clientId, clientHost }: ConsumerMember) {
+  return { group, member, instance: instanceId, clientId, clientHost }
 }

@@ -34,7 +34,8 @@ export function replacementRecords(
 }
 
 /** Returns the records that delete a group, its members and its regular expressions. */
-export const groupTombstones = ({ groupId: group, regexes }: ConsumerGroup): readonly ConsumerRecord[] => [
+export const groupTombstones = ({ groupId: group, members, regexes }: ConsumerGroup): readonly ConsumerRecord[] => [
+  ...[...members.keys()].flatMap((member) => memberTombstones(group, member)),
   ...Array.from(regexes.keys(), (regex) => ({ type: 'consumer-regex', group, regex, value: null }) as const),
   { type: 'consumer-target-epoch', group, value: null },
   { type: 'consumer-group', group, value: null }

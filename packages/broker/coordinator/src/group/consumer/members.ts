@@ -5,7 +5,7 @@ import { NEW_ASSIGNMENT, type ConsumerGroup } from './consumer-group.ts'
 import { MemberEpoch } from './heartbeat-checks.ts'
 import { isKnownState } from './reconcile.ts'
 import type { ConsumerMember, MemberAssignment } from './records.ts'
-import { refusal, type Refusal } from './responses.ts'
+import { rejection, type Rejection } from './responses.ts'
 
 /** The sender of a heartbeat, as stored in the group. */
 export interface KnownMember {
@@ -20,17 +20,17 @@ export interface KnownMember {
 export function findMember(
   group: ConsumerGroup,
   { memberId, instanceId }: Pick<ConsumerGroupHeartbeatRequest, 'memberId' | 'instanceId'>
-): { readonly refusal: Refusal } | { readonly member: ConsumerMember } {
+): { readonly rejection: Rejection } | { readonly member: ConsumerMember } {
   const owner = instanceId === null ? memberId : group.instances.get(instanceId)
   const member = owner === undefined ? undefined : group.members.get(owner)
   if (owner === undefined || member === undefined) {
     const who = instanceId === null ? `Member ${memberId}` : `A member with instance id ${instanceId}`
     const message = `${who} is not in group ${group.groupId}: join again with member epoch 0`
-    return { refusal: refusal(ErrorCode.UNKNOWN_MEMBER_ID, message) }
+    return { rejection: rejection(ErrorCode.UNKNOWN_MEMBER_ID, message) }
   }
   if (owner !== memberId) {
     const message = `Instance id ${instanceId} now belongs to another member (${owner}): this member must stop`
-    return { refusal: refusal(ErrorCode.FENCED_INSTANCE_ID, message) }
+    return { rejection: rejection(ErrorCode.FENCED_INSTANCE_ID, message) }
   }
   return { member }
 }
@@ -38,13 +38,13 @@ export function findMember(
 export function identify(
   group: ConsumerGroup,
   request: ConsumerGroupHeartbeatRequest
-): { readonly refusal: Refusal } | KnownMember {
+): { readonly rejection: Rejection } | KnownMember {
   if (request.memberEpoch === MemberEpoch.joining) return identifyJoining(group, request)
   const found = findMember(group, request)
-  if ('refusal' in found) return found
+  if ('rejection' in found) return found
   const current = group.currentOf(request.memberId)
   const problem = checkEpoch(current, request)
-  return problem === undefined ? { member: found.member, current, replaces: undefined } : { refusal: problem }
+  return problem === undefined ? { member: found.member, current, replaces: undefined } : { rejection: problem }
 }
 
 /**
@@ -55,7 +55,7 @@ export function identify(
 function identifyJoining(
   group: ConsumerGroup,
   { memberId, instanceId }: ConsumerGroupHeartbeatRequest
-): { readonly refusal: Refusal } | KnownMember {
+): { readonly rejection: Rejection } | KnownMember {
   const owner = instanceId === null ? undefined : group.instances.get(instanceId)
   if (owner === undefined || owner === memberId) {
     return { member: group.members.get(memberId), current: group.currentOf(memberId), replaces: undefined }
@@ -64,7 +64,7 @@ function identifyJoining(
   const isClassic = group.members.get(owner)?.classicMemberMetadata != null
   if (!isClassic && current.memberEpoch !== MemberEpoch.leavingTemporarily) {
     const message = `Instance id ${instanceId} is still in use by member ${owner}: wait until that member leaves or its session expires`
-    return { refusal: refusal(ErrorCode.UNRELEASED_INSTANCE_ID, message) }
+    return { rejection: rejection(ErrorCode.UNRELEASED_INSTANCE_ID, message) }
   }
   const { assigned } = current
   return { member: group.members.get(owner), current: { ...NEW_ASSIGNMENT, assigned }, replaces: owner }
@@ -74,7 +74,7 @@ function identifyJoining(
 function checkEpoch(
   current: MemberAssignment,
   { memberEpoch, topicPartitions }: ConsumerGroupHeartbeatRequest
-): Refusal | undefined {
+): Rejection | undefined {
   const owned = topicPartitions === null ? null : assignmentOf(topicPartitions)
   if (!isKnownState(current.state) && (owned === null || owned.size > 0)) {
     return fenced(`The member's state (${current.state}) is unknown to this broker`)
@@ -89,5 +89,5 @@ function checkEpoch(
 
 const isOwn = (owned: Assignment | null, assigned: Assignment): boolean => owned !== null && isSubset(owned, assigned)
 
-const fenced = (why: string): Refusal =>
-  refusal(ErrorCode.FENCED_MEMBER_EPOCH, `${why}: release all partitions and join again with member epoch 0`)
+const fenced = (why: string): Rejection =>
+  rejection(ErrorCode.FENCED_MEMBER_EPOCH, `${why}: release all partitions and join again with member epoch 0`)

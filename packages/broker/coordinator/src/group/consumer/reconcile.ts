@@ -1,12 +1,4 @@
-import {
-  filterPartitions,
-  intersect,
-  partitionsIn,
-  subtract,
-  union,
-  NO_PARTITIONS,
-  type Assignment
-} from './assignment.ts'
+import { filterPartitions, intersect, subtract, union, NO_PARTITIONS, type Assignment } from './assignment.ts'
 import { isReconciled } from './consumer-group.ts'
 import { MemberState, type MemberAssignment } from './records.ts'
 
@@ -55,7 +47,5 @@ function nextStep({ current, target, targetEpoch, owned, isTaken }: ReconcileInp
 
 /** A member that does not list its partitions may own any of them. */
 function ownsAny(owned: Assignment | null, partitions: Assignment): boolean {
-  if (owned === null) return true
-  for (const _ of partitionsIn(intersect(partitions, owned))) return true
-  return false
+  return owned === null || intersect(partitions, owned).size > 0
 }

@@ -60,51 +60,48 @@ export interface Encoded {
   readonly value: Buffer | null
 }
 
-export function encodeConsumerRecord(record: ConsumerRecord): Encoded {
-  const { group: groupId } = record
+export const encodeConsumerRecord = (record: ConsumerRecord): Encoded => ({
+  key: encodeKey(record),
+  value: encodeValue(record)
+})
+
+function encodeKey(record: ConsumerRecord): Buffer {
+  const key = { groupId: record.group, memberId: 'member' in record ? record.member : '' }
   switch (record.type) {
     case 'consumer-group':
-      return {
-        key: encodeVersioned(encodeConsumerGroupMetadataKey, { groupId }, keyOf(ConsumerKeyType.group)),
-        value: record.value && encodeVersioned(encodeConsumerGroupMetadataValue, defined(record.value), VALUE)
-      }
-    case 'consumer-member': {
-      const key = { groupId, memberId: record.member }
-      return {
-        key: encodeVersioned(encodeConsumerGroupMemberMetadataKey, key, keyOf(ConsumerKeyType.member)),
-        value: record.value && encodeMember(record.value)
-      }
-    }
-    case 'consumer-target-epoch': {
-      const key = keyOf(ConsumerKeyType.targetEpoch)
-      const value = record.value === null ? null : { assignmentEpoch: record.value }
-      return {
-        key: encodeVersioned(encodeConsumerGroupTargetAssignmentMetadataKey, { groupId }, key),
-        value: value && encodeVersioned(encodeConsumerGroupTargetAssignmentMetadataValue, value, VALUE)
-      }
-    }
-    case 'consumer-target': {
-      const key = { groupId, memberId: record.member }
-      const value = record.value && { topicPartitions: assignmentLists(record.value) }
-      return {
-        key: encodeVersioned(encodeConsumerGroupTargetAssignmentMemberKey, key, keyOf(ConsumerKeyType.target)),
-        value: value && encodeVersioned(encodeConsumerGroupTargetAssignmentMemberValue, value, VALUE)
-      }
-    }
-    case 'consumer-current': {
-      const key = { groupId, memberId: record.member }
-      return {
-        key: encodeVersioned(encodeConsumerGroupCurrentMemberAssignmentKey, key, keyOf(ConsumerKeyType.current)),
-        value: record.value && encodeCurrent(record.value)
-      }
-    }
+      return encodeVersioned(encodeConsumerGroupMetadataKey, key, keyOf(ConsumerKeyType.group))
+    case 'consumer-member':
+      return encodeVersioned(encodeConsumerGroupMemberMetadataKey, key, keyOf(ConsumerKeyType.member))
+    case 'consumer-target-epoch':
+      return encodeVersioned(encodeConsumerGroupTargetAssignmentMetadataKey, key, keyOf(ConsumerKeyType.targetEpoch))
+    case 'consumer-target':
+      return encodeVersioned(encodeConsumerGroupTargetAssignmentMemberKey, key, keyOf(ConsumerKeyType.target))
+    case 'consumer-current':
+      return encodeVersioned(encodeConsumerGroupCurrentMemberAssignmentKey, key, keyOf(ConsumerKeyType.current))
     case 'consumer-regex': {
-      const key = { groupId, regularExpression: record.regex }
-      return {
-        key: encodeVersioned(encodeConsumerGroupRegularExpressionKey, key, keyOf(ConsumerKeyType.regex)),
-        value: record.value && encodeVersioned(encodeConsumerGroupRegularExpressionValue, record.value, VALUE)
-      }
+      const regexKey = { groupId: record.group, regularExpression: record.regex }
+      return encodeVersioned(encodeConsumerGroupRegularExpressionKey, regexKey, keyOf(ConsumerKeyType.regex))
     }
+  }
+}
+
+function encodeValue({ type, value }: ConsumerRecord): Buffer | null {
+  if (value === null) return null
+  switch (type) {
+    case 'consumer-group':
+      return encodeVersioned(encodeConsumerGroupMetadataValue, defined(value), VALUE)
+    case 'consumer-member':
+      return encodeMember(value)
+    case 'consumer-target-epoch':
+      return encodeVersioned(encodeConsumerGroupTargetAssignmentMetadataValue, { assignmentEpoch: value }, VALUE)
+    case 'consumer-target': {
+      const topicPartitions = assignmentLists(value)
+      return encodeVersioned(encodeConsumerGroupTargetAssignmentMemberValue, { topicPartitions }, VALUE)
+    }
+    case 'consumer-current':
+      return encodeCurrent(value)
+    case 'consumer-regex':
+      return encodeVersioned(encodeConsumerGroupRegularExpressionValue, value, VALUE)
   }
 }
 

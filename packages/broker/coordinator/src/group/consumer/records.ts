@@ -35,32 +35,21 @@ export interface MemberAssignment {
 
 export type ResolvedRegex = ConsumerGroupRegularExpressionValue
 
-/** A record of a consumer group (KIP-848); a null value is a tombstone. */
+export interface OfGroup<Type, Value> {
+  readonly type: Type
+  readonly group: string
+  /** Null for a tombstone. */
+  readonly value: Value | null
+}
+
+export type OfMember<Type, Value> = OfGroup<Type, Value> & { readonly member: string }
+
+/** A record of a consumer group (KIP-848). */
 export type ConsumerRecord =
-  | { readonly type: 'consumer-group'; readonly group: string; readonly value: ConsumerGroupValue | null }
-  | {
-      readonly type: 'consumer-member'
-      readonly group: string
-      readonly member: string
-      readonly value: ConsumerMember | null
-    }
+  | OfGroup<'consumer-group', ConsumerGroupValue>
+  | OfMember<'consumer-member', ConsumerMember>
   /** The group epoch of the target assignment. */
-  | { readonly type: 'consumer-target-epoch'; readonly group: string; readonly value: number | null }
-  | {
-      readonly type: 'consumer-target'
-      readonly group: string
-      readonly member: string
-      readonly value: Assignment | null
-    }
-  | {
-      readonly type: 'consumer-current'
-      readonly group: string
-      readonly member: string
-      readonly value: MemberAssignment | null
-    }
-  | {
-      readonly type: 'consumer-regex'
-      readonly group: string
-      readonly regex: string
-      readonly value: ResolvedRegex | null
-    }
+  | OfGroup<'consumer-target-epoch', number>
+  | OfMember<'consumer-target', Assignment>
+  | OfMember<'consumer-current', MemberAssignment>
+  | (OfGroup<'consumer-regex', ResolvedRegex> & { readonly regex: string })

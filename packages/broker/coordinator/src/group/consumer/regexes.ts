@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { GroupContext } from '../context.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember, ConsumerRecord } from './records.ts'
-import { refusal, type Refusal } from './responses.ts'
+import { rejection, type Rejection } from './responses.ts'
 import { normalizedNames, type Regexes, sameNames } from './subscriptions.ts'
 
 interface UpdatedRegexes {
@@ -25,7 +25,7 @@ export function updateRegexes(
     readonly replaces: string | undefined
     readonly seesTopic: ((topic: string) => boolean) | undefined
   }
-): UpdatedRegexes | { readonly refusal: Refusal } {
+): UpdatedRegexes | { readonly rejection: Rejection } {
   const { member, seesTopic = () => true } = change
   const wanted = regexesAfter(group, change)
   const soft = context.softStateOf(group.groupId)
@@ -33,11 +33,11 @@ export function updateRegexes(
   const records: ConsumerRecord[] = []
   for (const regex of wanted) {
     const before = group.regexes.get(regex)?.topics
-    const names = before !== undefined && soft.changedTopics?.size === 0 ? before : resolve(context, regex, before)
+    const names = before !== undefined && soft.changedTopics?.size === 0 ? before : resolve(regex, before)
     if (typeof names === 'string') {
       if (regex !== member.subscribedTopicRegex) continue
       const message = `The regular expression ${regex} is not valid: ${names}`
-      return { refusal: refusal(ErrorCode.INVALID_REGULAR_EXPRESSION, message) }
+      return { rejection: rejection(ErrorCode.INVALID_REGULAR_EXPRESSION, message) }
     }
     topics.set(regex, names)
     if (before !== undefined && sameNames(before, names)) continue
@@ -51,26 +51,18 @@ export function updateRegexes(
   return { topics, records }
 
   /** Returns the matching topics, or an error message if the expression is invalid. */
-  function resolve(
-    context: GroupContext,
-    regex: string,
-    before: readonly string[] | undefined
-  ): readonly string[] | string {
+  function resolve(regex: string, before: readonly string[] | undefined): readonly string[] | string {
     const pattern = compilePattern(regex)
     if (typeof pattern === 'string') return pattern
     const matches: Pattern = (name) => pattern(name) && seesTopic(name)
     const { changedTopics } = soft
-    if (before === undefined || changedTopics === undefined) return matching(context, matches)
-    const stillThere = [...changedTopics].filter((name) => context.cluster.topics.byName(name) !== undefined)
+    const existing = context.cluster.topics
+    if (before === undefined || changedTopics === undefined)
+      return normalizedNames([...existing.names()].filter(matches))
+    const stillThere = [...changedTopics].filter((name) => existing.byName(name) !== undefined)
     const unchanged = before.filter((name) => !changedTopics.has(name))
     return normalizedNames([...unchanged, ...stillThere.filter(matches)])
   }
-}
-
-function matching({ cluster: { topics } }: GroupContext, matches: Pattern): readonly string[] {
-  const names: string[] = []
-  for (const name of topics.names()) if (matches(name)) names.push(name)
-  return normalizedNames(names)
 }
 
 function regexesAfter(

@@ -23,16 +23,16 @@ export function removeFromConsumerGroup(context: GroupContext, group: ConsumerGr
     return { memberId, groupInstanceId, errorCode }
   })
   const response: LeaveGroupResponse = { throttleTimeMs: 0, errorCode: ErrorCode.NONE, members }
-  const answer = groupResponse(input.requestId, response, (errorCode) => ({ ...response, errorCode, members: [] }))
+  const reply = groupResponse(input.requestId, response, (errorCode) => ({ ...response, errorCode, members: [] }))
   if (removed.size === 0) {
-    respondWhenCommitted(context, group.groupId, answer)
+    respondWhenCommitted(context, group.groupId, reply)
     return
   }
   const reason = input.members.find(({ reason }) => reason !== null)?.reason ?? null
   const cause: RemovalCause = input.members.some(({ memberId }) => memberId === '')
     ? 'removed by an administrator'
     : 'left'
-  fenceMembers(context, group, { memberIds: [...removed], cause, reason, answers: [answer] })
+  fenceMembers(context, group, [...removed], { cause, reason, responses: [reply] })
 }
 
 /** The id of the member to remove, or an error code. */

@@ -4,17 +4,17 @@ import type { CommittedResponse, RequestId } from '../../runtime/core.ts'
 import { groupResponse } from '../responses.ts'
 
 /** The error for a rejected request. The message explains what the client should do. */
-export interface Refusal {
+export interface Rejection {
   readonly errorCode: number
   readonly errorMessage: string | null
 }
 
-export const refusal = (errorCode: number, errorMessage: string): Refusal => ({ errorCode, errorMessage })
+export const rejection = (errorCode: number, errorMessage: string): Rejection => ({ errorCode, errorMessage })
 
 /** Builds an error with the generic message for its code. */
-export const refusalOf = (errorCode: number): Refusal => refusal(errorCode, errorInfo(errorCode).message)
+export const rejectionOf = (errorCode: number): Rejection => rejection(errorCode, errorInfo(errorCode).message)
 
-export function heartbeatFailure({ errorCode, errorMessage }: Refusal): ConsumerGroupHeartbeatResponse {
+export function heartbeatFailure({ errorCode, errorMessage }: Rejection): ConsumerGroupHeartbeatResponse {
   return {
     throttleTimeMs: 0,
     errorCode,
@@ -34,4 +34,4 @@ export function heartbeatLeft(memberId: string, memberEpoch: number): ConsumerGr
 export const heartbeatResponse = (
   requestId: RequestId<ConsumerGroupHeartbeatResponse>,
   response: ConsumerGroupHeartbeatResponse
-): CommittedResponse => groupResponse(requestId, response, (errorCode) => heartbeatFailure(refusalOf(errorCode)))
+): CommittedResponse => groupResponse(requestId, response, (errorCode) => heartbeatFailure(rejectionOf(errorCode)))

@@ -1,11 +1,15 @@
 import type { CommittedResponse } from '../../runtime/core.ts'
 import { MemberSessions } from '../member-sessions.ts'
 
-export interface ConsumerSessionTimer {
-  readonly type: 'consumer-session-timer'
+interface MemberTimer<Type> {
+  readonly type: Type
   readonly groupId: string
   readonly memberId: string
 }
+
+export type ConsumerSessionTimer = MemberTimer<'consumer-session-timer'>
+export type ConsumerRebalanceTimer = MemberTimer<'consumer-rebalance-timer'> & { readonly memberEpoch: number }
+export type ClassicStepTimer = MemberTimer<'classic-step-timer'> & { readonly step: ClassicStep }
 
 /** The request that a classic member must send next: JoinGroup or SyncGroup. */
 export type ClassicStep = 'join' | 'sync'

@@ -1,7 +1,5 @@
 import { ErrorCode } from '@gregor/protocol'
-import { respondToJoin, respondToSync, emitRemoval } from '../classic/members.ts'
-import { joinFailure, syncFailure } from '../classic/responses.ts'
-import { cancelSession } from '../classic/session.ts'
+import { disconnect, emitRemoval } from '../classic/members.ts'
 import type { GroupContext } from '../context.ts'
 
 /** Undoes a downgrade that the log rejected. Removes the classic group, if any, and makes its members retry. */
@@ -9,11 +7,8 @@ export function dissolveClassicGroup(context: GroupContext, groupId: string): vo
   const classic = context.state.classicGroups.get(groupId)
   if (classic === undefined) return
   const consumerGroup = context.state.consumerGroups.get(groupId)
-  const code = ErrorCode.COORDINATOR_NOT_AVAILABLE
   for (const member of classic.members.values()) {
-    respondToJoin(context, classic, member, joinFailure(code, member.memberId))
-    respondToSync(context, member, syncFailure(code))
-    cancelSession(context, member)
+    disconnect(context, classic, member, ErrorCode.COORDINATOR_NOT_AVAILABLE)
     if (consumerGroup?.members.has(member.memberId) === true) continue
     emitRemoval(context, classic, { member, cause: 'the group could not be stored', reason: null })
   }

@@ -18,7 +18,7 @@ import { union } from '../consumer/assignment.ts'
 import { appendChange } from '../consumer/changes.ts'
 import { allowsMigration } from '../consumer/config.ts'
 import type { ConsumerGroup } from '../consumer/consumer-group.ts'
-import { groupTombstones, memberTombstones } from '../consumer/member-records.ts'
+import { groupTombstones } from '../consumer/member-records.ts'
 import type { ConsumerMember } from '../consumer/records.ts'
 import { cancelMemberTimers } from '../consumer/sessions.ts'
 import type { Members } from '../consumer/subscriptions.ts'
@@ -35,14 +35,13 @@ export function shouldDowngrade({ settings }: GroupContext, remaining: Members):
 export function downgradeGroup(
   context: GroupContext,
   group: ConsumerGroup,
-  { remaining, answers }: { readonly remaining: Members; readonly answers: CommittedResponse[] }
+  { remaining, responses }: { readonly remaining: Members; readonly responses: CommittedResponse[] }
 ): void {
   const { groupId } = group
   const classic = classicGroupOf(context, group, remaining)
-  const tombstones = Array.from(group.members.keys()).flatMap((memberId) => memberTombstones(groupId, memberId))
   for (const memberId of group.members.keys()) cancelMemberTimers(context, groupId, memberId)
-  const records = [...tombstones, ...groupTombstones(group), leaderlessGroupRecord(classic)]
-  appendChange(context, groupId, { records, answers })
+  const records = [...groupTombstones(group), leaderlessGroupRecord(classic)]
+  appendChange(context, groupId, { records, responses })
   context.state.classicGroups.set(groupId, classic)
   for (const member of classic.members.values()) extendSession(context, classic, member)
   context.emit({

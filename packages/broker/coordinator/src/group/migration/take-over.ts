@@ -3,7 +3,7 @@ import type { JoinGroupRequest } from '@gregor/protocol/messages/join-group'
 import { allowsMigration } from '../consumer/config.ts'
 import type { ConsumerGroup } from '../consumer/consumer-group.ts'
 import { emitConsumerRemoval } from '../consumer/member-events.ts'
-import { groupTombstones, membersOf, memberTombstones } from '../consumer/member-records.ts'
+import { groupTombstones, membersOf } from '../consumer/member-records.ts'
 import { cancelMemberTimers, watchMembers } from '../consumer/sessions.ts'
 import type { Members } from '../consumer/subscriptions.ts'
 import type { GroupContext } from '../context.ts'
@@ -27,7 +27,7 @@ export function takeOverFromLast(context: GroupContext, group: ConsumerGroup, re
   const remaining = without(group, memberId)
   emitConsumerRemoval(context, group, { memberId, cause: 'replaced by a new instance', reason: null })
   if (remaining.size === 0) replaceConsumerGroup(context, group)
-  else downgradeGroup(context, group, { remaining, answers: [] })
+  else downgradeGroup(context, group, { remaining, responses: [] })
 }
 
 /** Returns the member that is replaced when a static member joins without a member id. */
@@ -44,10 +44,8 @@ function without(group: ConsumerGroup, memberId: string): Members {
 /** Deletes a consumer group so that a classic group can take over its id and offsets. */
 export function replaceConsumerGroup(context: GroupContext, group: ConsumerGroup): void {
   const { groupId } = group
-  const members = [...group.members.keys()]
-  for (const memberId of members) cancelMemberTimers(context, groupId, memberId)
-  const tombstones = members.flatMap((memberId) => memberTombstones(groupId, memberId))
-  context.append([...tombstones, ...groupTombstones(group)], {
+  for (const memberId of group.members.keys()) cancelMemberTimers(context, groupId, memberId)
+  context.append(groupTombstones(group), {
     whenComplete: (next, errorCode) => onConsumerGroupReplaced(next, groupId, errorCode)
   })
 }

@@ -6,15 +6,14 @@ import {
   type ClassicGroup,
   type Member
 } from '../classic/classic-group.ts'
-import { respondToJoin, respondToSync } from '../classic/members.ts'
+import { disconnect } from '../classic/members.ts'
 import { prepareRebalance } from '../classic/rebalance.ts'
-import { joinFailure, syncFailure } from '../classic/responses.ts'
-import { cancelSession, extendSession } from '../classic/session.ts'
+import { extendSession } from '../classic/session.ts'
 import { byTopicId, decodeAssignment, decodeSubscription } from '../consumer-protocol.ts'
 import { filterPartitions, NO_PARTITIONS, type Assignment } from '../consumer/assignment.ts'
 import { allowsMigration } from '../consumer/config.ts'
 import { MemberState, type ConsumerMember, type ConsumerRecord } from '../consumer/records.ts'
-import { refusal, type Refusal } from '../consumer/responses.ts'
+import { rejection, type Rejection } from '../consumer/responses.ts'
 import { extendConsumerSession } from '../consumer/sessions.ts'
 import { hashTopics, normalizedNames } from '../consumer/subscriptions.ts'
 import type { GroupContext } from '../context.ts'
@@ -35,7 +34,7 @@ interface ConvertedMember {
 export function convertClassicGroup(
   context: GroupContext,
   classic: ClassicGroup
-): { readonly refusal: Refusal } | { readonly records: readonly ConsumerRecord[] } {
+): { readonly rejection: Rejection } | { readonly records: readonly ConsumerRecord[] } {
   const { groupId: group, generation } = classic
   const problem = problemOf(context, classic)
   if (problem !== undefined) return cannot(group, problem)
@@ -94,8 +93,8 @@ function problemOf({ settings }: GroupContext, { protocolType, members }: Classi
   return undefined
 }
 
-const cannot = (groupId: string, why: string): { readonly refusal: Refusal } => ({
-  refusal: refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} cannot be converted to a consumer group: ${why}`)
+const cannot = (groupId: string, why: string): { readonly rejection: Rejection } => ({
+  rejection: rejection(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} cannot be converted to a consumer group: ${why}`)
 })
 
 /** Returns undefined if the member's subscription or assignment cannot be decoded. */
@@ -128,11 +127,8 @@ function convertMember(context: GroupContext, classic: ClassicGroup, member: Mem
 export function becomeConsumerGroup(context: GroupContext, classic: ClassicGroup): void {
   const { groupId, members, generation } = classic
   for (const member of members.values()) {
-    const { memberId, sessionTimeoutMs } = member
-    respondToJoin(context, classic, member, joinFailure(ErrorCode.REBALANCE_IN_PROGRESS, memberId))
-    respondToSync(context, member, syncFailure(ErrorCode.REBALANCE_IN_PROGRESS))
-    cancelSession(context, member)
-    extendConsumerSession(context, groupId, memberId, sessionTimeoutMs)
+    disconnect(context, classic, member, ErrorCode.REBALANCE_IN_PROGRESS)
+    extendConsumerSession(context, groupId, member.memberId, member.sessionTimeoutMs)
   }
   forgetClassicGroup(context, groupId)
   context.emit({ type: 'group-migrated', group: groupId, to: 'consumer', epoch: generation, memberCount: members.size })

@@ -22,7 +22,7 @@ export function appendOffsets(context: GroupContext, commit: OffsetsToCommit): v
     return
   }
   const failure = (errorCode: number): OffsetCommitResponse => withError(response, offsetAppendError(errorCode))
-  context.append(records, { answers: [committedResponse(requestId, response, failure)] }, transaction)
+  context.append(records, { responses: [committedResponse(requestId, response, failure)] }, transaction)
 }
 
 function offsetRecords(

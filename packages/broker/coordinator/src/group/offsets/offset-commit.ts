@@ -14,9 +14,9 @@ import { appendOffsets, commitFailure } from './append-offsets.ts'
 const GROUP_ID_NOT_FOUND_VERSION = 9
 
 export function commitOffsets(context: GroupContext, { request, requestId, version }: OffsetCommitInput): void {
-  const refusal = validateCommit(context, request, version)
-  if (refusal !== ErrorCode.NONE) {
-    context.respond(requestId, commitFailure(request, refusal))
+  const rejection = validateCommit(context, request, version)
+  if (rejection !== ErrorCode.NONE) {
+    context.respond(requestId, commitFailure(request, rejection))
     return
   }
   extendMemberSession(context, request)
@@ -43,8 +43,8 @@ function validateCommit(context: GroupContext, request: OffsetCommitRequest, ver
     return version >= GROUP_ID_NOT_FOUND_VERSION ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.ILLEGAL_GENERATION
   }
   if (generation < 0 && memberId === '' && groupInstanceId === null) return ErrorCode.UNKNOWN_MEMBER_ID
-  const refusal = validateMember(group, request)
-  if (refusal !== ErrorCode.NONE) return refusal
+  const rejection = validateMember(group, request)
+  if (rejection !== ErrorCode.NONE) return rejection
   if (!isCurrentGeneration(group, memberId, generation)) return ErrorCode.ILLEGAL_GENERATION
   return group.state === GroupStateName.completingRebalance ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE
 }

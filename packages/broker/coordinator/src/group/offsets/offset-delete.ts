@@ -12,9 +12,9 @@ import type { GroupRecord } from '../records.ts'
 /** OffsetDelete (key 47): deletes offsets of topics that the group's members do not subscribe to (KIP-496). */
 export function deleteOffsets(context: GroupContext, { request, requestId }: OffsetDeleteInput): void {
   const { groupId } = request
-  const refusal = validate(context, groupId)
-  if (refusal !== ErrorCode.NONE) {
-    context.respond(requestId, offsetDeleteFailure(refusal))
+  const rejection = validate(context, groupId)
+  if (rejection !== ErrorCode.NONE) {
+    context.respond(requestId, offsetDeleteFailure(rejection))
     return
   }
   const isSubscribed = subscriptionsOf(context, groupId)
@@ -39,7 +39,7 @@ export function deleteOffsets(context: GroupContext, { request, requestId }: Off
     return
   }
   context.append(records, {
-    answers: [groupResponse(requestId, response, offsetDeleteFailure)],
+    responses: [groupResponse(requestId, response, offsetDeleteFailure)],
     whenComplete({ state }, errorCode) {
       if (errorCode === ErrorCode.NONE) state.offsets.prune(groupId)
     }
@@ -60,18 +60,10 @@ function subscriptionsOf({ state }: GroupContext, groupId: string): (topic: stri
 function validate(context: GroupContext, groupId: string): ErrorCode {
   const type = groupTypeOf(context.state, groupId)
   if (type !== 'classic') return type === 'consumer' ? ErrorCode.NONE : ErrorCode.GROUP_ID_NOT_FOUND
-  switch (classicStateOf(context.state, groupId)) {
-    case GroupStateName.dead:
-      return ErrorCode.GROUP_ID_NOT_FOUND
-    case GroupStateName.empty:
-      return ErrorCode.NONE
-    case GroupStateName.preparingRebalance:
-    case GroupStateName.completingRebalance:
-    case GroupStateName.stable: {
-      const isConsumer = context.state.classicGroups.get(groupId)?.protocolType === CONSUMER_PROTOCOL_TYPE
-      return isConsumer ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP
-    }
-  }
+  const state = classicStateOf(context.state, groupId)
+  if (state === GroupStateName.dead) return ErrorCode.GROUP_ID_NOT_FOUND
+  const isConsumer = context.state.classicGroups.get(groupId)?.protocolType === CONSUMER_PROTOCOL_TYPE
+  return state === GroupStateName.empty || isConsumer ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP
 }
 
 export function offsetDeleteFailure(errorCode: number): OffsetDeleteResponse {

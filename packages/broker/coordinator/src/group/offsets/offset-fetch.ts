@@ -14,9 +14,9 @@ import { offsetFetchFailure } from './offset-fetch-versions.ts'
  */
 export function fetchOffsets(context: GroupContext, { group, requestId, requireStable }: OffsetFetchInput): void {
   const consumerGroup = context.state.consumerGroups.get(group.groupId)
-  const refusal = consumerGroup === undefined ? ErrorCode.NONE : checkFetchOfMember(consumerGroup, group)
-  if (refusal !== ErrorCode.NONE) {
-    context.respond(requestId, offsetFetchFailure(group, refusal))
+  const rejection = consumerGroup === undefined ? ErrorCode.NONE : checkFetchOfMember(consumerGroup, group)
+  if (rejection !== ErrorCode.NONE) {
+    context.respond(requestId, offsetFetchFailure(group, rejection))
     return
   }
   const undecided = (topic: string, partition: number): boolean =>

@@ -12,8 +12,8 @@ export function commitTransactionalOffsets(
   context: GroupContext,
   { request, requestId, guard }: TxnOffsetCommitInput
 ): void {
-  const refusal = validate(context, request)
-  if (refusal !== ErrorCode.NONE) return context.respond(requestId, commitFailure(request, refusal))
+  const rejection = validate(context, request)
+  if (rejection !== ErrorCode.NONE) return context.respond(requestId, commitFailure(request, rejection))
   const { producerId, producerEpoch } = request
   const transaction = { producerId, producerEpoch, guard }
   return appendOffsets(context, { requestId, request, expireTimestampMs: -1, transaction })
@@ -40,7 +40,7 @@ function validate(context: GroupContext, request: TxnOffsetCommitRequest): Error
   if (group === undefined) {
     return groupExists(context.state, groupId) ? ErrorCode.UNKNOWN_MEMBER_ID : ErrorCode.ILLEGAL_GENERATION
   }
-  const refusal = validateMember(group, { memberId, groupInstanceId })
-  if (refusal !== ErrorCode.NONE) return refusal
+  const rejection = validateMember(group, { memberId, groupInstanceId })
+  if (rejection !== ErrorCode.NONE) return rejection
   return isCurrentGeneration(group, memberId, generation) ? ErrorCode.NONE : ErrorCode.ILLEGAL_GENERATION
 }

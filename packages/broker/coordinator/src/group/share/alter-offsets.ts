@@ -1,7 +1,7 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type { AlterShareGroupOffsetsResponse } from '@gregor/protocol/messages/alter-share-group-offsets'
-import { refusal, type Refusal } from '../consumer/responses.ts'
+import { rejection, type Rejection } from '../consumer/responses.ts'
 import type { GroupContext } from '../context.ts'
 import { appendShareChange } from './changes.ts'
 import {
@@ -20,28 +20,28 @@ import { startJob, waitForJob } from './state-jobs.ts'
 interface PlannedTopic {
   readonly topicName: string
   readonly topicId: string
-  readonly partitions: readonly { readonly partition: number; readonly start: number | Refusal }[]
+  readonly partitions: readonly { readonly partition: number; readonly start: number | Rejection }[]
 }
 
 /** AlterShareGroupOffsets (key 91). Sets the start offsets of an empty group, creating the group if necessary. */
 export function alterShareOffsets(context: GroupContext, input: AlterOffsetsInput): void {
   const { requestId } = input
   const { groupId } = input.request
-  const refuse = (refused: Refusal, now = context): void => now.respond(requestId, offsetsFailure(refused))
+  const reject = (rejected: Rejection, now = context): void => now.respond(requestId, offsetsFailure(rejected))
   const group = openEmptyShareGroup(context, groupId, { creates: true })
-  if ('errorCode' in group) return refuse(group)
-  if (waitForJob(context, groupId, { input, refuse })) return
+  if ('errorCode' in group) return reject(group)
+  if (waitForJob(context, groupId, { input, reject })) return
   const { topics, starts } = plan(context, input)
   const { records, calls } = initializationOf(context, group, starts)
   startJob(context, groupId, {
     records,
     calls,
-    refuse: (next, refused) => refuse(refused, next),
+    reject: (next, rejected) => reject(rejected, next),
     finish(next, current, outcomes) {
       const count = outcomes.filter(({ errorCode }) => errorCode === ErrorCode.NONE).length
       if (count > 0) next.emit({ type: 'offsets-set', group: groupId, count })
-      const answers = [offsetsResponse(requestId, responseOf(topics, outcomes))]
-      appendShareChange(next, groupId, recordsAfterInitialization(next, current, { calls, outcomes }), { answers })
+      const responses = [offsetsResponse(requestId, responseOf(topics, outcomes))]
+      appendShareChange(next, groupId, recordsAfterInitialization(next, current, { calls, outcomes }), { responses })
     }
   })
 }
@@ -58,7 +58,7 @@ function plan(
     const partitions = requested.map(({ partitionIndex: partition, startOffset }) => {
       const name = `${topicName}-${partition}`
       if (partition < 0 || partition >= (topic?.partitionCount ?? 0)) {
-        return { partition, start: refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Partition ${name} does not exist`) }
+        return { partition, start: rejection(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Partition ${name} does not exist`) }
       }
       // If the request lists a partition twice, the last offset wins.
       const start = indexes.get(name) ?? starts.length

@@ -10,7 +10,7 @@ import type { ShareGroup } from './share-group.ts'
 const PARTITIONS_PER_APPEND_MAX = 50_000
 const RETRY_MS_MIN = 250
 const RETRY_MS_MAX = 10_000
-const REFUSAL_PAUSE_MS = 1000
+const REJECTION_BACKOFF_MS = 1000
 
 /**
  * Appends a change to a share group. A large target assignment takes several appends. If only some of them are
@@ -20,14 +20,14 @@ export function appendShareChange(
   context: GroupContext,
   groupId: string,
   records: readonly ShareRecord[],
-  { answers = [], whenComplete }: GroupCompletion = {}
+  { responses = [], whenComplete }: GroupCompletion = {}
 ): void {
   const parts = split(records)
   for (const part of parts.slice(0, -1)) context.append(part, {})
   context.append(parts.at(-1)!, {
-    answers,
+    responses,
     whenComplete(next, errorCode) {
-      if (errorCode !== ErrorCode.NONE) onRefused(next, groupId, errorCode)
+      if (errorCode !== ErrorCode.NONE) onRejected(next, groupId, errorCode)
       whenComplete?.(next, errorCode)
       forgetIfGone(next, groupId)
     }
@@ -50,14 +50,14 @@ function split(records: readonly ShareRecord[]): readonly (readonly ShareRecord[
 }
 
 /** The rollback may have restored members that need sessions, and states that must be initialized or deleted. */
-function onRefused(context: GroupContext, groupId: string, errorCode: number): void {
+function onRejected(context: GroupContext, groupId: string, errorCode: number): void {
   const group = context.state.shareGroups.get(groupId)
   if (group === undefined) return
   context.emit({ type: 'change-refused', group: groupId, errorCode: groupAppendError(errorCode) })
   // A classic group may have taken the id while this group's deletion was still uncommitted.
   dissolveClassicGroup(context, groupId)
   watchShareMembers(context, group)
-  planUpkeep(context, groupId, REFUSAL_PAUSE_MS)
+  planUpkeep(context, groupId, REJECTION_BACKOFF_MS)
 }
 
 /** Starts a session for each member that has none, after a failover or a rollback. */
@@ -72,8 +72,8 @@ export function watchShareMembers(context: GroupContext, { groupId, members }: S
 /** Schedules `runUpkeep` to run after this input's records are applied. Backs off after failures. */
 export function planUpkeep(context: GroupContext, groupId: string, leastMs = 0): void {
   const soft = context.shareSoftStateOf(groupId)
-  const pauseMs = soft.failure ? Math.min(RETRY_MS_MIN * 2 ** (soft.failure.count - 1), RETRY_MS_MAX) : 0
-  soft.upkeepTimer ??= context.setTimer(Math.max(pauseMs, leastMs), { type: 'share-upkeep-timer', groupId })
+  const backoffMs = soft.failure ? Math.min(RETRY_MS_MIN * 2 ** (soft.failure.count - 1), RETRY_MS_MAX) : 0
+  soft.upkeepTimer ??= context.setTimer(Math.max(backoffMs, leastMs), { type: 'share-upkeep-timer', groupId })
 }
 
 /** Drops the soft state of a group that was deleted or whose creation failed. */

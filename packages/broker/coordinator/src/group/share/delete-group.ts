@@ -1,6 +1,6 @@
 import { ErrorCode } from '@gregor/protocol'
 import { groupResponse } from '../responses.ts'
-import { refusal, type Refusal, refusalOf } from '../consumer/responses.ts'
+import { rejection, type Rejection, rejectionOf } from '../consumer/responses.ts'
 import type { GroupContext } from '../context.ts'
 import type { DeleteGroupInput } from '../inputs.ts'
 import { appendShareChange } from './changes.ts'
@@ -17,21 +17,21 @@ import { topicsWithState } from './state-partitions.ts'
  */
 export function deleteShareGroup(context: GroupContext, input: DeleteGroupInput): void {
   const { groupId, requestId } = input
-  const refuse = (refused: Refusal, now = context): void => now.respond(requestId, { groupId, ...refused })
+  const reject = (rejected: Rejection, now = context): void => now.respond(requestId, { groupId, ...rejected })
   const off = context.cluster.whyNoShareGroups()
-  if (off !== undefined) return refuse(refusal(ErrorCode.UNSUPPORTED_VERSION, off))
+  if (off !== undefined) return reject(rejection(ErrorCode.UNSUPPORTED_VERSION, off))
   const group = openEmptyShareGroup(context, groupId, { creates: false })
-  if ('errorCode' in group) return refuse(group)
-  if (waitForJob(context, groupId, { input, refuse })) return
+  if ('errorCode' in group) return reject(group)
+  if (waitForJob(context, groupId, { input, reject })) return
   const topicIds = topicsWithState(group.states)
   if (topicIds.size === 0) return appendTombstones(context, input)
   startJob(context, groupId, {
     ...deletionOf(context, group, topicIds),
-    refuse: (next, refused) => refuse(refused, next),
+    reject: (next, rejected) => reject(rejected, next),
     finish(next, _group, outcomes) {
       const failure = firstFailure(outcomes)
       if (failure === undefined) appendTombstones(next, input)
-      else refuse(failure, next)
+      else reject(failure, next)
     }
   })
 }
@@ -43,7 +43,9 @@ export function shareGroupTombstones(groupId: string): ShareRecord[] {
 
 function appendTombstones(context: GroupContext, { groupId, requestId }: DeleteGroupInput): void {
   appendShareChange(context, groupId, shareGroupTombstones(groupId), {
-    answers: [groupResponse(requestId, { groupId, ...SUCCESS }, (errorCode) => ({ groupId, ...refusalOf(errorCode) }))],
+    responses: [
+      groupResponse(requestId, { groupId, ...SUCCESS }, (errorCode) => ({ groupId, ...rejectionOf(errorCode) }))
+    ],
     whenComplete(next, errorCode) {
       if (errorCode === ErrorCode.NONE) next.emit({ type: 'group-deleted', group: groupId, cause: 'request' })
     }

@@ -1,7 +1,7 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type { DeleteShareGroupOffsetsResponseTopic } from '@gregor/protocol/messages/delete-share-group-offsets'
-import { refusal, type Refusal } from '../consumer/responses.ts'
+import { rejection, type Rejection } from '../consumer/responses.ts'
 import type { GroupContext } from '../context.ts'
 import { appendShareChange } from './changes.ts'
 import { deletionFailures, deletionOf, recordsAfterDeletion } from './delete-states.ts'
@@ -16,24 +16,24 @@ import { topicsWithState } from './state-partitions.ts'
 export function deleteShareOffsets(context: GroupContext, input: DeleteOffsetsInput): void {
   const { requestId } = input
   const { groupId } = input.request
-  const refuse = (refused: Refusal, now = context): void => now.respond(requestId, offsetsFailure(refused))
+  const reject = (rejected: Rejection, now = context): void => now.respond(requestId, offsetsFailure(rejected))
   const group = openEmptyShareGroup(context, groupId, { creates: false })
-  if ('errorCode' in group) return refuse(group)
-  if (waitForJob(context, groupId, { input, refuse })) return
+  if ('errorCode' in group) return reject(group)
+  if (waitForJob(context, groupId, { input, reject })) return
   const topics = checkTopics(context, group, input)
   const topicIds = new Set(topics.filter(({ errorCode }) => errorCode === ErrorCode.NONE).map(({ topicId }) => topicId))
   if (topicIds.size === 0) return context.respond(requestId, { throttleTimeMs: 0, ...SUCCESS, responses: topics })
   const deletion = deletionOf(context, group, topicIds)
   startJob(context, groupId, {
     ...deletion,
-    refuse: (next, refused) => refuse(refused, next),
+    reject: (next, rejected) => reject(rejected, next),
     finish(next, current, outcomes) {
       const failures = deletionFailures({ ...deletion, outcomes })
       const count = deletion.calls.filter(({ topicId }) => !failures.has(topicId)).length
       if (count > 0) next.emit({ type: 'offsets-removed', group: groupId, count, cause: 'request' })
-      const responses = topics.map((topic) => ({ ...topic, ...failures.get(topic.topicId) }))
-      const answers = [offsetsResponse(requestId, { throttleTimeMs: 0, ...SUCCESS, responses })]
-      appendShareChange(next, groupId, recordsAfterDeletion(next, current, { ...deletion, outcomes }), { answers })
+      const results = topics.map((topic) => ({ ...topic, ...failures.get(topic.topicId) }))
+      const responses = [offsetsResponse(requestId, { throttleTimeMs: 0, ...SUCCESS, responses: results })]
+      appendShareChange(next, groupId, recordsAfterDeletion(next, current, { ...deletion, outcomes }), { responses })
     }
   })
 }
@@ -51,6 +51,6 @@ function checkTopics(
       topicId === ZERO_TOPIC_ID
         ? `Topic ${topicName} does not exist`
         : `Group ${groupId} has no offsets for topic ${topicName}`
-    return { topicName, topicId: ZERO_TOPIC_ID, ...refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message) }
+    return { topicName, topicId: ZERO_TOPIC_ID, ...rejection(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message) }
   })
 }

@@ -1,7 +1,5 @@
-import type { DescribedGroup } from '@gregor/protocol/messages/share-group-describe'
 import { namedLists, NO_PARTITIONS } from '../consumer/assignment.ts'
-import { consumerDescribeFailure, OPERATIONS_NOT_REQUESTED } from '../consumer/describe.ts'
-import type { Refusal } from '../consumer/responses.ts'
+import { groupDescribeFailure, OPERATIONS_NOT_REQUESTED } from '../consumer/describe.ts'
 import type { GroupContext } from '../context.ts'
 import { assignorOf, shareConfigOf } from './config.ts'
 import type { ShareDescribeInput, SharePartitionsInput } from './inputs.ts'
@@ -13,7 +11,7 @@ import { shareStateOf } from './share-group.ts'
 export function describeShareGroup(context: GroupContext, { groupId, requestId }: ShareDescribeInput): void {
   const group = context.state.shareGroups.committed(groupId)
   if (group === undefined) {
-    context.respond(requestId, shareDescribeFailure(groupId, noShareGroup(context, groupId)))
+    context.respond(requestId, groupDescribeFailure(groupId, noShareGroup(context, groupId)))
     return
   }
   const members = Array.from(group.members.committedEntries(), ([memberId, member]) => {
@@ -33,9 +31,6 @@ export function describeShareGroup(context: GroupContext, { groupId, requestId }
     authorizedOperations: OPERATIONS_NOT_REQUESTED
   })
 }
-
-export const shareDescribeFailure = (groupId: string, { errorCode, errorMessage }: Refusal): DescribedGroup =>
-  consumerDescribeFailure(groupId, errorCode, errorMessage)
 
 /** As with OffsetFetch, a group that does not exist simply has no offsets, and this is not an error. */
 export function listSharePartitions(context: GroupContext, { groupId, requestId }: SharePartitionsInput): void {

@@ -13,7 +13,7 @@ export function dispatchShare(context: GroupContext, input: ShareInput): void {
   switch (input.type) {
     case 'share-heartbeat':
       return shareHeartbeat(context, input)
-    case 'share-answer-timer':
+    case 'share-response-timer':
       return sendHeldResponse(context, input)
     case 'share-session-timer':
       return onShareSessionTimer(context, input.groupId, input.memberId)

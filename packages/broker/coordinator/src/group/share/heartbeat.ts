@@ -1,5 +1,5 @@
 import { MemberEpoch } from '../consumer/heartbeat-checks.ts'
-import { heartbeatResponse, heartbeatFailure, heartbeatLeft, type Refusal } from '../consumer/responses.ts'
+import { heartbeatResponse, heartbeatFailure, heartbeatLeft, type Rejection } from '../consumer/responses.ts'
 import { normalizedNames, sameNames } from '../consumer/subscriptions.ts'
 import type { GroupContext } from '../context.ts'
 import { respondToMember, holdResponse, isMissingStates } from './respond-to-member.ts'
@@ -18,17 +18,17 @@ import { waitForJob } from './state-jobs.ts'
 export function shareHeartbeat(context: GroupContext, input: ShareHeartbeatInput): void {
   const { request, requestId } = input
   const { groupId, memberId, memberEpoch } = request
-  const refuse = (refusal: Refusal): void => context.respond(requestId, heartbeatFailure(refusal))
+  const reject = (rejection: Rejection): void => context.respond(requestId, heartbeatFailure(rejection))
   const creates = memberEpoch === MemberEpoch.joining
   const group = checkShareHeartbeat(request) ?? openShareGroup(context, groupId, { creates })
-  if ('errorCode' in group) return refuse(group)
+  if ('errorCode' in group) return reject(group)
   const staysEmpty = context.state.shareSoftState.get(groupId)?.job?.isRequested === true
-  if (staysEmpty && waitForJob(context, groupId, { input, refuse })) return
+  if (staysEmpty && waitForJob(context, groupId, { input, reject })) return
   const problem = checkShareMember(group, request, context.settings['group.share.max.size'])
-  if (problem !== undefined) return refuse(problem)
+  if (problem !== undefined) return reject(problem)
   if (memberEpoch !== MemberEpoch.leaving) return stay(context, group, input)
-  const answers = [heartbeatResponse(requestId, heartbeatLeft(memberId, memberEpoch))]
-  removeShareMember(context, group, { memberId, cause: 'left', answers })
+  const responses = [heartbeatResponse(requestId, heartbeatLeft(memberId, memberEpoch))]
+  removeShareMember(context, group, { memberId, cause: 'left', responses })
 }
 
 function stay(context: GroupContext, group: ShareGroup, input: ShareHeartbeatInput): void {

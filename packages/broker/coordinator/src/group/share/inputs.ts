@@ -11,7 +11,7 @@ import type {
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse
 } from '@gregor/protocol/messages/share-group-heartbeat'
-import type { RequestId } from '../../runtime/core.ts'
+import type { RequestId, RequestInput } from '../../runtime/core.ts'
 import type { Assignment } from '../consumer/assignment.ts'
 import type { CallOutcome, StateTask } from './state-calls.ts'
 
@@ -28,30 +28,22 @@ export interface ShareHeartbeatInput extends ShareHeartbeat {
 
 /** Signals that a held heartbeat must be completed now. */
 export interface HeldResponseInput extends ShareHeartbeat {
-  readonly type: 'share-answer-timer'
+  readonly type: 'share-response-timer'
 }
 
-export interface ShareDescribeInput {
-  readonly type: 'share-describe'
-  readonly requestId: RequestId<DescribedGroup>
+export interface ShareDescribeInput extends RequestInput<'share-describe', DescribedGroup> {
   readonly groupId: string
 }
 
-export interface SharePartitionsInput {
-  readonly type: 'share-partitions'
-  readonly requestId: RequestId<Assignment>
+export interface SharePartitionsInput extends RequestInput<'share-partitions', Assignment> {
   readonly groupId: string
 }
 
-export interface AlterOffsetsInput {
-  readonly type: 'share-alter-offsets'
-  readonly requestId: RequestId<AlterShareGroupOffsetsResponse>
+export interface AlterOffsetsInput extends RequestInput<'share-alter-offsets', AlterShareGroupOffsetsResponse> {
   readonly request: AlterShareGroupOffsetsRequest
 }
 
-export interface DeleteOffsetsInput {
-  readonly type: 'share-delete-offsets'
-  readonly requestId: RequestId<DeleteShareGroupOffsetsResponse>
+export interface DeleteOffsetsInput extends RequestInput<'share-delete-offsets', DeleteShareGroupOffsetsResponse> {
   readonly request: DeleteShareGroupOffsetsRequest
 }
 

@@ -8,20 +8,20 @@ import type { ShareGroup } from './share-group.ts'
 interface Removal {
   readonly memberId: string
   readonly cause: RemovalCause
-  readonly answers?: readonly CommittedResponse[]
+  readonly responses?: readonly CommittedResponse[]
 }
 
 /** Removes a member. The other members get its partitions with their next heartbeats. */
 export function removeShareMember(context: GroupContext, group: ShareGroup, removal: Removal): void {
   const { groupId } = group
-  const { memberId, cause, answers = [] } = removal
+  const { memberId, cause, responses = [] } = removal
   const { clientId, clientHost } = group.members.get(memberId)!
   context.shareSoftStateOf(groupId).sessions.end(context, memberId)
   const member = { group: groupId, member: memberId, instance: null, clientId, clientHost }
   context.emit({ type: 'member-removed', ...member, cause, reason: null }, group.current.get(memberId)?.assigned)
   const { epoch, records } = nextEpoch(context, group, { member: { memberId, value: null } })
   if (group.members.size === 1) context.emit({ type: 'became-empty', group: groupId, generation: epoch })
-  appendShareChange(context, groupId, records, { answers })
+  appendShareChange(context, groupId, records, { responses })
 }
 
 export function onShareSessionTimer(context: GroupContext, groupId: string, memberId: string): void {

@@ -1,22 +1,22 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { CommittedResponse, RequestId } from '../../runtime/core.ts'
 import { groupResponse } from '../responses.ts'
-import { type Refusal, refusalOf } from '../consumer/responses.ts'
+import { type Rejection, rejectionOf } from '../consumer/responses.ts'
 
-export const SUCCESS: Refusal = { errorCode: ErrorCode.NONE, errorMessage: null }
+export const SUCCESS: Rejection = { errorCode: ErrorCode.NONE, errorMessage: null }
 
-interface OffsetsResponse<Topic> extends Refusal {
+interface OffsetsResponse<Topic> extends Rejection {
   readonly throttleTimeMs: number
   readonly responses: readonly Topic[]
 }
 
-export const offsetsFailure = (refusal: Refusal): OffsetsResponse<never> => ({
+export const offsetsFailure = (rejection: Rejection): OffsetsResponse<never> => ({
   throttleTimeMs: 0,
-  ...refusal,
+  ...rejection,
   responses: []
 })
 
 export const offsetsResponse = <Topic>(
   requestId: RequestId<OffsetsResponse<Topic>>,
   response: OffsetsResponse<Topic>
-): CommittedResponse => groupResponse(requestId, response, (errorCode) => offsetsFailure(refusalOf(errorCode)))
+): CommittedResponse => groupResponse(requestId, response, (errorCode) => offsetsFailure(rejectionOf(errorCode)))

@@ -1,6 +1,6 @@
 import type { ShareGroupMemberMetadataValue } from '@gregor/protocol/messages/share-group-member-metadata-value'
 import type { Assignment } from '../consumer/assignment.ts'
-import type { ConsumerGroupValue } from '../consumer/records.ts'
+import type { ConsumerGroupValue, OfGroup, OfMember } from '../consumer/records.ts'
 
 export type ShareMember = ShareGroupMemberMetadataValue
 
@@ -25,15 +25,6 @@ export interface StatePartitions {
 export interface NamedStatePartitions extends StatePartitions {
   readonly topicNames: ReadonlyMap<string, string>
 }
-
-interface OfGroup<Type, Value> {
-  readonly type: Type
-  readonly group: string
-  /** Null is a tombstone. */
-  readonly value: Value | null
-}
-
-type OfMember<Type, Value> = OfGroup<Type, Value> & { readonly member: string }
 
 /** A record of a share group (KIP-932). */
 export type ShareRecord =

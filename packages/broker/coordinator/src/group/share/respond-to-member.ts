@@ -4,7 +4,7 @@ import type {
   ShareGroupHeartbeatResponse
 } from '@gregor/protocol/messages/share-group-heartbeat'
 import { assignmentLists, NO_PARTITIONS, sameAssignment } from '../consumer/assignment.ts'
-import { heartbeatResponse, heartbeatFailure, refusalOf } from '../consumer/responses.ts'
+import { heartbeatResponse, heartbeatFailure, rejectionOf } from '../consumer/responses.ts'
 import type { GroupContext } from '../context.ts'
 import { appendShareChange } from './changes.ts'
 import { shareConfigOf } from './config.ts'
@@ -45,8 +45,8 @@ export function respondToMember(
   const response = { ...success(request, before, current), ...pace(context, group, member) }
   if (group.current.committed(memberId) === current) return context.respond(requestId, response)
   const record = { type: 'share-current', group: groupId, member: memberId, value: current } as const
-  const answers = [heartbeatResponse(requestId, response)]
-  appendShareChange(context, groupId, [...(next?.records ?? []), record], { answers })
+  const responses = [heartbeatResponse(requestId, response)]
+  appendShareChange(context, groupId, [...(next?.records ?? []), record], { responses })
 }
 
 /** The response includes the assignment if it has changed, or if the member may have missed or lost it. */
@@ -82,7 +82,7 @@ function pace(
 
 /** Holds the response until the group's next job ends or the hold times out. */
 export function holdResponse(context: GroupContext, { request, requestId }: ShareHeartbeat): void {
-  const input: HeldResponseInput = { type: 'share-answer-timer', request, requestId }
+  const input: HeldResponseInput = { type: 'share-response-timer', request, requestId }
   const timer = context.setTimer(HOLD_MS_MAX, input)
   context.shareSoftStateOf(request.groupId).held.set(request.memberId, { timer, input })
 }
@@ -95,5 +95,5 @@ export function sendHeldResponse(context: GroupContext, input: HeldResponseInput
   const member = group?.members.get(memberId)
   if (group !== undefined && member !== undefined) return respondToMember(context, group, input, { member })
   // The log rejected the member, or the member has left in the meantime.
-  context.respond(input.requestId, heartbeatFailure(refusalOf(ErrorCode.COORDINATOR_NOT_AVAILABLE)))
+  context.respond(input.requestId, heartbeatFailure(rejectionOf(ErrorCode.COORDINATOR_NOT_AVAILABLE)))
 }

@@ -1,6 +1,6 @@
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { groupAppendError } from '../responses.ts'
-import { refusal, type Refusal, refusalOf } from '../consumer/responses.ts'
+import { rejection, type Rejection, rejectionOf } from '../consumer/responses.ts'
 import type { GroupContext } from '../context.ts'
 import type { GroupInput } from '../inputs.ts'
 import { appendShareChange, planUpkeep } from './changes.ts'
@@ -23,20 +23,20 @@ interface StateJob {
   readonly calls: readonly StateCall[]
   readonly finish: (context: GroupContext, group: ShareGroup, outcomes: readonly CallOutcome[]) => void
   /** Responds to the administrator if the log rejects the records. Not set for jobs that the group starts itself. */
-  readonly refuse?: (context: GroupContext, refusal: Refusal) => void
+  readonly reject?: (context: GroupContext, rejection: Rejection) => void
 }
 
-export function startJob(context: GroupContext, groupId: string, { records, calls, finish, refuse }: StateJob): void {
+export function startJob(context: GroupContext, groupId: string, { records, calls, finish, reject }: StateJob): void {
   const job: RunningJob = {
     task: { type: 'share-task', group: groupId, calls },
-    isRequested: refuse !== undefined,
+    isRequested: reject !== undefined,
     finish: context.later((next, outcomes) => finish(next, next.state.shareGroups.get(groupId)!, outcomes))
   }
   context.shareSoftStateOf(groupId).job = job
   appendShareChange(context, groupId, records, {
     whenComplete(next, errorCode) {
       if (errorCode === ErrorCode.NONE) return call(next, job)
-      refuse?.(next, refusalOf(groupAppendError(errorCode)))
+      reject?.(next, rejectionOf(groupAppendError(errorCode)))
       return endJob(next, groupId)
     }
   })
@@ -44,7 +44,7 @@ export function startJob(context: GroupContext, groupId: string, { records, call
 
 function call(context: GroupContext, job: RunningJob): void {
   const { task } = job
-  const late = refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'Timed out waiting for a share coordinator')
+  const late = rejection(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'Timed out waiting for a share coordinator')
   job.timer = context.setTimer(JOB_TIMEOUT_MS, { type: 'share-task-done', task, outcomes: task.calls.map(() => late) })
   context.run(task)
 }
@@ -62,7 +62,7 @@ export function onTaskDone(context: GroupContext, { task, outcomes }: TaskDoneIn
 }
 
 /** Records the job's result. A repeated failure is reported only once. */
-function noteFailure(context: GroupContext, groupId: string, failed: Refusal | undefined): void {
+function noteFailure(context: GroupContext, groupId: string, failed: Rejection | undefined): void {
   const soft = context.shareSoftStateOf(groupId)
   const before = soft.failure
   soft.failure = failed && {
@@ -90,17 +90,17 @@ function endJob(context: GroupContext, groupId: string): void {
 export function waitForJob(
   context: GroupContext,
   groupId: string,
-  { input, refuse }: { readonly input: GroupInput; readonly refuse: (refusal: Refusal) => void }
+  { input, reject }: { readonly input: GroupInput; readonly reject: (rejection: Rejection) => void }
 ): boolean {
   const soft = context.state.shareSoftState.get(groupId)
   if (soft?.job === undefined) return false
   if (soft.waiting.length < WAITING_MAX) soft.waiting.push(input)
   else
-    refuse(
-      refusal(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, `Too many requests are pending for group ${groupId}: try again`)
+    reject(
+      rejection(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, `Too many requests are pending for group ${groupId}: try again`)
     )
   return true
 }
 
-export const firstFailure = (outcomes: readonly Refusal[]): Refusal | undefined =>
+export const firstFailure = (outcomes: readonly Rejection[]): Rejection | undefined =>
   outcomes.find(({ errorCode }) => errorCode !== ErrorCode.NONE)

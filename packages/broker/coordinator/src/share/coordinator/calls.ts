@@ -1,7 +1,7 @@
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { ShareUpdateValue } from '@gregor/protocol/messages/share-update-value'
 import { coordinatorAppendError } from '../../runtime/append-outcome.ts'
-import type { RequestId } from '../../runtime/core.ts'
+import type { CommittedResponse, RequestId } from '../../runtime/core.ts'
 import { shareKeyName, withoutState } from '../share-key.ts'
 import {
   DeliveryState,
@@ -23,7 +23,7 @@ import {
   withUpdate
 } from './stored-state.ts'
 
-type Refusal = ReturnType<typeof withoutState>
+type Rejection = ReturnType<typeof withoutState>
 
 const success: StateOutcome = { errorCode: ErrorCode.NONE, errorMessage: null }
 const unknownPartition = withoutState(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'The topic has no such partition')
@@ -78,8 +78,8 @@ export function write({ shard, now }: ShareContext, { requestId, key, change }: 
   const name = shareKeyName(key)
   const state = shard.states.get(name)
   if (state === undefined) return respond(requestId, whyMissing(shard, key))
-  const refusal = checkChange(state, change)
-  if (refusal !== undefined) return respond(requestId, refusal)
+  const rejection = checkChange(state, change)
+  if (rejection !== undefined) return respond(requestId, rejection)
   if (change.deliveryCompleteCount === REPLACES_STATE) {
     return [save(shard, snapshotOf(replaced(state, change), now.wallMs), requestId, success)]
   }
@@ -93,7 +93,7 @@ export function write({ shard, now }: ShareContext, { requestId, key, change }: 
     return []
   }
   const records = [snapshotOf(withUpdate(state, value), now.wallMs)]
-  return [update, { type: 'append', records, completion: { answers: [], whenComplete } }]
+  return [update, { type: 'append', records, completion: { responses: [], whenComplete } }]
 }
 
 export function readSummary({ shard }: ShareContext, { requestId, key }: InputOf<'read-summary'>): ShareEffect[] {
@@ -116,14 +116,14 @@ export function deleteState({ shard }: ShareContext, { requestId, key }: InputOf
 }
 
 /** Returns the error for missing state. Reads and writes must fail instead of starting at offset 0. */
-const whyMissing = (shard: ShareShard, key: SharePartitionKey): Refusal =>
+const whyMissing = (shard: ShareShard, key: SharePartitionKey): Rejection =>
   shard.partitionExists(key) ? notInitialized : unknownPartition
 
 /**
  * A leader may write only to the state that it has read. The epochs of a group start over when it is deleted and
  * recreated, so a higher or equal state epoch does not prove that the leader has read this state.
  */
-function checkChange(state: StoredState, change: StateChange): Refusal | undefined {
+function checkChange(state: StoredState, change: StateChange): Rejection | undefined {
   if (change.leaderEpoch < state.leaderEpoch) return newerLeader
   if (change.stateEpoch !== state.origin.stateEpoch || state.leaderEpoch < 0) return newerState
   return change.stateBatches.every(isValidBatch) ? undefined : invalidBatch
@@ -166,25 +166,25 @@ function unchanged({ origin, leaderEpoch, startOffset, deliveryCompleteCount }: 
   return { snapshotEpoch: origin.snapshotEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches: [] }
 }
 
-function respond<Answer>(request: RequestId<Answer>, response: NoInfer<Answer>): ShareEffect[] {
+export function respond<Response>(request: RequestId<Response>, response: NoInfer<Response>): ShareEffect[] {
   return [{ type: 'respond', request, response }]
 }
 
-function save<Answer>(
+function save<Response>(
   shard: ShareShard,
   record: ShareStateRecord,
-  request: RequestId<Answer>,
-  answer: Answer
+  request: RequestId<Response>,
+  response: Response
 ): ShareEffect {
-  shard.hasObsolete = true
-  return {
-    type: 'append',
-    records: [record],
-    completion: { answers: [{ request, response: answer, failure: notSaved }] }
-  }
+  return append(shard, record, { request, response, failure: notSaved })
 }
 
-function notSaved(errorCode: number): Refusal {
+export function append(shard: ShareShard, record: ShareStateRecord, response: CommittedResponse): ShareEffect {
+  shard.hasObsolete = true
+  return { type: 'append', records: [record], completion: { responses: [response] } }
+}
+
+function notSaved(errorCode: number): Rejection {
   const message = `__share_group_state rejected the change: ${errorInfo(errorCode).name}`
   return withoutState(coordinatorAppendError(errorCode) ?? errorCode, message)
 }

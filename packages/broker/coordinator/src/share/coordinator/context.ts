@@ -1,6 +1,6 @@
 import type { BrokerConfigValues } from '@gregor/config'
 import type { RelocationInput } from '../../relocation/inputs.ts'
-import type { Effect, Now, RequestId } from '../../runtime/core.ts'
+import type { Effect, Now, RequestId, RequestInput } from '../../runtime/core.ts'
 import type { VersionedMap } from '../../runtime/versioned-map.ts'
 import type { SavedState, SharePartitionKey, StateChange, StateOutcome, StateSummary } from '../share-states.ts'
 import type { ShareStateRecord } from './record-codec.ts'
@@ -20,9 +20,7 @@ export interface ShareCoreOptions {
   readonly partitionExists: (key: SharePartitionKey) => boolean
 }
 
-interface Call<Type, Answer> {
-  readonly type: Type
-  readonly requestId: RequestId<Answer>
+interface Call<Type, Response> extends RequestInput<Type, Response> {
   readonly key: SharePartitionKey
 }
 

@@ -39,13 +39,7 @@ export const shareCoordinatorMetrics = defineMetrics({
   }
 })
 
-export function createShareObserver({
-  logger,
-  metrics
-}: {
-  readonly logger: Logger
-  readonly metrics: Metrics
-}): RuntimeObserver<never> {
+export function createShareObserver(logger: Logger, metrics: Metrics): RuntimeObserver<never> {
   const records = metrics.counter(shareCoordinatorMetrics.records)
   const loadSeconds = metrics.histogram(shareCoordinatorMetrics.loadSeconds)
   /** Callers retry many times per second, so only the first of consecutive failures is logged. */

@@ -39,7 +39,7 @@ export function continuePruning({ shard, now }: ShareContext, pruning: Pruning):
   const whenComplete = (errorCode: number): ShareEffect[] => [
     errorCode === ErrorCode.NONE ? nextStep(pruning) : giveUp(shard, pruning)
   ]
-  return [{ type: 'append', records, completion: { answers: [], whenComplete } }]
+  return [{ type: 'append', records, completion: { responses: [], whenComplete } }]
 }
 
 const nextStep = (pruning: Pruning): ShareEffect => ({
@@ -72,6 +72,6 @@ export function removeOrphans(shard: ShareShard): ShareEffect[] {
     .filter((key) => !shard.partitionExists(key))
     .map((key) => {
       shard.hasObsolete = true
-      return { type: 'append', records: [{ type: 'tombstone', key }], completion: { answers: [] } }
+      return { type: 'append', records: [{ type: 'tombstone', key }], completion: { responses: [] } }
     })
 }

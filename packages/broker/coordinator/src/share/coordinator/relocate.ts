@@ -1,16 +1,16 @@
 // Moves a share partition's state from the partition where Kafka left it to the correct partition.
 import { ErrorCode } from '@gregor/protocol'
 import { type Adoption, COPIED } from '../../relocation/inputs.ts'
-import { committedResponse, type CommittedResponse } from '../../runtime/core.ts'
-import type { InputOf, ShareContext, ShareEffect, ShareShard } from './context.ts'
-import type { ShareStateRecord } from './record-codec.ts'
+import { committedResponse } from '../../runtime/core.ts'
+import { append, respond } from './calls.ts'
+import type { InputOf, ShareContext, ShareEffect } from './context.ts'
 import { snapshotOf } from './stored-state.ts'
 
 export function listMisplacedStates({ shard, now }: ShareContext, input: InputOf<'list-misplaced'>): ShareEffect[] {
   const response = [...shard.states.committedEntries()]
     .filter(([name]) => input.isMisplaced(name))
     .map(([key, state]) => ({ key, records: [snapshotOf(state, now.wallMs)], isUndecided: false, isFinal: true }))
-  return [{ type: 'respond', request: input.requestId, response }]
+  return respond(input.requestId, response)
 }
 
 /** Copies a state, unless this partition has already created or deleted a state with the same key. */
@@ -19,22 +19,16 @@ export function adoptState({ shard }: ShareContext, { requestId, misplaced }: In
   const { key } = misplaced
   const snapshot = misplaced.records[0]!
   if (!states.has(key) && deletedStates?.has(key) !== true && shard.partitionExists(snapshot.key)) {
-    const answer = committedResponse<Adoption | number>(requestId, COPIED, (errorCode) => errorCode)
-    return [append(shard, snapshot, answer)]
+    const reply = committedResponse<Adoption | number>(requestId, COPIED, (errorCode) => errorCode)
+    return [append(shard, snapshot, reply)]
   }
   const isComplete = states.committed(key) !== undefined || deletedStates?.committed(key) === true
-  const response: Adoption = { wasCopied: false, isComplete, isSuperseded: false, isAwaited: false }
-  return [{ type: 'respond', request: requestId, response }]
+  return respond(requestId, { wasCopied: false, isComplete, isSuperseded: false, isAwaited: false })
 }
 
 export function releaseState({ shard }: ShareContext, { requestId, key }: InputOf<'release'>): ShareEffect[] {
   const state = shard.states.committed(key)
-  if (state === undefined) return [{ type: 'respond', request: requestId, response: ErrorCode.NONE }]
-  const answer = committedResponse(requestId, ErrorCode.NONE, (errorCode) => errorCode)
-  return [append(shard, { type: 'tombstone', key: state.origin.key }, answer)]
-}
-
-function append(shard: ShareShard, record: ShareStateRecord, answer: CommittedResponse): ShareEffect {
-  shard.hasObsolete = true
-  return { type: 'append', records: [record], completion: { answers: [answer] } }
+  if (state === undefined) return respond(requestId, ErrorCode.NONE)
+  const reply = committedResponse(requestId, ErrorCode.NONE, (errorCode) => errorCode)
+  return [append(shard, { type: 'tombstone', key: state.origin.key }, reply)]
 }

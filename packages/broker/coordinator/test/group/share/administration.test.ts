@@ -87,7 +87,7 @@ describe('DeleteShareGroupOffsets', () => {
     expect(story.calls).toEqual(['t-0 deleted', 't-1 deleted'])
     expect(story.served(response).responses.map(({ errorCode, errorMessage }) => [errorCode, errorMessage])).toEqual([
       [0, null],
-      [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'Group g has no offsets in unread'],
+      [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'Group g has no offsets for topic unread'],
       [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'Topic missing does not exist']
     ])
     story.askToEnter('a')

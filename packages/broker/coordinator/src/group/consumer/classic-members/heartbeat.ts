@@ -12,8 +12,8 @@ import { findClassicMember, hasToRejoin, isCurrentEpoch } from './members.ts'
 /** Heartbeat (key 12) from a classic member of a consumer group. A member with an outdated assignment must rejoin. */
 export function heartbeatToConsumerGroup(context: GroupContext, group: ConsumerGroup, input: HeartbeatInput): void {
   const response = { throttleTimeMs: 0, errorCode: receive(context, group, input.request) }
-  const answer = groupResponse(input.requestId, response, (errorCode) => ({ throttleTimeMs: 0, errorCode }))
-  respondWhenCommitted(context, group.groupId, answer)
+  const reply = groupResponse(input.requestId, response, (errorCode) => ({ throttleTimeMs: 0, errorCode }))
+  respondWhenCommitted(context, group.groupId, reply)
 }
 
 function receive(context: GroupContext, group: ConsumerGroup, request: HeartbeatRequest): ErrorCode {

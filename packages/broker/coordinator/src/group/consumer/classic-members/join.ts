@@ -24,20 +24,20 @@ import { setClassicDeadline } from './deadlines.ts'
  * It gets an immediate response and never becomes the leader, because the coordinator assigns the partitions.
  */
 export function joinConsumerGroup(context: GroupContext, group: ConsumerGroup, input: JoinInput): void {
-  const refused = join(context, group, input)
-  if (refused !== undefined) context.respond(input.requestId, refused)
+  const rejected = join(context, group, input)
+  if (rejected !== undefined) context.respond(input.requestId, rejected)
 }
 
 /** Returns an error response if the member is rejected. In that case, the group is unchanged. */
 function join(context: GroupContext, group: ConsumerGroup, input: JoinInput): JoinGroupResponse | undefined {
   const { request } = input
   const { groupId } = group
-  const refuse = (errorCode: number): JoinGroupResponse => joinFailure(errorCode, request.memberId)
-  if (!supportsProtocols(group, request)) return refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
+  const reject = (errorCode: number): JoinGroupResponse => joinFailure(errorCode, request.memberId)
+  if (!supportsProtocols(group, request)) return reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
   const subscription = decodeSubscription(request.protocols[0]!.metadata)
-  if (subscription === undefined) return refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
+  if (subscription === undefined) return reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
   const known = identify(group, request)
-  if (typeof known === 'number') return refuse(known)
+  if (typeof known === 'number') return reject(known)
   if (known.member === undefined && group.members.size >= context.settings['group.consumer.max.size']) {
     return joinFailure(ErrorCode.GROUP_MAX_SIZE_REACHED, '')
   }
@@ -48,7 +48,7 @@ function join(context: GroupContext, group: ConsumerGroup, input: JoinInput): Jo
   const records: GroupRecord[] = []
   const owned = byTopicId(subscription.ownedPartitions, context.cluster.topics)
   const advanced = advanceMember(context, group, { memberId, known, member, owned, records })
-  if ('refusal' in advanced) return refuse(advanced.refusal.errorCode)
+  if ('rejection' in advanced) return reject(advanced.rejection.errorCode)
   const { current } = advanced
   const { rebalanceTimeoutMs } = member
   if (known.replaces !== undefined) cancelMemberTimers(context, groupId, known.replaces)
@@ -62,9 +62,9 @@ function join(context: GroupContext, group: ConsumerGroup, input: JoinInput): Jo
     protocolType: CONSUMER_PROTOCOL_TYPE,
     protocolName: request.protocols[0]!.name
   }
-  const answer = groupResponse(input.requestId, response, (errorCode) => joinFailure(errorCode, request.memberId))
-  if (records.length === 0) respondWhenCommitted(context, groupId, answer)
-  else appendChange(context, groupId, { records, answers: [answer] })
+  const reply = groupResponse(input.requestId, response, (errorCode) => joinFailure(errorCode, request.memberId))
+  if (records.length === 0) respondWhenCommitted(context, groupId, reply)
+  else appendChange(context, groupId, { records, responses: [reply] })
   return undefined
 }
 

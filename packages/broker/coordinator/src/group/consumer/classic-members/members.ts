@@ -1,5 +1,6 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { GroupContext } from '../../context.ts'
+import { NO_PARTITIONS, partitionsIn, subtract } from '../assignment.ts'
 import type { ConsumerGroup } from '../consumer-group.ts'
 import { topicsOfGroup } from '../member-records.ts'
 import { type ConsumerMember, MemberState } from '../records.ts'
@@ -57,23 +58,15 @@ export const isBehind = (group: ConsumerGroup, memberId: string): boolean => {
  * partitions, or if all the partitions that it is waiting for have been released.
  */
 export function hasToRejoin(context: GroupContext, group: ConsumerGroup, memberId: string): boolean {
-  const { memberEpoch, state, assigned } = group.currentOf(memberId)
+  const { memberEpoch, state } = group.currentOf(memberId)
   if (group.epoch > memberEpoch || state === MemberState.unrevoked) return true
-  if (state === MemberState.unreleased) return !waitsForOthers(group, { memberId, assigned })
+  if (state === MemberState.unreleased) return !waitsForOthers(group, memberId)
   return haveTopicsChanged(context, group)
 }
 
-function waitsForOthers(
-  group: ConsumerGroup,
-  { memberId, assigned }: { readonly memberId: string; readonly assigned: ReadonlyMap<string, readonly number[]> }
-): boolean {
-  for (const [topicId, partitions] of group.target.get(memberId) ?? []) {
-    const own = new Set(assigned.get(topicId))
-    for (const partition of partitions) {
-      if (!own.has(partition) && (group.ownerOf(topicId, partition) ?? memberId) !== memberId) return true
-    }
-  }
-  return false
+function waitsForOthers(group: ConsumerGroup, memberId: string): boolean {
+  const missing = subtract(group.target.get(memberId) ?? NO_PARTITIONS, group.currentOf(memberId).assigned)
+  return [...partitionsIn(missing)].some((partition) => (group.ownerOf(...partition) ?? memberId) !== memberId)
 }
 
 /** Classic heartbeats must also check for topic changes, because the group may have only classic members. */
