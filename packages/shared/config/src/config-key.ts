@@ -1,9 +1,8 @@
 export type ConfigType = 'boolean' | 'short' | 'int' | 'long' | 'double' | 'string' | 'list' | 'class' | 'password'
 
 /**
- * The definition of a config key. Parsing, validation, DescribeConfigs and `docs/reference/config-*.md` are all derived
- * from it. Names, defaults and units are the same as in Kafka. If Kafka does not have a key, the key's documentation
- * says so.
+ * The definition of a config key, which drives parsing, validation, DescribeConfigs and `docs/reference/config-*.md`.
+ * Names, defaults and units match Kafka's. If Kafka does not have a key, the key's documentation says so.
  */
 export interface ConfigKey<Value = unknown> {
   readonly name: string
@@ -22,13 +21,9 @@ export interface ConfigKey<Value = unknown> {
   readonly form?: { readonly pattern: RegExp; readonly words: string }
   /** Can be changed without a restart. */
   readonly dynamic?: boolean
-  /**
-   * Can be changed without a restart for one listener of one broker, using a `listener.name.NAME.` prefix (KIP-226).
-   */
+  /** Can be changed without a restart for one listener of one broker, with a `listener.name.NAME.` prefix (KIP-226). */
   readonly dynamicForListener?: boolean
-  /**
-   * Can only be set dynamically and per broker, because the key is a temporary request rather than a lasting setting.
-   */
+  /** Can only be set dynamically and per broker, because the key is a temporary request, not a lasting setting. */
   readonly whileRunning?: boolean
   /** A Kafka key that is accepted but has no effect. Its documentation says why, and setting it causes a warning. */
   readonly ignored?: boolean
@@ -64,6 +59,12 @@ export type ConfigValues<Keys extends Readonly<Record<string, ConfigKey>>> = {
 export function defaultValues<Keys extends Readonly<Record<string, ConfigKey>>>(keys: Keys): ConfigValues<Keys> {
   return Object.fromEntries(Object.values(keys).map((key) => [key.name, key.defaultValue])) as ConfigValues<Keys>
 }
+
+/** Kafka's Integer.MAX_VALUE, which means "no limit". */
+export const INT_MAX = 2 ** 31 - 1
+
+/** Kafka's Long.MAX_VALUE, which means "no limit", rounded to the nearest double. */
+export const LONG_MAX = 2 ** 63
 
 type Spec<Value> = Omit<Unnamed<Value>, 'type' | 'defaultValue'> & { readonly defaultValue: Value }
 export const booleanKey = (spec: Spec<boolean>): Unnamed<boolean> => ({ type: 'boolean', ...spec })

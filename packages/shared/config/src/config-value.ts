@@ -4,6 +4,14 @@ export type ParsedConfig<Value> =
   | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly allowed: string }
 
+const typeBounds = {
+  short: { min: -(2 ** 15), max: 2 ** 15 - 1 },
+  int: { min: -(2 ** 31), max: 2 ** 31 - 1 },
+  // Kafka's Long.MAX_VALUE defaults are rounded to the nearest double, so the bound of a long is 2^63.
+  long: { min: -(2 ** 63), max: 2 ** 63 },
+  double: { min: -Number.MAX_VALUE, max: Number.MAX_VALUE }
+}
+
 /** Parses a value from a config file or request. On failure, the error describes the allowed values for the user. */
 export function parseConfigValue<Value>(key: ConfigKey<Value>, text: string): ParsedConfig<Value> {
   const value = valueOf(key, text.trim())
@@ -42,7 +50,8 @@ function valueOf(key: ConfigKey, raw: string): unknown {
     case 'double': {
       const value = key.type === 'double' ? decimal(raw) : wholeNumber(raw)
       if (value === undefined) return undefined
-      const inBounds = value >= (key.min ?? typeMin(key.type)) && value <= (key.max ?? typeMax(key.type))
+      const { min = typeBounds[key.type].min, max = typeBounds[key.type].max } = key
+      const inBounds = value >= min && value <= max
       return inBounds || value === key.also ? value : undefined
     }
     case 'string':
@@ -87,7 +96,7 @@ export function describeAllowed(key: ConfigKey): string {
     case 'long':
     case 'double': {
       const kind = key.type === 'double' ? 'a number' : 'a whole number'
-      const [min, max] = [key.min ?? typeMin(key.type), key.max ?? typeMax(key.type)]
+      const { min = typeBounds[key.type].min, max = typeBounds[key.type].max } = key
       const also = key.also === undefined ? '' : `, or ${key.also}`
       return `${kind} from ${formatConfigValue(min)} to ${formatConfigValue(max)}${also}`
     }
@@ -121,31 +130,4 @@ function javaDouble(value: number): string {
   if (value === 0 || (size >= 1e-3 && size < 1e7)) return Number.isInteger(value) ? `${value}.0` : String(value)
   const [digits = '', exponent] = value.toExponential().split('e')
   return `${digits.includes('.') ? digits : `${digits}.0`}E${Number(exponent)}`
-}
-
-function typeMin(type: 'short' | 'int' | 'long' | 'double'): number {
-  switch (type) {
-    case 'short':
-      return -(2 ** 15)
-    case 'int':
-      return -(2 ** 31)
-    case 'long':
-      return -(2 ** 63)
-    case 'double':
-      return -Number.MAX_VALUE
-  }
-}
-
-/** Kafka's Long.MAX_VALUE defaults are rounded to the nearest double, so the bound of a long is 2^63. */
-function typeMax(type: 'short' | 'int' | 'long' | 'double'): number {
-  switch (type) {
-    case 'short':
-      return 2 ** 15 - 1
-    case 'int':
-      return 2 ** 31 - 1
-    case 'long':
-      return 2 ** 63
-    case 'double':
-      return Number.MAX_VALUE
-  }
 }

@@ -45,9 +45,7 @@ export function ownListenerValues(
   return own
 }
 
-/**
- * Returns the name under which the file sets a key for this scope, for use in messages. Undefined if unset or empty.
- */
+/** Returns the name under which the file sets a key for this scope, for messages. Undefined if unset or empty. */
 export function nameInForce({ explicit }: BrokerConfig, scope: ListenerScope, key: string): string | undefined {
   return inheritedNames(scopedName(scope, key)).find((name) => (explicit.get(name) ?? '').trim() !== '')
 }

@@ -29,7 +29,7 @@ export interface ConfigEntry {
   /** Undefined if the key has no value (Kafka's null). */
   readonly value: string | undefined
   readonly source: ConfigSource
-  /** This list may be incomplete. See `brokerSynonyms`. */
+  /** May omit the source of the effective value. See `brokerSynonyms`. */
   readonly synonyms: readonly ConfigSynonym[]
 }
 
@@ -56,8 +56,7 @@ export function resolveTopicEntry(
 export function resolveBrokerEntry(name: string, sources: BrokerConfigSources): ConfigEntry | undefined {
   const key = brokerKey(name)
   if (key === undefined) return undefined
-  const synonyms = brokerSynonyms(name, sources)
-  return entry(key, synonyms)
+  return entry(key, brokerSynonyms(name, sources))
 }
 
 /** Returns the full names of the keys that are set for individual listeners. */
@@ -80,8 +79,7 @@ export function resolveGroupEntry(
 
 /** Resolves a metrics subscription key from its override, then the default. */
 export function resolveClientMetricsEntry(key: ConfigKey, overrides: ReadonlyMap<string, string>): ConfigEntry {
-  const synonyms = ownSetting(key, overrides, ConfigSource.clientMetrics)
-  return entry(key, synonyms)
+  return entry(key, ownSetting(key, overrides, ConfigSource.clientMetrics))
 }
 
 /** Resolves all typed values of a topic. Call it once per config change, not per request. */

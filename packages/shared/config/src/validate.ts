@@ -47,7 +47,7 @@ export function checkGroupConfigs(configs: ReadonlyMap<string, string>, broker: 
   return checked
 }
 
-/** Common mistakes are to set a broker key or limit, a name from an early Kafka version, or a consumer config. */
+/** Recognizes common mistakes: a broker key or limit, a name from an early Kafka version, or a consumer config. */
 function nearestGroupKey(name: string): string | undefined {
   const bare = name
     .replace(/^group\./, '')
@@ -99,8 +99,8 @@ const CORDONED = 'cordoned.log.dirs'
 const ALL_DIRS = '*'
 
 /**
- * Describes the problem with a value of `cordoned.log.dirs` (KIP-1066), as a sentence fragment. `logDirs` are the
- * broker's log dirs, if they are known.
+ * Returns what is wrong with a value of `cordoned.log.dirs` (KIP-1066), to follow the key's name in a message.
+ * `logDirs` are the broker's log dirs, if they are known.
  */
 export function cordonedDirsProblem(cordoned: readonly string[], logDirs?: readonly string[]): string | undefined {
   if (cordoned.includes(ALL_DIRS)) {

@@ -51,7 +51,7 @@ describe('the key tables', () => {
     }
   )
 
-  test('a broker key is in one table only', () => {
+  test('no broker key appears in more than one table', () => {
     const names = [brokerKeys, ignoredKeys, unsupportedKeys].flatMap((table) => Object.keys(table))
     expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([])
   })
@@ -128,7 +128,7 @@ describe('a per-listener key', () => {
     'listener.name.external.plain.sasl.login.class': 'of the mechanism',
     'listener.name.two.parts.ssl.client.auth': 'requested'
   }
-  /** Untyped, since these keys have no effect yet. */
+  /** The key is untyped, because the test also looks up ignored keys. */
   const valueOf = (key: string, scope: ListenerScope): unknown =>
     (listenerValues(config(file), scope) as unknown as Record<string, unknown>)[key]
 
@@ -199,7 +199,7 @@ describe('a topic config', () => {
     expect(retention(undefined, sources())).toEqual(['604800000', 5])
   })
 
-  test('is described with all sources that set it, starting with the effective one', () => {
+  test('is described with all the sources that set it, starting with the effective source', () => {
     const { synonyms } = resolveTopicEntry(
       topicKeys['retention.ms'],
       new Map([['retention.ms', '1']]),

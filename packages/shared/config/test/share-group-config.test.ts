@@ -35,7 +35,7 @@ test.each([
   'by_duration:-PT1H',
   'by_duration:1h',
   'by_duration:P1Y'
-])('a share group cannot start at %s', (reset) => {
+])('share.auto.offset.reset rejects %s', (reset) => {
   expect(problemOf('share.auto.offset.reset', reset)).toContain('earliest, latest, or by_duration:')
 })
 

@@ -57,9 +57,7 @@ export class ListenerTls {
   readonly #onReplaced: ((parameters: TlsParameters) => void)[] = []
   #loaded: Loaded
   #refusal: string | undefined
-  /**
-   * Files that failed to load. Unchanged files are retried only after a delay, because decryption can take a second.
-   */
+  /** Files that failed to load. If unchanged, they are retried only after a delay, as decryption can take a second. */
   #unusable: { readonly state: string; readonly retryAtMs: number } | undefined
 
   /** Rejects with a StoreError that explains what to fix. */

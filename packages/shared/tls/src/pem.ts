@@ -6,7 +6,7 @@ export interface PemBlock {
   readonly text: string
 }
 
-/** Also restores line breaks, because a config value holds the text on one line and OpenSSL cannot read that. */
+/** Splits PEM text into blocks. Restores line breaks, because OpenSSL cannot read a config value's single line. */
 export function pemBlocks(text: string): PemBlock[] {
   return Array.from(text.matchAll(block), ([whole, label = '', content = '']) => {
     // Keys in OpenSSL's legacy encrypted format have headers, whose line breaks must be preserved.

@@ -58,7 +58,7 @@ export function tlsRefusal({ authorizationError, code, message }: TlsFailure): T
   return found?.[1] ?? { reason: 'other', what: `failed the TLS handshake: ${message}` }
 }
 
-/** Sanitizes a certificate name for logging. The issuer can put any character in it, including line breaks. */
+/** Sanitizes a certificate name for logging. A name can contain any character, including line breaks. */
 export const printable = (name: string): string => name.replaceAll(/\p{Cc}/gu, '?')
 
 export function badCertificate(code: string, subject = ''): TlsRefusal {

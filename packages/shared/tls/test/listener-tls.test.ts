@@ -131,7 +131,7 @@ describe('listener certificates', () => {
     expect(world.reads).toBe(2)
   })
 
-  test('rejects an expired replacement, but keeps using a certificate that expires while in use and reports the expiry in the metric', async () => {
+  test('rejects an expired replacement, but keeps a certificate that expires while in use and reports its expiry in the metric', async () => {
     const world = new World()
     world.write('/own.pem', read(authority.issue('/CN=long', { days: 300 })))
     const tls = await world.open({ 'ssl.keystore.location': '/own.pem' })

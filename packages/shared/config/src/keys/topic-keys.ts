@@ -8,12 +8,10 @@ import {
   intKey,
   listKey,
   longKey,
-  stringKey
+  stringKey,
+  LONG_MAX
 } from '../config-key.ts'
 import { unsupportedTopicKeys } from './unsupported-topic-keys.ts'
-
-/** Kafka's Long.MAX_VALUE ("no limit"), rounded to the nearest double. */
-const LONG_MAX = 2 ** 63
 
 /** A list of replicas, as kafka-reassign-partitions sets it (KIP-73). */
 const throttledReplicas = (what: string): ReturnType<typeof listKey> =>
@@ -208,7 +206,7 @@ export const topicKeys = configKeys({
     min: 0,
     max: 1,
     brokerDefault: 'log.cleaner.min.cleanable.ratio',
-    doc: 'A log is compacted when the fraction of it written since the last compaction exceeds this ratio.'
+    doc: 'A log is compacted when the fraction of its bytes written since the last compaction exceeds this ratio.'
   }),
   'min.compaction.lag.ms': longKey({
     defaultValue: 0,

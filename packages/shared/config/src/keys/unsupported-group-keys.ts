@@ -1,9 +1,9 @@
 import type { ConfigKey } from '../config-key.ts'
-import { keyRows, type KeyRow } from './key-rows.ts'
+import { keyRows } from './key-rows.ts'
 
 /** Apache Kafka group configs for group types that Gregor does not support yet. Each accepts only its default. */
 export const unsupportedGroupKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntries(
-  group('streams groups are not supported yet. Run Kafka Streams with group.protocol=classic.', [
+  keyRows({ unsupported: 'streams groups are not supported yet. Run Kafka Streams with group.protocol=classic.' }, [
     ['streams.assignment.interval.ms', 'int', 1_000, { brokerDefault: 'group.streams.assignment.interval.ms' }],
     ['streams.assignor.name', 'string', undefined, { brokerDefault: 'group.streams.assignors' }],
     ['streams.heartbeat.interval.ms', 'int', 5_000, { brokerDefault: 'group.streams.heartbeat.interval.ms' }],
@@ -13,7 +13,3 @@ export const unsupportedGroupKeys: Readonly<Record<string, ConfigKey>> = Object.
     ['streams.session.timeout.ms', 'int', 45_000, { brokerDefault: 'group.streams.session.timeout.ms' }]
   ])
 )
-
-function group(unsupported: string, rows: readonly KeyRow[]): [string, ConfigKey][] {
-  return keyRows({ unsupported }, rows)
-}

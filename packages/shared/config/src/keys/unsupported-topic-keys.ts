@@ -1,16 +1,12 @@
 import type { ConfigKey } from '../config-key.ts'
-import { keyRows, type KeyRow } from './key-rows.ts'
+import { keyRows } from './key-rows.ts'
 
 /**
  * Apache Kafka topic configs for features that Gregor does not support yet. Each accepts its default, so that topic
  * definitions written for Kafka work. Any other value is rejected.
  */
 export const unsupportedTopicKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntries(
-  group('there is no separate limit for decompressed records yet. Use max.message.bytes.', [
+  keyRows({ unsupported: 'there is no separate limit for decompressed records yet. Use max.message.bytes.' }, [
     ['max.decompressed.message.bytes', 'int', 2_147_483_639, { brokerDefault: 'max.decompressed.message.bytes' }]
   ])
 )
-
-function group(unsupported: string, rows: readonly KeyRow[]): [string, ConfigKey][] {
-  return keyRows({ unsupported }, rows)
-}

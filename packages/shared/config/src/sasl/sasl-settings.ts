@@ -69,14 +69,14 @@ export function readSaslSettings(
   const values = listenerValues(config, { listener })
   const enabledKey = 'sasl.enabled.mechanisms'
   const mechanisms: MechanismSettings[] = []
-  const refuse = (key: string, message: string): void => void problems.push({ key, message })
-  if (values[enabledKey].length === 0) refuse(enabledKey, `is empty, but listener ${listener} uses SASL: ${advice}`)
+  const reject = (key: string, message: string): void => void problems.push({ key, message })
+  if (values[enabledKey].length === 0) reject(enabledKey, `is empty, but listener ${listener} uses SASL: ${advice}`)
   for (const name of values[enabledKey].map((text) => text.toUpperCase())) {
     if (!isMechanism(name)) {
-      refuse(enabledKey, `contains ${name}, which Gregor does not support: ${advice}`)
+      reject(enabledKey, `contains ${name}, which Gregor does not support: ${advice}`)
       continue
     }
-    const mechanism = readMechanism({ config, listener, name, jaasFile, refuse, warnings })
+    const mechanism = readMechanism({ config, listener, name, jaasFile, reject, warnings })
     if (mechanism !== undefined) mechanisms.push(mechanism)
   }
   const settings = {
@@ -87,18 +87,20 @@ export function readSaslSettings(
   return { settings, problems, warnings }
 }
 
-/** Returns undefined if a problem prevents startup. */
-function readMechanism(options: {
+interface MechanismOptions {
   readonly config: BrokerConfig
   readonly listener: string
   readonly name: MechanismSettings['name']
   readonly jaasFile: ReadonlyMap<string, readonly JaasModule[]>
-  readonly refuse: (key: string, message: string) => void
+  readonly reject: (key: string, message: string) => void
   readonly warnings: string[]
-}): MechanismSettings | undefined {
-  const { config, listener, name, jaasFile, refuse, warnings } = options
+}
+
+/** Returns undefined if a problem prevents startup. */
+function readMechanism(options: MechanismOptions): MechanismSettings | undefined {
+  const { config, listener, name, jaasFile, reject, warnings } = options
   const lifetimeMs = listenerValues(config, { listener, mechanism: name })['connections.max.reauth.ms']
-  refuseHandler({ config, listener, name, refuse })
+  rejectCustomHandler(options)
   // The unprefixed sasl.jaas.config is for clients. As in Kafka, a listener and mechanism prefix is required.
   const key = scopedName({ listener, mechanism: name }, 'sasl.jaas.config')
   const section = jaasFile.get(`${listener.toLowerCase()}.KafkaServer`) ?? jaasFile.get('KafkaServer')
@@ -107,9 +109,9 @@ function readMechanism(options: {
   const module =
     text === undefined && ofFile !== undefined
       ? ofFile
-      : readModule({ text, name, refuse: (message) => refuse(key, message) })
+      : readModule({ text, name, reject: (message) => reject(key, message) })
   if (name === 'OAUTHBEARER') {
-    const tokens = readTokenSettings({ config, listener, options: module?.options, refuse, warnings })
+    const tokens = readTokenSettings({ config, listener, options: module?.options, reject, warnings })
     return tokens && { name, lifetimeMs, tokens }
   }
   const accounts = new Map<string, string>()
@@ -126,40 +128,32 @@ function readMechanism(options: {
 
 /** Kafka's token validator class, under its current and former names. */
 const tokenHandlers = ['', 'secured.'].map(
-  (directory) => `org.apache.kafka.common.security.oauthbearer.${directory}OAuthBearerValidatorCallbackHandler`
+  (subpackage) => `org.apache.kafka.common.security.oauthbearer.${subpackage}OAuthBearerValidatorCallbackHandler`
 )
 
-/**
- * Rejects a custom class for checking passwords or tokens. Ignoring it could admit users that the class would reject.
- */
-function refuseHandler(options: {
-  readonly config: BrokerConfig
-  readonly listener: string
-  readonly name: MechanismSettings['name']
-  readonly refuse: (key: string, message: string) => void
-}): void {
-  const { config, listener, name, refuse } = options
+/** Rejects a custom class for checking passwords or tokens. Ignoring the class could admit users that it rejects. */
+function rejectCustomHandler({ config, listener, name, reject }: MechanismOptions): void {
   const key = nameInForce(config, { listener, mechanism: name }, 'sasl.server.callback.handler.class')
   if (key === undefined) return
   if (name === 'OAUTHBEARER' && tokenHandlers.includes(config.explicit.get(key)!.trim())) return
-  refuse(key, 'must be removed: Gregor cannot load Java classes')
+  reject(key, 'must be removed: Gregor cannot load Java classes')
 }
 
 function readModule(options: {
   readonly text: string | undefined
   readonly name: MechanismSettings['name']
-  readonly refuse: (message: string) => void
+  readonly reject: (message: string) => void
 }): JaasModule | undefined {
-  const { text, name, refuse } = options
+  const { text, name, reject } = options
   const expected = loginModules[name]
   if (text === undefined) {
-    if (name === 'PLAIN') refuse(`is required for PLAIN: ${expected} required user_alice="…"; for a user alice`)
+    if (name === 'PLAIN') reject(`is required for PLAIN: ${expected} required user_alice="…"; for a user alice`)
     return undefined
   }
   const parsed = parseJaas(text)
-  if (!parsed.ok) refuse(parsed.error)
+  if (!parsed.ok) reject(parsed.error)
   else if (parsed.value.loginModule !== expected)
-    refuse(`has a login module other than ${expected}: Gregor cannot load Java classes`)
+    reject(`has a login module other than ${expected}: Gregor cannot load Java classes`)
   else return parsed.value
   return undefined
 }

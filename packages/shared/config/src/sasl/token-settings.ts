@@ -26,16 +26,16 @@ export function readTokenSettings(options: {
   readonly config: BrokerConfig
   readonly listener: string
   readonly options: ReadonlyMap<string, string> | undefined
-  readonly refuse: (key: string, message: string) => void
+  readonly reject: (key: string, message: string) => void
   readonly warnings: string[]
 }): TokenSettings | undefined {
-  const { config, listener, refuse, warnings } = options
+  const { config, listener, reject, warnings } = options
   const scope = { listener, mechanism: 'OAUTHBEARER' }
   const values = listenerValues(config, scope)
-  const refuseValue = (key: string, message: string): void => refuse(nameInForce(config, scope, key) ?? key, message)
+  const rejectValue = (key: string, message: string): void => reject(nameInForce(config, scope, key) ?? key, message)
 
   const keysUrl = readKeysUrl(values['sasl.oauthbearer.jwks.endpoint.url'] ?? '', (message) =>
-    refuseValue('sasl.oauthbearer.jwks.endpoint.url', message)
+    rejectValue('sasl.oauthbearer.jwks.endpoint.url', message)
   )
   const issuer = values['sasl.oauthbearer.expected.issuer'] || undefined
   const [audience] = values['sasl.oauthbearer.expected.audience']
@@ -47,11 +47,11 @@ export function readTokenSettings(options: {
     if (expected !== undefined) continue
     const optOut = `sasl.oauthbearer.allow.unverified.${what}` as const
     if (values[optOut]) warnings.push(`${optOut}=true: listener ${listener} accepts tokens with any ${what}`)
-    else refuseValue(`sasl.oauthbearer.expected.${what}`, `is required for OAUTHBEARER: the ${claim} of its tokens`)
+    else rejectValue(`sasl.oauthbearer.expected.${what}`, `is required for OAUTHBEARER: the ${claim} of its tokens`)
   }
   const validator = 'sasl.oauthbearer.jwt.validator.class'
   if (!validators.some((name) => values[validator] === `org.apache.kafka.common.security.oauthbearer.${name}`)) {
-    refuseValue(validator, 'must be removed: Gregor cannot load Java classes')
+    rejectValue(validator, 'must be removed: Gregor cannot load Java classes')
   }
   return (
     keysUrl && {
@@ -68,13 +68,13 @@ export function readTokenSettings(options: {
   )
 }
 
-function readKeysUrl(text: string, refuse: (message: string) => void): URL | undefined {
+function readKeysUrl(text: string, reject: (message: string) => void): URL | undefined {
   if (text === '') {
-    refuse("is required for OAUTHBEARER: the URL of the identity provider's keys, as in https://example.com/jwks.json")
+    reject("is required for OAUTHBEARER: the URL of the identity provider's keys, as in https://example.com/jwks.json")
     return undefined
   }
   const url = URL.canParse(text) ? new URL(text) : undefined
   if (url !== undefined && /^(?:https?|file):$/.test(url.protocol) && url.username === '') return url
-  refuse('must be an https, http or file URL without a user name')
+  reject('must be an https, http or file URL without a user name')
   return undefined
 }

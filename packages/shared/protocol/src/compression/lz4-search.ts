@@ -4,7 +4,7 @@
  * several earlier positions. Each level doubles the number of comparisons.
  */
 const MATCH_BYTES_MIN = 4
-/** The format requires a block to end with literals, and its last match to be a minimum distance from the end. */
+/** The format requires a block to end with literals, and its last match to start a minimum distance from the end. */
 const LITERALS_AT_END = 5
 const MATCH_START_MARGIN = 12
 const HASH_BITS = 15
@@ -48,16 +48,14 @@ interface Match {
 class MatchSearch {
   readonly #block: Buffer
   readonly #attemptsMax: number
-  /**
-   * Hash chains: the last position for each four-byte hash, and the previous position for each position. -1 means none.
-   */
+  /** Hash chains: the last position for each four-byte hash, and the predecessor of each position. -1 means none. */
   readonly #last = new Int32Array(2 ** HASH_BITS).fill(-1)
   readonly #before: Int32Array
   #next = 0
 
-  constructor(block: Buffer, triesMax: number) {
+  constructor(block: Buffer, attemptsMax: number) {
     this.#block = block
-    this.#attemptsMax = triesMax
+    this.#attemptsMax = attemptsMax
     this.#before = new Int32Array(block.length)
   }
 
@@ -68,26 +66,26 @@ class MatchSearch {
     const enough = Math.min(bytesMax, ENOUGH_BYTES)
     let bytes = MATCH_BYTES_MIN - 1
     let distance = 0
-    let place = this.#last[this.#hash(at)]!
-    for (let attempts = this.#attemptsMax; place >= 0 && attempts > 0 && bytes < enough; attempts--) {
+    let position = this.#last[this.#hash(at)]!
+    for (let attempts = this.#attemptsMax; position >= 0 && attempts > 0 && bytes < enough; attempts--) {
       // Skip a candidate unless it also matches at the byte just past the best match so far.
-      if (block[place + bytes] === block[at + bytes]) {
+      if (block[position + bytes] === block[at + bytes]) {
         let same = 0
-        while (same < bytesMax && block[place + same] === block[at + same]) same++
+        while (same < bytesMax && block[position + same] === block[at + same]) same++
         if (same > bytes) {
           bytes = same
-          distance = at - place
+          distance = at - position
         }
       }
-      place = this.#before[place]!
+      position = this.#before[position]!
     }
     return distance === 0 ? undefined : { distance, bytes }
   }
 
-  #note(place: number): void {
-    const hash = this.#hash(place)
-    this.#before[place] = this.#last[hash]!
-    this.#last[hash] = place
+  #note(position: number): void {
+    const hash = this.#hash(position)
+    this.#before[position] = this.#last[hash]!
+    this.#last[hash] = position
   }
 
   #hash(at: number): number {

@@ -86,10 +86,8 @@ function decodeScalar(
 
 /** Selects the compact or the classic form, at generation time if the field's versions allow it. */
 function pick(plan: MessagePlan, struct: PlannedStruct, field: PlannedField, compact: string, plain: string): string {
-  if (flexibility(plan.flexibleFrom, struct.reach) !== 'sometimes') {
-    return flexibility(plan.flexibleFrom, struct.reach) === 'always' ? compact : plain
-  }
-  const settled = flexibility(plan.flexibleFrom, field.presence)
+  const ofStruct = flexibility(plan.flexibleFrom, struct.reach)
+  const settled = ofStruct === 'sometimes' ? flexibility(plan.flexibleFrom, field.presence) : ofStruct
   if (settled === 'sometimes') return `(flexible ? ${compact} : ${plain})`
   return settled === 'always' ? compact : plain
 }

@@ -14,7 +14,7 @@ export function emitEncoder(plan: MessagePlan, struct: PlannedStruct): string {
   for (const field of struct.fields) {
     body.push(`const ${field.variable} = ${inputValue(plan, field)}`)
     if (field.options.tag === undefined) body.push(encodeField(plan, struct, field))
-    else body.push(...refuseWhereAbsent(plan, struct, field))
+    else body.push(...rejectWhereAbsent(plan, struct, field))
   }
   if (flexible !== 'never') body.push(encodeTagged(plan, struct, tagged, flexible === 'sometimes'))
   const text = body.join('\n')
@@ -34,7 +34,7 @@ function inputValue(plan: MessagePlan, field: PlannedField): string {
     : `${value} ?? ${fallback}`
 }
 
-function refuseWhereAbsent(plan: MessagePlan, struct: PlannedStruct, field: PlannedField): string[] {
+function rejectWhereAbsent(plan: MessagePlan, struct: PlannedStruct, field: PlannedField): string[] {
   const condition = inRange(field.presence, struct.reach)
   if (condition === undefined || field.options.ignorable === true) return []
   const set = differsFromDefault(plan, field, field.variable)
@@ -69,12 +69,12 @@ function encodeValue(plan: MessagePlan, struct: PlannedStruct, field: PlannedFie
 
 /** Rejects null in versions where the field exists but is not nullable. */
 function nullGuard(field: PlannedField): string {
-  const refuse = `nullNotAllowed('${field.path}', version)`
+  const reject = `nullNotAllowed('${field.path}', version)`
   if (field.nullable === undefined) {
-    return field.options.default === null ? `if (${field.variable} === null) ${refuse}\n` : ''
+    return field.options.default === null ? `if (${field.variable} === null) ${reject}\n` : ''
   }
   const condition = inRange(field.nullable, field.presence)
-  return condition === undefined ? '' : `if (${field.variable} === null && !(${condition})) ${refuse}\n`
+  return condition === undefined ? '' : `if (${field.variable} === null && !(${condition})) ${reject}\n`
 }
 
 function encodeScalar(plan: MessagePlan, struct: PlannedStruct, field: PlannedField, scalar: ScalarType): string {

@@ -155,13 +155,8 @@ function putHeader(buffer: Buffer, batch: BatchOptions & RecordsSummary): Buffer
   return buffer
 }
 
-function attributesFor({
-  compression = CompressionCodec.NONE,
-  transactional,
-  control,
-  logAppendTime,
-  deleteHorizon
-}: BatchOptions): number {
+function attributesFor(options: BatchOptions): number {
+  const { compression = CompressionCodec.NONE, transactional, control, logAppendTime, deleteHorizon } = options
   return (
     compression |
     (transactional ? ATTRIBUTE.TRANSACTIONAL : 0) |

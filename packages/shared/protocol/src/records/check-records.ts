@@ -8,7 +8,7 @@ import { skimRecord } from './skim-record.ts'
 import type { RecordsFault } from './validate.ts'
 import { putVarint, readVarint, readVarlong, varintBytes } from './varint.ts'
 
-/** The values that the batch header must match. */
+/** Facts about the records that decide whether the batch must be rewritten. */
 export interface RecordsSummary {
   readonly maxTimestamp: number
   /** Whether the offsets increase by one from the base offset, as producers send them. */

@@ -1,8 +1,8 @@
 import type { ScramCredential } from './scram-keys.ts'
 
 /*
- * The messages of SCRAM (RFC 5802, 7). As in Kafka, names and passwords are plain UTF-8, without SASLprep, and there is no channel
- * binding.
+ * The messages of SCRAM (RFC 5802, 7). As in Kafka, names and passwords are plain UTF-8, without SASLprep, and there is
+ * no channel binding.
  */
 
 export interface ClientFirst {

@@ -1,8 +1,6 @@
 import { ErrorCode } from '../errors.ts'
 
-/**
- * Thrown for bytes or values that violate the protocol. `code` is the error code to send, if a response is possible.
- */
+/** Thrown for bytes or values that violate the protocol. `code` is the error code for the response, if any. */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError'
   readonly code: ErrorCode
@@ -16,6 +14,6 @@ export class ProtocolError extends Error {
 /** Malformed input is reported as INVALID_REQUEST. */
 export const malformed = (message: string): ProtocolError => new ProtocolError(ErrorCode.INVALID_REQUEST, message)
 
-/** A value that we cannot encode is our own fault, so it is reported as UNKNOWN_SERVER_ERROR. */
+/** A value that cannot be encoded is an internal error, so it is reported as UNKNOWN_SERVER_ERROR. */
 export const unencodable = (message: string): ProtocolError =>
   new ProtocolError(ErrorCode.UNKNOWN_SERVER_ERROR, message)

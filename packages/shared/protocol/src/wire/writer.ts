@@ -201,21 +201,13 @@ export class Writer {
     else this.compactRecords(value)
   }
 
+  /** A count of -1 means null. */
   arrayCount(count: number): void {
     this.put32(count)
   }
 
   /** A count of -1 means null. */
-  nullableArrayCount(count: number): void {
-    this.put32(count)
-  }
-
   compactArrayCount(count: number): void {
-    this.uvarint(count + 1)
-  }
-
-  /** A count of -1 means null. */
-  compactNullableArrayCount(count: number): void {
     this.uvarint(count + 1)
   }
 

@@ -68,13 +68,13 @@ describe('zstd', () => {
     expect(zstdDecompress(Buffer.concat([zstdCompress(text), skippable, zstdCompress(text)]), 1e6)).toEqual(twice)
   })
 
-  test('a frame that declares more than the limit is rejected from its header', () => {
+  test('a frame whose header declares a size above the limit is rejected', () => {
     const frame = Buffer.from([0x28, 0xb5, 0x2f, 0xfd, 0xe0, 0, 0, 0, 0, 0, 1, 0, 0, 1, 0, 0])
     expect(zstdFrames(frame)[0]).toMatchObject({ contentBytes: 2 ** 40 })
     expect(() => zstdDecompress(frame, 1e6)).toThrow(/more than 1000000/)
   })
 
-  test('a frame that does not declare its size is bounded by its blocks', () => {
+  test('the size of a frame that declares none is bounded by the sizes of its blocks', () => {
     // A 1 KiB window, and one block with a byte repeated 100,000 times.
     const size = 100_000
     const block = (size << 3) | 0b011

@@ -78,11 +78,11 @@ describe('lengths and counts that exceed the available bytes', () => {
   /** A flexible Metadata request header, followed by `rest`. */
   const flexibleHeader = (...rest: number[]): Buffer => Buffer.from([0, 3, 0, 12, 0, 0, 0, 1, 0xff, 0xff, ...rest])
 
-  test('20 million tagged fields in a header are rejected before they are read (CVE-2026-111115)', () => {
+  test('a header that claims 20 million tagged fields is rejected before they are read (CVE-2026-111115)', () => {
     expect(() => decodeRequestHeader(flexibleHeader(0x80, 0xda, 0xc4, 0x09))).toThrow(/20000000 tagged fields/)
   })
 
-  test('more tagged fields than the remaining bytes could hold are rejected', () => {
+  test('a tagged field count that exceeds what the remaining bytes could hold is rejected', () => {
     expect(() => decodeRequestHeader(flexibleHeader(3, 0, 0))).toThrow(/3 tagged fields in 2 bytes/)
   })
 
@@ -114,7 +114,7 @@ describe('lengths and counts that exceed the available bytes', () => {
     expect(() => MetadataApi.decodeRequest(new Reader(Buffer.from(bytes)), 1)).toThrow(ProtocolError)
   })
 
-  test('more elements than the limit are rejected even if their bytes are present', () => {
+  test('an array above the element limit is rejected even if all its bytes are present', () => {
     const million = Buffer.alloc(4 + 2 * 1_000_001)
     million.writeInt32BE(1_000_001)
     expect(() => MetadataApi.decodeRequest(new Reader(million), 1)).toThrow(/1000000 are allowed/)

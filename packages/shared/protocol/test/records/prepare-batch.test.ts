@@ -109,7 +109,7 @@ describe('records', () => {
     expect(prepared(batch, {}).equals(batch)).toBe(true)
   })
 
-  test('errors in a large batch are listed up to a limit, but all are counted', () => {
+  test('errors in a large batch are listed up to a limit, but all errors are counted', () => {
     const batch = build({ records: Array.from({ length: 3000 }, () => record(null)) })
     const { records, message } = refused(batch, { needsKeys: true })
     expect(records).toHaveLength(1000)

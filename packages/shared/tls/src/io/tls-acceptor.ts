@@ -48,10 +48,7 @@ export class TlsAcceptor {
     })
   }
 
-  /**
-   * Waits for the client's first bytes. If the client sends plaintext, `clearText` provides the reason for rejecting
-   * it.
-   */
+  /** Waits for the client's first bytes. If they are plaintext, `clearText` returns the reason for the rejection. */
   accept(socket: Socket, outcome: TlsOutcome, clearText: (first: Buffer) => TlsRefusal): void {
     this.#watch(socket)
     const giveUp = (): void => void socket.destroy()
@@ -79,7 +76,7 @@ export class TlsAcceptor {
     for (const socket of this.#handshaking) socket.destroy()
   }
 
-  /** Health checks connect and disconnect without sending data, which is not a failure. */
+  /** Tracks a socket until its handshake ends. Errors are ignored, as health checks disconnect without sending data. */
   #watch(socket: Socket): void {
     this.#handshaking.add(socket)
     socket.once('close', () => this.#handshaking.delete(socket))

@@ -1,7 +1,4 @@
-import { configKeys, intKey, listKey, longKey, stringKey } from '../../config-key.ts'
-
-/** Kafka's Integer.MAX_VALUE: "no limit". */
-const INT_MAX = 2 ** 31 - 1
+import { configKeys, intKey, listKey, longKey, stringKey, INT_MAX } from '../../config-key.ts'
 
 export const groupKeys = configKeys({
   'group.initial.rebalance.delay.ms': intKey({
@@ -91,7 +88,7 @@ export const groupKeys = configKeys({
   'group.consumer.migration.policy': stringKey({
     defaultValue: 'bidirectional',
     allowed: ['bidirectional', 'upgrade', 'downgrade', 'disabled'],
-    doc: 'Whether a group with members may change its protocol. upgrade: it becomes a consumer group (KIP-848) when the first member with that protocol joins. downgrade: it becomes a classic group when the last such member leaves. bidirectional: both.'
+    doc: 'Whether a group with members may change its protocol. upgrade: a classic group becomes a consumer group (KIP-848) when the first member with that protocol joins. downgrade: a consumer group becomes a classic group when the last such member leaves. bidirectional: both.'
   }),
   'offset.metadata.max.bytes': intKey({
     defaultValue: 4096,

@@ -1,7 +1,14 @@
-import { booleanKey, configKeys, doubleKey, intKey, listKey, longKey, optional, stringKey } from '../../config-key.ts'
-
-/** Kafka's Long.MAX_VALUE ("no limit"), rounded to the nearest double. */
-const LONG_MAX = 2 ** 63
+import {
+  booleanKey,
+  configKeys,
+  doubleKey,
+  intKey,
+  listKey,
+  longKey,
+  optional,
+  stringKey,
+  LONG_MAX
+} from '../../config-key.ts'
 
 /** Log storage on this broker, and the defaults for topic configs. */
 export const logKeys = configKeys({
@@ -63,7 +70,7 @@ export const logKeys = configKeys({
   'log.cleaner.dedupe.buffer.size': longKey({
     defaultValue: 134_217_728,
     dynamic: true,
-    doc: 'How many bytes of memory compaction may use for keys, at 16 bytes per key. The effective value is at least 1 MiB and at most an eighth of gregor.memory.max.bytes. Logs with more new keys than fit are compacted in several passes.'
+    doc: 'How many bytes of memory compaction may use for keys, at 16 bytes per key. The effective value is at least 1 MiB and at most an eighth of gregor.memory.max.bytes. A log whose new keys do not fit in this memory is compacted in several passes.'
   }),
   'log.cleaner.io.max.bytes.per.second': doubleKey({
     defaultValue: Number.MAX_VALUE,
@@ -145,13 +152,13 @@ export const logKeys = configKeys({
     min: 1024,
     max: 68_719_476_736,
     own: true,
-    doc: 'The size at which the journal rolls to a new file. Crash recovery reads the entire journal, so larger files make it slower.'
+    doc: 'The size at which the journal rolls to a new file. Crash recovery reads the entire journal, so larger files slow down recovery.'
   }),
   'log.journal.partitions.min': intKey({
     defaultValue: 1,
     min: 0,
     own: true,
-    doc: 'The minimum number of partitions in a log dir with records to flush for the journal to be used. The journal makes all of them durable with one write. With fewer partitions, each file is synced separately. 0 = no journal.'
+    doc: 'The journal is used when at least this many partitions in a log dir have records to flush. It makes all their records durable with one write. With fewer partitions, each file is synced separately. 0 = no journal.'
   }),
   'log.message.timestamp.after.max.ms': longKey({
     defaultValue: 3_600_000,
@@ -181,7 +188,7 @@ export const logKeys = configKeys({
     defaultValue: 268_435_456,
     min: 0,
     own: true,
-    doc: 'How much space to keep free on the disk of each log dir. Below this, the broker rejects records from producers (KAFKA_STORAGE_ERROR). Reads, deletes, retention, compaction and restarts still work. Followers and group coordinators may use half of the reserved space. 0 = none.'
+    doc: 'How much space to keep free on the disk of each log dir. With less free space, the broker rejects records from producers (KAFKA_STORAGE_ERROR). Reads, deletes, retention, compaction and restarts still work. Followers and group coordinators may use half of the reserved space. 0 = none.'
   }),
   'log.retention.bytes': longKey({
     defaultValue: -1,

@@ -1,9 +1,6 @@
-import { configKeys, intKey, longKey, stringKey } from '../../config-key.ts'
+import { configKeys, intKey, longKey, stringKey, INT_MAX } from '../../config-key.ts'
 
-/** Kafka's Integer.MAX_VALUE: "no limit". */
-const INT_MAX = 2 ** 31 - 1
-
-/** Node itself needs 128 MiB, and the broker cannot move data without some memory on top of that. */
+/** Node itself needs 128 MiB, and the broker needs additional memory for its buffers. */
 const MEMORY_BYTES_MIN = 192 * 1024 * 1024
 
 export const networkKeys = configKeys({
@@ -15,7 +12,7 @@ export const networkKeys = configKeys({
   'socket.listen.backlog.size': intKey({
     defaultValue: 50,
     min: 1,
-    doc: 'How many connections may wait to be accepted; 4096 when it is not set.'
+    doc: 'How many connections may wait to be accepted. If the key is not set, the effective value is 4096.'
   }),
   'max.connections': intKey({
     defaultValue: INT_MAX,

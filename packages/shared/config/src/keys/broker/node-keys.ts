@@ -91,7 +91,7 @@ export const nodeKeys = configKeys({
       min: -1,
       max: 65_535,
       own: true,
-      doc: 'The port of the admin server. 0 = any free port, -1 = no admin server. Defaults to 9644 for the first node in controller.quorum.voters, 9645 for the next, and so on; nodes that are not listed there use the port after the last of these.'
+      doc: "The port of the admin server. 0 = any free port, -1 = no admin server. Defaults to 9644 for the first node in controller.quorum.voters, 9645 for the next, and so on; nodes that are not in that list use the port after the last voter's."
     })
   ),
   'schema.registry.port': intKey({
@@ -116,7 +116,7 @@ export const nodeKeys = configKeys({
   'http.listener.names': listKey({
     defaultValue: [],
     own: true,
-    doc: 'The listeners whose authentication and TLS settings apply to HTTP. Clients of the admin server are treated as clients of these listeners. If empty, the strictest listeners apply, and if those require no login, the admin port accepts only clients on the same host.'
+    doc: 'The listeners whose authentication and TLS settings apply to HTTP. Clients of the admin server are treated as clients of these listeners. If empty, the strictest listeners apply. If those listeners require no login, the admin port accepts only clients on the same host.'
   }),
   'console.hosts': listKey({
     defaultValue: [],
@@ -138,7 +138,7 @@ export const nodeKeys = configKeys({
     defaultValue: 10_000,
     min: 0,
     own: true,
-    doc: 'The maximum number of client metric series (KIP-714) that this broker exports. gregor_telemetry_dropped_total counts what exceeds the limit.'
+    doc: 'The maximum number of client metric series (KIP-714) that this broker exports. gregor_telemetry_dropped_total counts the data points dropped because of this limit.'
   }),
   'telemetry.max.bytes': intKey({
     defaultValue: 1_048_576,

@@ -44,7 +44,7 @@ export const quorumKeys = configKeys({
   }),
   'controlled.shutdown.enable': booleanKey({
     defaultValue: true,
-    doc: 'Whether a broker hands over its partitions before it stops.'
+    doc: 'Whether a broker transfers the leadership of its partitions before it stops.'
   }),
   'metadata.log.max.record.bytes.between.snapshots': longKey({
     defaultValue: 20_971_520,

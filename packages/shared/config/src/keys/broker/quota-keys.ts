@@ -14,7 +14,7 @@ export const quotaKeys = configKeys({
   'controller.quota.window.num': intKey({
     defaultValue: 11,
     min: 1,
-    doc: "How many windows' worth of its controller_mutation_rate a client may use in one burst if it has made no recent changes."
+    doc: 'The burst size for controller_mutation_rate, in windows. A client that has made no recent changes may use the quota of this many windows in one burst.'
   }),
   'controller.quota.window.size.seconds': intKey({
     defaultValue: 1,

@@ -1,10 +1,7 @@
-import { booleanKey, configKeys, intKey, longKey, optional, stringKey } from '../../config-key.ts'
+import { booleanKey, configKeys, intKey, longKey, optional, stringKey, LONG_MAX } from '../../config-key.ts'
 
 /** Kafka's selector that sends consumers to a replica in their rack. */
 export const rackAwareSelector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
-
-/** Kafka's Long.MAX_VALUE ("no limit"), rounded to the nearest double. */
-const LONG_MAX = 2 ** 63
 
 export const replicationKeys = configKeys({
   'min.insync.replicas': intKey({

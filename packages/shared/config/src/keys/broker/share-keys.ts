@@ -118,22 +118,22 @@ export const shareKeys = configKeys({
   'share.coordinator.state.topic.num.partitions': intKey({
     defaultValue: 50,
     min: 1,
-    doc: 'The number of partitions with which __share_group_state is created.'
+    doc: 'The number of partitions of __share_group_state, applied when the topic is created.'
   }),
   'share.coordinator.state.topic.replication.factor': shortKey({
     defaultValue: 3,
     min: 1,
-    doc: 'The number of replicas with which __share_group_state is created.'
+    doc: 'The number of replicas of __share_group_state, applied when the topic is created.'
   }),
   'share.coordinator.state.topic.min.isr': shortKey({
     defaultValue: 2,
     min: 1,
-    doc: 'The min.insync.replicas with which __share_group_state is created.'
+    doc: 'The min.insync.replicas of __share_group_state, applied when the topic is created.'
   }),
   'share.coordinator.state.topic.segment.bytes': intKey({
     defaultValue: 104_857_600,
     min: 1,
-    doc: 'The segment.bytes with which __share_group_state is created.'
+    doc: 'The segment.bytes of __share_group_state, applied when the topic is created.'
   }),
   'share.coordinator.state.topic.prune.interval.ms': intKey({
     defaultValue: 300_000,

@@ -34,7 +34,7 @@ export const tlsKeys = configKeys({
       defaultValue: '',
       scope: 'listener',
       dynamicForListener: true,
-      doc: 'The password of the private key, if it has its own.'
+      doc: 'The password of the private key, if it differs from the password of the key store.'
     })
   ),
   'ssl.keystore.key': optional(
