@@ -18,10 +18,7 @@ export interface IsrMember {
   readonly brokerEpoch: BrokerEpoch
 }
 
-/**
- * A leader's request to change the ISR. It only applies if the partition is still in the state that the leader last
- * saw.
- */
+/** A leader's request to change the ISR. It is applied only if the partition's epochs still match. */
 export interface IsrChange {
   readonly topicId: TopicId
   readonly partition: PartitionIndex
@@ -133,9 +130,7 @@ export interface BrokerLifecycle {
   /** -1 until registered. */
   readonly brokerEpoch: BrokerEpoch
   readonly fenced: boolean
-  /**
-   * The monotonic time at which this broker began waiting for a controller response, or undefined if it is not waiting.
-   */
+  /** The monotonic time since which this broker has been waiting for a controller response, if it is waiting. */
   readonly unansweredSinceMs: number | undefined
   /** Called when the node's `appliedIndex` has advanced, since the controller may be waiting for that. */
   applied(): void

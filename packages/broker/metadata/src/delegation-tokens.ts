@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto'
 import type { ConfigurationsImage } from '@gregor/config'
-import type { ConfigRecord } from './records.ts'
+import { type ConfigRecord, configRecord } from './records.ts'
 
 /** Tokens are stored as configs of a non-Kafka resource type, so that versions without tokens preserve them. */
 export const TOKEN_RESOURCE_TYPE = 1_004
@@ -23,11 +23,11 @@ export interface DelegationToken {
 type Configs = Pick<ConfigurationsImage, 'configOverrides' | 'configResources'>
 
 export function tokenRecord({ id, ...token }: DelegationToken): ConfigRecord {
-  return { type: 'config', resourceType: TOKEN_RESOURCE_TYPE, resourceName: id, key, value: JSON.stringify(token) }
+  return configRecord(TOKEN_RESOURCE_TYPE, id, key, JSON.stringify(token))
 }
 
 export function removeTokenRecord(id: string): ConfigRecord {
-  return { type: 'config', resourceType: TOKEN_RESOURCE_TYPE, resourceName: id, key, value: undefined }
+  return configRecord(TOKEN_RESOURCE_TYPE, id, key, undefined)
 }
 
 export function delegationToken(image: Pick<Configs, 'configOverrides'>, id: string): DelegationToken | undefined {

@@ -1,5 +1,5 @@
 import type { ConfigurationsImage } from '@gregor/config'
-import type { ConfigRecord } from './records.ts'
+import { type ConfigRecord, configRecord } from './records.ts'
 import type { MetadataImage } from './types.ts'
 
 /** A feature of the cluster (KIP-584) with the levels that this version supports. */
@@ -13,9 +13,7 @@ export interface Feature {
    * not report their features.
    */
   readonly firstLevel: number
-  /**
-   * The initial level in a new cluster, if higher than `firstLevel`. It only applies if the initial voters support it.
-   */
+  /** The initial level in a new cluster, if it is higher than `firstLevel` and the initial voters support it. */
   readonly foundingLevel?: number
   /** The level cannot be changed, because other state would have to change with it. */
   readonly fixed?: true
@@ -42,10 +40,7 @@ export const features: readonly Feature[] = [
     foundingLevel: 1,
     adds: { 1: 'assign groups and transactions to coordinators as Kafka does' }
   },
-  /**
-   * Address ranges as the host of an ACL, KIP-1276. An earlier version would store a Deny for a range but not enforce
-   * it.
-   */
+  /** Address ranges as ACL hosts, KIP-1276. An earlier version would store a Deny for a range but not enforce it. */
   {
     name: 'gregor.acl.version',
     minLevel: 0,
@@ -111,8 +106,8 @@ export const supportedFeatures: string = features
  * nothing, and no version announces a feature that it does not know.
  */
 export function levelsOf(supported: string | undefined, { name, minLevel: least, firstLevel }: Feature): LevelRange {
-  const told = supported?.split(',').find((entry) => entry.startsWith(`${name}=`))
-  const [minLevel, maxLevel] = told
+  const announced = supported?.split(',').find((entry) => entry.startsWith(`${name}=`))
+  const [minLevel, maxLevel] = announced
     ?.slice(name.length + 1)
     .split('-')
     .map(Number) ?? [Math.min(least, firstLevel), firstLevel]
@@ -127,7 +122,7 @@ export function finalizedLevel(image: Pick<MetadataImage, 'configOverrides'>, { 
   return Number(image.configOverrides(RESOURCE_TYPE, name).get(key) ?? firstLevel)
 }
 
-/** Finds a feature whose level is too high for this version because a later version raised it. Returns `name level`. */
+/** Returns `name level` for a feature whose finalized level this version does not support, if there is one. */
 export function unsupportedFeature(image: ConfigurationsImage): string | undefined {
   for (const feature of features) {
     const level = finalizedLevel(image, feature)
@@ -142,5 +137,5 @@ export function unsupportedFeature(image: ConfigurationsImage): string | undefin
 
 export function featureRecord({ name, firstLevel }: Feature, level: number): ConfigRecord {
   const value = level === firstLevel ? undefined : String(level)
-  return { type: 'config', resourceType: RESOURCE_TYPE, resourceName: name, key, value }
+  return configRecord(RESOURCE_TYPE, name, key, value)
 }

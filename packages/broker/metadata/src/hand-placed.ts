@@ -1,6 +1,6 @@
 import type { PartitionIndex, TopicId } from '@gregor/base'
 import type { ConfigurationsImage } from '@gregor/config'
-import type { ConfigRecord } from './records.ts'
+import { type ConfigRecord, configRecord } from './records.ts'
 
 /**
  * Manual placements are stored as configs of a non-Kafka resource type, so that earlier versions preserve them. The
@@ -17,7 +17,7 @@ export function handPlacedRecord(
   wallMs: number
 ): ConfigRecord {
   const value = String(wallMs + KEPT_MS)
-  return { type: 'config', resourceType: RESOURCE_TYPE, resourceName: topicId, key: `${first}-${last}`, value }
+  return configRecord(RESOURCE_TYPE, topicId, `${first}-${last}`, value)
 }
 
 /** Returns a predicate for the partitions of a topic that were placed manually and must not be moved yet. */
@@ -37,17 +37,10 @@ export function handPlaced(
 
 /** Returns the records that remove expired placements, including those of deleted topics. */
 export function endedHandPlaced(image: Pick<ConfigurationsImage, 'configResources'>, wallMs: number): ConfigRecord[] {
-  return [...image.configResources()].flatMap(({ type, name: resourceName, values }) =>
-    type !== RESOURCE_TYPE
-      ? []
-      : [...values]
-          .filter(([, untilMs]) => Number(untilMs) <= wallMs)
-          .map(([key]): ConfigRecord => ({
-            type: 'config',
-            resourceType: RESOURCE_TYPE,
-            resourceName,
-            key,
-            value: undefined
-          }))
-  )
+  return [...image.configResources()]
+    .filter(({ type }) => type === RESOURCE_TYPE)
+    .flatMap(({ name, values }) => {
+      const ended = [...values].filter(([, untilMs]) => Number(untilMs) <= wallMs)
+      return ended.map(([key]) => configRecord(RESOURCE_TYPE, name, key, undefined))
+    })
 }

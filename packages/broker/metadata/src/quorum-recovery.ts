@@ -1,6 +1,6 @@
 import type { BrokerId } from '@gregor/base'
 import type { ConfigurationsImage } from '@gregor/config'
-import type { ConfigRecord } from './records.ts'
+import { type ConfigRecord, configRecord } from './records.ts'
 
 /**
  * The state of the last `gregor recover-quorum` is stored as configs of a resource type that earlier versions preserve
@@ -18,7 +18,7 @@ type Image = Pick<ConfigurationsImage, 'configOverrides'>
 const valuesOf = (image: Image): ReadonlyMap<string, string> => image.configOverrides(RECOVERY_RESOURCE_TYPE, '')
 
 function record(key: string, value: string | undefined): ConfigRecord {
-  return { type: 'config', resourceType: RECOVERY_RESOURCE_TYPE, resourceName: '', key, value }
+  return configRecord(RECOVERY_RESOURCE_TYPE, '', key, value)
 }
 
 /** Returns the records that store a new recovery and replace the previous one. */

@@ -11,10 +11,7 @@ export interface Reassignment {
   readonly target: readonly BrokerId[]
 }
 
-/**
- * Starts or changes a reassignment, or ends it if the reassignment is undefined. It is written together with the
- * partition's own record.
- */
+/** Starts, changes or (if `reassignment` is undefined) ends a reassignment. Accompanies the partition's record. */
 export interface ReassignmentRecord {
   readonly type: 'reassignment'
   readonly topicId: TopicId

@@ -134,15 +134,8 @@ function brokersFromWire(brokers: readonly number[]): readonly BrokerId[] {
 }
 
 function registrationFromWire({ brokerId, brokerEpoch, rack, ...rest }: WireRegistration): RegisterBrokerRecord {
-  return {
-    type: 'registerBroker',
-    registration: {
-      ...rest,
-      id: BrokerId(brokerId),
-      epoch: BrokerEpoch(brokerEpoch),
-      rack: rack === '' ? undefined : rack
-    }
-  }
+  const ids = { id: BrokerId(brokerId), epoch: BrokerEpoch(brokerEpoch) }
+  return { type: 'registerBroker', registration: { ...rest, ...ids, rack: rack === '' ? undefined : rack } }
 }
 
 function fencingFromWire({ brokerId, brokerEpoch, ...state }: WireFencing): BrokerFencingRecord {

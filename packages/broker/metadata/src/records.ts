@@ -1,7 +1,7 @@
-import type { BrokerEpoch, BrokerId, LeaderEpoch, PartitionEpoch, PartitionIndex, TopicId } from '@gregor/base'
+import type { BrokerEpoch, BrokerId, TopicId } from '@gregor/base'
 import type { Acl } from './acls/acl.ts'
 import type { ReassignmentRecord } from './reassignment.ts'
-import type { BrokerRegistration, QuorumMember } from './types.ts'
+import type { BrokerRegistration, PartitionImage, QuorumMember } from './types.ts'
 
 /** One change to the cluster's metadata. This is the MetadataRecord of `proto/metadata.proto`, with branded ids. */
 export type MetadataRecord =
@@ -60,17 +60,8 @@ export interface RemoveTopicRecord {
 }
 
 /** The complete state of a new or changed partition. The partitions of a topic are created in order. */
-export interface PartitionRecord {
+export interface PartitionRecord extends Omit<PartitionImage, 'topic'> {
   readonly type: 'partition'
-  readonly topicId: TopicId
-  readonly partition: PartitionIndex
-  readonly replicas: readonly BrokerId[]
-  readonly isr: readonly BrokerId[]
-  readonly elr: readonly BrokerId[]
-  readonly lastKnownElr: readonly BrokerId[]
-  readonly leader: BrokerId
-  readonly leaderEpoch: LeaderEpoch
-  readonly partitionEpoch: PartitionEpoch
 }
 
 /** Sets one key of a resource, or removes it if the value is undefined. */
@@ -82,6 +73,10 @@ export interface ConfigRecord {
   readonly resourceName: string
   readonly key: string
   readonly value: string | undefined
+}
+
+export function configRecord(type: number, name: string, key: string, value: string | undefined): ConfigRecord {
+  return { type: 'config', resourceType: type, resourceName: name, key, value }
 }
 
 /** Records that all producer ids below the given one are allocated. */

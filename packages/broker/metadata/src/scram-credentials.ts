@@ -1,6 +1,6 @@
 import type { ConfigurationsImage } from '@gregor/config'
 import { scramMechanismNames, type ScramCredential, type ScramMechanism } from '@gregor/protocol'
-import type { ConfigRecord } from './records.ts'
+import { type ConfigRecord, configRecord } from './records.ts'
 
 /**
  * Credentials are stored as configs of a resource type that Kafka does not have, so that versions without credentials
@@ -29,7 +29,7 @@ export function scramCredentialRecord(
   credential: StoredScramCredential | undefined
 ): ConfigRecord {
   const value = credential === undefined ? undefined : format(credential)
-  return { type: 'config', resourceType: SCRAM_RESOURCE_TYPE, resourceName: user, key: mechanism, value }
+  return configRecord(SCRAM_RESOURCE_TYPE, user, mechanism, value)
 }
 
 export function scramCredential(
@@ -62,7 +62,7 @@ export function scramSecret(image: Pick<ConfigurationsImage, 'configOverrides'>)
 
 export function scramSecretRecord(secret: Uint8Array): ConfigRecord {
   const value = Buffer.from(secret).toString('base64')
-  return { type: 'config', resourceType: SCRAM_RESOURCE_TYPE, resourceName: nobody, key: secretKey, value }
+  return configRecord(SCRAM_RESOURCE_TYPE, nobody, secretKey, value)
 }
 
 function format({ salt, storedKey, serverKey, iterations, accountId }: StoredScramCredential): string {

@@ -93,7 +93,7 @@ describe('placement', () => {
     )
   })
 
-  test('ignores hosts if all brokers share one host or each has its own', () => {
+  test('ignores hosts if all brokers share one host or each broker has its own host', () => {
     fc.assert(
       fc.property(cases, (one) => {
         const on = (hostOf: (broker: PlacementBroker) => string | undefined): BrokerId[][] =>

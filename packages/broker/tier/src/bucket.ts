@@ -26,7 +26,7 @@ export class ConditionRefusedError extends BucketError {
   }
 }
 
-/** How long an upload may still arrive in the bucket after its leader was replaced or after it appeared to fail. */
+/** How long an upload may still reach the bucket after its leader was replaced, or after it appeared to fail. */
 export const LATE_UPLOAD_MS = 15 * 60_000
 
 export interface ObjectBody {

@@ -88,8 +88,7 @@ export class Catalog {
     if (lineage === 'discarded' || object.endOffset <= log.logStartOffset) return object.endOffset
     const endOffset =
       agreesUpTo(object, log) ?? agreesUpTo(object, log, (await this.#services.footers.load(object)).epochs)!
-    // Up to this offset, a leader has already verified or uploaded the bucket's records. Objects of our own lineage
-    // take precedence.
+    // Up to this offset, a leader has already verified or uploaded the bucket's records, so no comparison is needed.
     const checkedEnd = Math.max(log.localStartOffset, log.tierEndOffset)
     if (lineage === 'own' || endOffset <= Math.max(checkedEnd, object.baseOffset)) return endOffset
     return (await endsLikeLog(this.#services, { object, endOffset }, log)) ? endOffset : checkedEnd

@@ -3,7 +3,7 @@ import { type Bucket, BucketError } from './bucket.ts'
 import { type BucketLocation, claimPrefix, directoryOf, type Marker, readMarker, writeMarker } from './marker.ts'
 import { rootedBucket } from './rooted-bucket.ts'
 
-/** How often the marker is re-read. If a cluster was presumed lost and comes back, it soon stops deleting objects. */
+/** How often the marker is re-read, so that a cluster that returns after a takeover soon stops deleting objects. */
 const MARKER_TTL_MS = 60_000
 
 export interface ClusterPrefixOptions extends BucketLocation {

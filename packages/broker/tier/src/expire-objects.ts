@@ -16,10 +16,7 @@ interface Expiring {
 /** How long to wait for followers to save a new log start offset. On timeout, the next round retries. */
 const START_TIMEOUT_MS = 10_000
 
-/**
- * Returns the objects that no reader needs: those below the log start offset, and expired objects from a divergent
- * history.
- */
+/** Returns the objects below the log start offset, and the expired objects of a divergent history. */
 export function obsoleteObjects({ log, catalog, services }: Expiring): TierObject[] {
   const used = new Set(catalog.chain.map(({ object }) => object))
   const retentionMs = log.config['cleanup.policy'].includes('delete') ? log.config['retention.ms'] : -1
@@ -41,17 +38,17 @@ export async function expireObjects(expiring: Expiring, startOffset: Offset): Pr
   const { services, log, catalog, signal } = expiring
   if (startOffset <= log.logStartOffset && obsoleteObjects(expiring).length === 0) return
   if (!(await raiseStart(expiring, startOffset))) return
-  const useless = obsoleteObjects(expiring).filter(
+  const obsolete = obsoleteObjects(expiring).filter(
     ({ endOffset }) => endOffset <= startOffset || endOffset > log.logStartOffset
   )
-  if (useless.length === 0) return
+  if (obsolete.length === 0) return
   const { bucket } = services.ports
   const meters = services.meters.of(log.identity.topic)
   const noteStart = (): Promise<void> => bucket.put(startKey(log.identity), bodyOf(Buffer.from(String(startOffset))))
   try {
     // If the bucket is full, the start offset can be written only after deletions have freed space.
     const isNoted = await noteStart().then(() => true, falseIfFull)
-    for (const object of useless) {
+    for (const object of obsolete) {
       signal.throwIfAborted()
       meters.deleteRequests.inc()
       await bucket.delete(object.key)

@@ -4,9 +4,7 @@ import { bodyOf, type Bucket, BucketError, ConditionRefusedError, getIfExists } 
 export interface Marker {
   /** The id of the cluster that may write and delete under the prefix. */
   readonly owner: string
-  /**
-   * The directory that holds the objects. It is named after the first owner's id and keeps that name after a takeover.
-   */
+  /** The directory of the objects. It is named after the first owner's id, and keeps that name after a takeover. */
   readonly root: string
 }
 

@@ -80,9 +80,8 @@ export class TierMeters {
     const metrics = this.#metrics
     const problems = reports.flatMap((report) => report.problems)
     for (const activity of ['list', 'upload', 'delete', 'read']) {
-      metrics
-        .gauge(tierMetrics.failing, { activity })
-        .set(problems.filter((problem) => problem.activity === activity).length)
+      const failing = problems.filter((problem) => problem.activity === activity)
+      metrics.gauge(tierMetrics.failing, { activity }).set(failing.length)
     }
     for (const cause of CAUSES) {
       const hit = reports.filter((report) => report.problems.some((problem) => problem.cause === cause))

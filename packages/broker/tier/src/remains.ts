@@ -34,11 +34,8 @@ export class Remains {
           const remains = await this.#survey(log, leaderEpoch)
           return isTiered(log.config) ? remains : undefined
         } catch (error) {
-          const failure = problemOf(
-            'list',
-            asError(error),
-            this.#waiting.get(signal)?.problem.sinceMs ?? clock.wallMs()
-          )
+          const sinceMs = this.#waiting.get(signal)?.problem.sinceMs ?? clock.wallMs()
+          const failure = problemOf('list', asError(error), sinceMs)
           const message = `the elected leader has an empty log and will not serve clients until it knows the last offset in the bucket: ${failure.message}`
           const problem = { ...failure, message }
           this.#waiting.set(signal, { log, problem })
@@ -78,8 +75,7 @@ export class Remains {
     // An object with this epoch or a later one comes from a later leader or from a discarded history.
     const objects = listed.flatMap((one) => parseObject(one) ?? []).filter(({ lastEpoch }) => lastEpoch < leaderEpoch)
     if (objects.length === 0) return undefined
-    // Keep gaps so that the leader reports them. If the log started after a gap, retention would delete the objects
-    // before the gap.
+    // Keep gaps so that the leader reports them. Otherwise retention would delete the objects before a gap.
     const options = { bucket: ranges, footers, history: histories.of(identity.topicId), keepsGaps: true }
     const survey = await surveyPartition(identity, objects, options)
     return survey.chain.length === 0 ? undefined : survey

@@ -36,14 +36,9 @@ export class TieredPartition {
     this.#onProblem = onProblem
     this.#catalog = new Catalog(services, log)
     this.#stamp = services.histories.stamp()
+    const onReadProblem = (error: Error | undefined): void => this.#note('read', error)
     const list = (): Promise<void> => this.#list()
-    this.reader = new ColdReader({
-      services,
-      log,
-      catalog: this.#catalog,
-      list,
-      onProblem: (error) => this.#note('read', error)
-    })
+    this.reader = new ColdReader({ services, log, catalog: this.#catalog, list, onProblem: onReadProblem })
     this.#listAgainMs.push(services.ports.clock.monotonicMs() + LATE_UPLOAD_MS)
   }
 
@@ -71,7 +66,7 @@ export class TieredPartition {
     const tierEndOffset = this.#tierEndOffset
     const local = onlyLocal({ segments: this.#segments, tierEndOffset })
     const waiting = local.filter(({ isClosed }) => isClosed)
-    const useless = catalog.isListed ? obsoleteObjects(this.#expiring) : []
+    const obsolete = catalog.isListed ? obsoleteObjects(this.#expiring) : []
     const sum = (sizes: readonly number[]): number => sizes.reduce((total, bytes) => total + bytes, 0)
     const remoteBytes = sum(catalog.chain.map(({ object }) => object.recordBytes))
     const partOf = (bytes: number, limit: number): number | undefined => (limit > 0 ? bytes / limit : undefined)
@@ -91,7 +86,7 @@ export class TieredPartition {
         hold: this.#hold,
         sinceMs: this.#behindSinceMs
       },
-      toDelete: { segments: useless.length, bytes: sum(useless.map(({ recordBytes }) => recordBytes)) },
+      toDelete: { segments: obsolete.length, bytes: sum(obsolete.map(({ recordBytes }) => recordBytes)) },
       retentionUsed: {
         total: partOf(remoteBytes + sum(local.map(({ sizeBytes }) => sizeBytes)), log.config['retention.bytes']),
         local: partOf(log.sizeBytes, localRetention(log.config)['retention.bytes'])
@@ -135,8 +130,7 @@ export class TieredPartition {
       if (this.#isDue) {
         mayUpload = (await this.#attempt('list', () => maintenance.run(() => this.#catchUp()))) === true
         if (mayUpload) await this.#attempt('delete', () => maintenance.run(() => this.#expire()))
-        // Clear the flag only after the work is done. Otherwise rounds that take longer than their interval would leave
-        // no time for uploads.
+        // Clear the flag only now. Otherwise rounds that outlast their interval would leave no time for uploads.
         this.#isDue = false
       } else mayUpload = (await this.#attempt('upload', () => uploads.run(() => this.#uploadNext()))) === true
     }
@@ -192,22 +186,17 @@ export class TieredPartition {
     if (!this.#isOver) this.log.tier.setTierEndOffset(Offset(Math.min(this.#catalog.endOffset, this.log.highWatermark)))
   }
 
-  async #look(): Promise<TwoTiers> {
+  async #currentTiers(): Promise<TwoTiers> {
     const { log } = this
     await this.#checkSegments()
     const tierEndOffset = this.#catalog.endOffset
     const chain = this.#catalog.chain.filter(({ endOffset }) => endOffset <= tierEndOffset)
-    return {
-      config: log.config,
-      chain,
-      tierEndOffset,
-      segments: this.#segments,
-      nowMs: this.#services.ports.clock.wallMs()
-    }
+    const nowMs = this.#services.ports.clock.wallMs()
+    return { config: log.config, chain, tierEndOffset, segments: this.#segments, nowMs }
   }
 
   async #expire(): Promise<void> {
-    const tiers = await this.#look()
+    const tiers = await this.#currentTiers()
     if (!this.#isOver) await expireObjects(this.#expiring, retainedFrom(tiers, this.log))
   }
 
@@ -224,20 +213,14 @@ export class TieredPartition {
     const { log } = this
     const { ports, meters, copyRate: rate } = this.#services
     await this.#writeNotes()
-    const tiers = await this.#look()
+    const tiers = await this.#currentTiers()
     const segment = nextUpload(tiers, log.lastStableOffset)
     if (segment === undefined || this.#isOver || tiers.tierEndOffset < log.localStartOffset) return false
     const { copyRequests, copyBytes, copyErrors } = meters.of(log.identity.topic)
     copyRequests.inc()
     try {
-      const object = await uploadSegment(ports, {
-        log,
-        segment,
-        fromOffset: tiers.tierEndOffset,
-        stamp: this.#stamp,
-        rate,
-        signal: this.#closed.signal
-      })
+      const source = { log, segment, fromOffset: tiers.tierEndOffset }
+      const object = await uploadSegment(ports, { ...source, stamp: this.#stamp, rate, signal: this.#closed.signal })
       this.#catalog.add(object)
       copyBytes.inc(object.recordBytes)
     } catch (error) {

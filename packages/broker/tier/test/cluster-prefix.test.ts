@@ -29,7 +29,7 @@ describe('ClusterPrefix', () => {
     expect((await listAll(own, 't/')).map(({ key }) => key)).toEqual(['t/1', 't/2'])
   })
 
-  test('is won by exactly one of two clusters that claim it concurrently, and all nodes of the winner can use it', async () => {
+  test('is granted to exactly one of two clusters that claim it concurrently, and all nodes of that cluster can use it', async () => {
     const { nodeOf } = world()
     const claims = await Promise.allSettled(['A', 'B', 'A'].map((id) => nodeOf(id).claim()))
     expect(claims).toMatchObject([

@@ -151,7 +151,7 @@ describe('reads from the bucket', () => {
     }
   })
 
-  test('a batch larger than a chunk is ready only when fully cached, so reading it does not block a fetch', async () => {
+  test('a batch larger than a chunk is ready only when fully cached, so that reading it does not block a fetch', async () => {
     const leader = await TieredLeader.start({ config: { 'segment.bytes': 11 * MIB, 'max.message.bytes': 6 * MIB } })
     await leader.write(3, { bytes: 5 * MIB })
     await leader.round()
@@ -171,7 +171,7 @@ describe('reads from the bucket', () => {
     expect([new Set(waits).size, leader.count('get')]).toEqual([64, 6 + 8])
   })
 
-  test.each(['write', 'read'])('still succeed when the cache disk cannot %s', async (failing) => {
+  test.each(['write', 'read'])('reads still succeed when the cache disk cannot %s', async (failing) => {
     const cacheDisk = wrapFileSystem(memoryFileSystem(), ({ kind }, work) =>
       kind === failing ? Promise.reject(new Error('EIO')) : work()
     )

@@ -94,7 +94,7 @@ describe('uploads', () => {
     expect([leader.objects, leader.logger.lines]).toEqual([['0-0', '1-1'], []])
   })
 
-  test('at a low rate an upload sends small pieces, so that the store does not close the connection as idle', async () => {
+  test('a rate-limited upload sends small pieces, so that the store does not close the connection as idle', async () => {
     const settings = { 'remote.log.manager.copy.max.bytes.per.second': 10_000 }
     const leader = await TieredLeader.start({ settings, config: { 'segment.bytes': 60_000 } })
     await leader.write(2, { bytes: 50_000 })
@@ -161,7 +161,7 @@ describe('a failing bucket', () => {
     expect(leader.objects).toEqual(['0-0'])
   })
 
-  test('kafka#16959: an upload is counted once if its response is lost, and not at all if it never arrives', async () => {
+  test('kafka#16959: an upload is counted once if its response is lost, and is not counted if it never reaches the bucket', async () => {
     const leader = await TieredLeader.start({ config: { 'retention.bytes': 450 } })
     await leader.write(3)
     const { intercept } = leader.bucket

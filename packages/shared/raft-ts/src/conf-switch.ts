@@ -7,26 +7,17 @@ import { proposeConfChange } from './proposals.ts'
 import { advanceCommit, broadcastAppend, sendAppend } from './replication.ts'
 import { becomeFollower } from './roles.ts'
 import { askToCampaign, endTransfer } from './transfer.ts'
-import { type ConfChange, type ConfState, type Entry, type NodeId, noNode, type SnapshotMeta } from './types.ts'
+import { type ConfState, type Entry, type NodeId, noNode, type SnapshotMeta } from './types.ts'
 
-/**
- * Returns the membership after a committed change. No leader proposes an invalid change, so an invalid one means that
- * the log belongs to another group.
- */
+/** Returns the membership after a committed change. An invalid change means that the log belongs to another group. */
 export function confAfter(conf: ConfState, { index, data }: Pick<Entry, 'index' | 'data'>): ConfState {
   return applied(conf, { index, change: decodeConfChange(data) })
 }
 
-function applied(
-  conf: ConfState,
-  { index, change }: { readonly index: number; readonly change: ConfChange }
-): ConfState {
+function applied(conf: ConfState, { index, change }: Core['confChanges'][number]): ConfState {
   const changed = changedConf(conf, change)
-  invariant(
-    typeof changed !== 'string',
-    'a committed membership change cannot be applied to the current configuration',
-    { index, change, conf, changed }
-  )
+  const details = { index, change, conf, changed }
+  invariant(typeof changed !== 'string', 'a committed membership change does not fit the configuration', details)
   return changed
 }
 

@@ -24,10 +24,7 @@ export interface LeaderState {
   readonly progress: Map<NodeId, Progress>
   /** Index of the empty entry that opened the term. */
   readonly termStart: number
-  /**
-   * No membership change is accepted until this index is applied, because the log may have a pending change up to this
-   * index (R9).
-   */
+  /** The log may have a pending membership change up to this index, so new changes wait until it is applied (R9). */
   pendingConfIndex: number
   /** Proposals that are not committed yet. */
   readonly uncommitted: SizedQueue
@@ -66,10 +63,7 @@ export interface Core {
   appliedConf: ConfState
   /** Membership changes handed out to be applied, in order. */
   readonly confChanges: { readonly index: number; readonly change: ConfChange }[]
-  /**
-   * The term in which the leader asked this member to campaign. Set if the campaign must wait for membership changes to
-   * be applied.
-   */
+  /** The term in which the leader asked this member to campaign, while the campaign waits for membership changes. */
   askedToCampaignIn: number
   /** Ticks since a leader was last heard from or a campaign started. On a leader, ticks since the last quorum check. */
   electionElapsed: number
@@ -105,10 +99,7 @@ function mayLeaveNow(core: Core, message: RaftMessage): boolean {
   return message.type !== 'appendResponse' || message.reject || message.index <= core.log.durable
 }
 
-/**
- * Whether this member may become leader: it is a voter that takes part in elections, is not restoring a snapshot, and
- * has applied all committed membership changes.
- */
+/** Whether this member may become leader: it is a voter, takes part in elections, and is not restoring a snapshot. */
 export function isPromotable(core: Core): boolean {
   return core.voting && isVoter(core.conf, core.id) && !core.log.isRestoring()
 }

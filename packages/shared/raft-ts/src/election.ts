@@ -18,10 +18,7 @@ export function campaign(core: Core): void {
   else startElection(core, { transfer: false })
 }
 
-/**
- * A member with unapplied committed membership changes does not know the current voters. It applies the changes first,
- * and lets other members campaign in the meantime.
- */
+/** A member with unapplied committed membership changes does not know the current voters, so it must not campaign. */
 export function mayCampaign(core: Core): boolean {
   const { applied, committed } = core.log
   return isPromotable(core) && core.log.configEntries(applied + 1, committed + 1).length === 0
@@ -34,10 +31,7 @@ function startPreVote(core: Core): void {
   concludePreVote(core)
 }
 
-/**
- * Starts a new term and requests votes. `transfer` means that the leader requested the election, so voters grant their
- * votes even if they still hear from that leader.
- */
+/** Starts a new term and requests votes. With `transfer`, voters grant them even if they still hear from the leader. */
 function startElection(core: Core, { transfer }: { readonly transfer: boolean }): void {
   becomeCandidate(core)
   const { lastIndex, lastTerm } = ownEnd(core)
@@ -55,8 +49,8 @@ function otherVoters(core: Core): readonly NodeId[] {
 /**
  * Votes for the first candidate in a term (Raft §5.2) whose log is at least as up to date as this member's (§5.4.1). A
  * learner also votes when asked, because it may have become a voter without knowing yet. A member that lost its disk
- * refuses, because it may already have voted in this term, and its log may have been longer. The message's term equals
- * this member's term or, for a preVote, may be higher.
+ * denies its vote, because it may already have voted in this term, and its log may have been longer. The message's term
+ * equals this member's term or, for a preVote, may be higher.
  */
 export function handleVoteRequest(core: Core, message: PreVoteMessage | VoteMessage): void {
   const { from, term, lastIndex, lastTerm } = message
@@ -96,9 +90,7 @@ export function handleVoteResponse(core: Core, message: VoteResponseMessage): vo
   countVote(core, message.from, message.granted)
 }
 
-/**
- * Any member can be trusted when it reports an entry as committed. A log that has this entry has all earlier ones too.
- */
+/** A commit index from any member can be trusted. A log that has that entry also has all earlier entries. */
 function learnCommit(core: Core, { commit = 0, commitTerm = 0 }: PreVoteResponseMessage | VoteResponseMessage): void {
   if (commit > 0 && core.log.matches({ index: commit, term: commitTerm })) core.log.commitTo(commit)
 }

@@ -8,15 +8,10 @@ export function handleAppend(core: Core, message: AppendMessage): void {
   const { from, prevIndex, prevTerm, entries } = message
   // No correct leader sends non-contiguous entries, so ignore the message like any other malformed one.
   if (entries.some(({ index }, position) => index !== prevIndex + 1 + position)) return
-  if (prevIndex < log.committed) {
-    // Committed entries are known to match, and need not be compared again.
-    accept(core, from, log.committed)
-    return
-  }
-  if (!log.matches({ index: prevIndex, term: prevTerm })) {
-    refuse(core, from, { index: prevIndex, term: prevTerm })
-    return
-  }
+  // Committed entries are known to match, and need not be compared again.
+  if (prevIndex < log.committed) return accept(core, from, log.committed)
+  const previous = { index: prevIndex, term: prevTerm }
+  if (!log.matches(previous)) return refuse(core, from, previous)
   const missing = log.firstMissing(entries)
   if (missing !== undefined) log.append(entries.slice(missing.index - prevIndex - 1))
   const lastIndex = prevIndex + entries.length

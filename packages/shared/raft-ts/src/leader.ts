@@ -11,21 +11,16 @@ import { continueTransfer, tickTransfer } from './transfer.ts'
 import { type NodeId, noNode } from './types.ts'
 
 export function stepLeader(core: Core, leader: LeaderState, message: RaftMessage): void {
-  if (message.type === 'readIndex') {
-    handleReadIndex(core, leader, message)
-    return
-  }
+  if (message.type === 'readIndex') return handleReadIndex(core, leader, message)
   const progress = leader.progress.get(message.from)
   if (progress === undefined) return
   switch (message.type) {
     case 'appendResponse':
       progress.heard()
-      handleAppendResponse(core, leader, { message, progress })
-      return
+      return handleAppendResponse(core, leader, { message, progress })
     case 'heartbeatResponse':
       progress.heard()
-      handleHeartbeatResponse(core, leader, { message, progress })
-      return
+      return handleHeartbeatResponse(core, leader, { message, progress })
     // Ignore responses to a finished election, and messages that only a second leader of this term could send. A second
     // leader (R1) is only possible if a member forgot its vote when it lost its disk. In that case, this leader's
     // quorum prevails.
@@ -44,11 +39,15 @@ export function stepLeader(core: Core, leader: LeaderState, message: RaftMessage
   }
 }
 
-function handleAppendResponse(
-  core: Core,
-  leader: LeaderState,
-  { message, progress }: { readonly message: AppendResponseMessage; readonly progress: Progress }
-): void {
+/** A response, and the leader's progress for the member that sent it. */
+interface Response<Message> {
+  readonly message: Message
+  readonly progress: Progress
+}
+
+type AppendResponse = Response<AppendResponseMessage>
+
+function handleAppendResponse(core: Core, leader: LeaderState, { message, progress }: AppendResponse): void {
   if (message.index > core.log.lastIndex()) return
   if (message.reject) handleRejection(core, { message, progress })
   else handleAcceptance(core, leader, { message, progress })
@@ -58,10 +57,7 @@ function handleAppendResponse(
  * The logs diverge before the rejected index. Entries with a higher term than the hint cannot match, so the leader
  * skips them (the optimization at the end of Raft §5.3).
  */
-function handleRejection(
-  core: Core,
-  { message, progress }: { readonly message: AppendResponseMessage; readonly progress: Progress }
-): void {
+function handleRejection(core: Core, { message, progress }: AppendResponse): void {
   const { hintIndex, hintTerm } = message
   const hint = hintTerm > 0 ? core.log.lastOfTerm({ index: hintIndex, term: hintTerm }).index : hintIndex
   const isNews = progress.rejected(message.index, hint)
@@ -70,11 +66,7 @@ function handleRejection(
   if (isNews || progress.state === 'replicate') sendAppend(core, message.from, progress)
 }
 
-function handleAcceptance(
-  core: Core,
-  leader: LeaderState,
-  { message, progress }: { readonly message: AppendResponseMessage; readonly progress: Progress }
-): void {
+function handleAcceptance(core: Core, leader: LeaderState, { message, progress }: AppendResponse): void {
   const { from } = message
   if (!progress.accepted(message.index)) return
   settle(core, progress)
@@ -84,10 +76,7 @@ function handleAcceptance(
   continueTransfer(core, leader, from)
 }
 
-/**
- * The member's log matches up to its match index, so replication can resume. That holds even if its snapshot came from
- * another source.
- */
+/** Resumes replication, since the member's log matches up to its match index, wherever its snapshot came from. */
 function settle(core: Core, progress: Progress): void {
   if (progress.state === 'replicate') progress.freeInflight()
   else if (progress.state === 'probe' || progress.match + 1 >= core.log.firstIndex()) progress.becomeReplicate()
@@ -96,7 +85,7 @@ function settle(core: Core, progress: Progress): void {
 function handleHeartbeatResponse(
   core: Core,
   leader: LeaderState,
-  { message, progress }: { readonly message: HeartbeatResponseMessage; readonly progress: Progress }
+  { message, progress }: Response<HeartbeatResponseMessage>
 ): void {
   progress.readRound = Math.max(progress.readRound, message.context)
   releaseReads(core, leader)

@@ -36,9 +36,8 @@ export class MemoryLog implements LogStorage {
     this.before = startBefore(entries, this.latest)
     this.kept = []
     this.append(entries.filter((entry) => entry.index > this.before.index))
-    invariant(this.lastIndex() >= this.latest.index, 'the log ends before its snapshot', {
-      lastIndex: this.lastIndex()
-    })
+    const lastIndex = this.lastIndex()
+    invariant(lastIndex >= this.latest.index, 'the log ends before its snapshot', { lastIndex })
   }
 
   initialState(): InitialState {
@@ -59,14 +58,10 @@ export class MemoryLog implements LogStorage {
   }
 
   entries(from: number, to: number, bytesMax: number): readonly Entry[] {
-    invariant(from >= this.firstIndex() && to <= this.lastIndex() + 1, 'the requested entries are outside the log', {
-      from,
-      to,
-      firstIndex: this.firstIndex(),
-      lastIndex: this.lastIndex()
-    })
-    const first = this.firstIndex()
-    return sliceWithin(this.kept, { from: from - first, to: to - first, bytesMax })
+    const [firstIndex, lastIndex] = [this.firstIndex(), this.lastIndex()]
+    const details = { from, to, firstIndex, lastIndex }
+    invariant(from >= firstIndex && to <= lastIndex + 1, 'the requested entries are outside the log', details)
+    return sliceWithin(this.kept, { from: from - firstIndex, to: to - firstIndex, bytesMax })
   }
 
   snapshot(): Snapshot {
@@ -84,21 +79,13 @@ export class MemoryLog implements LogStorage {
   append(entries: readonly Entry[]): void {
     const first = entries[0]
     if (first === undefined) return
-    invariant(
-      first.index >= this.firstIndex() && first.index <= this.lastIndex() + 1,
-      'append leaves a gap in the log',
-      {
-        index: first.index,
-        firstIndex: this.firstIndex(),
-        lastIndex: this.lastIndex()
-      }
-    )
-    this.kept.length = first.index - this.firstIndex()
+    const [firstIndex, lastIndex] = [this.firstIndex(), this.lastIndex()]
+    const details = { index: first.index, firstIndex, lastIndex }
+    invariant(first.index >= firstIndex && first.index <= lastIndex + 1, 'append leaves a gap in the log', details)
+    this.kept.length = first.index - firstIndex
     for (const entry of entries) {
-      invariant(entry.index === this.lastIndex() + 1, 'the appended entries are not contiguous', {
-        index: entry.index,
-        after: this.lastIndex()
-      })
+      const after = this.lastIndex()
+      invariant(entry.index === after + 1, 'the appended entries are not contiguous', { index: entry.index, after })
       this.kept.push(entry)
     }
   }
@@ -120,14 +107,8 @@ export class MemoryLog implements LogStorage {
     if (snapshot.index <= this.latest.index) return
     const index = Math.max(snapshot.index - keepEntries, this.before.index)
     const term = this.term(index)
-    invariant(
-      term !== undefined && this.term(snapshot.index) === snapshot.term,
-      'the snapshot does not match this log',
-      {
-        index: snapshot.index,
-        term: snapshot.term
-      }
-    )
+    const matches = term !== undefined && this.term(snapshot.index) === snapshot.term
+    invariant(matches, 'the snapshot does not match this log', { index: snapshot.index, term: snapshot.term })
     this.kept = this.kept.slice(index - this.before.index)
     this.before = { index, term }
     this.latest = snapshot

@@ -3,9 +3,7 @@ import type { Entry, NodeId, Snapshot } from './types.ts'
 interface Envelope {
   readonly from: NodeId
   readonly to: NodeId
-  /**
-   * The sender's term. A preVote and a response that grants it carry the term in which the candidate would campaign.
-   */
+  /** The sender's term. A preVote, and a response that grants it, carry the term in which the candidate would run. */
   readonly term: number
 }
 

@@ -105,10 +105,8 @@ export class RaftLog {
   append(entries: readonly Entry[]): void {
     const first = entries[0]
     if (first === undefined) return
-    invariant(first.index > this.committed, 'a committed entry would be overwritten', {
-      index: first.index,
-      committed: this.committed
-    })
+    const { committed } = this
+    invariant(first.index > committed, 'a committed entry would be overwritten', { index: first.index, committed })
     this.unstable.append(entries)
   }
 
@@ -128,10 +126,8 @@ export class RaftLog {
   /** Advances the commit index. It never decreases (R8). */
   commitTo(index: number): void {
     if (index <= this.committed) return
-    invariant(index <= this.lastIndex(), 'the commit index is beyond the end of the log', {
-      index,
-      lastIndex: this.lastIndex()
-    })
+    const lastIndex = this.lastIndex()
+    invariant(index <= lastIndex, 'the commit index is beyond the end of the log', { index, lastIndex })
     this.committed = index
   }
 
@@ -164,10 +160,7 @@ export class RaftLog {
     return this.handedOut < this.applicableTo() && this.applying.bytes < bytesMax
   }
 
-  /**
-   * Returns the next entries that are committed and locally durable (B5), unless `bytesMax` bytes are already being
-   * applied.
-   */
+  /** Returns the next committed and locally durable entries (B5), unless `bytesMax` bytes are already being applied. */
   handOut(bytesMax: number): readonly Entry[] {
     if (!this.hasCommitted(bytesMax)) return []
     const entries = this.slice(this.handedOut + 1, this.applicableTo() + 1, bytesMax - this.applying.bytes)
@@ -177,10 +170,8 @@ export class RaftLog {
   }
 
   appliedTo(index: number): void {
-    invariant(index <= this.handedOut, 'the applied index is beyond the entries handed out', {
-      index,
-      handedOut: this.handedOut
-    })
+    const { handedOut } = this
+    invariant(index <= handedOut, 'the applied index is beyond the entries handed out', { index, handedOut })
     this.applied = Math.max(this.applied, index)
     this.applying.freeUpTo(index)
   }

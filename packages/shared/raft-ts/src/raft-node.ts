@@ -48,10 +48,7 @@ export class RaftNode {
     else tickFollower(this.core)
   }
 
-  /**
-   * Handles a message from another member. Messages that do not apply (stale, from an unknown sender, or from another
-   * term) are ignored.
-   */
+  /** Handles a message from another member. Stale messages and messages for another member are ignored. */
   step(message: RaftMessage): void {
     step(this.core, message)
   }
@@ -131,7 +128,7 @@ export class RaftNode {
     if (progress?.state !== 'snapshot') return
     if (!ok) progress.pendingSnapshot = 0
     progress.becomeProbe()
-    // If the snapshot was delivered, the member responds after installing it. Otherwise, the next heartbeat response
+    // After a delivery, the member responds once it has installed the snapshot. Otherwise the next heartbeat response
     // triggers a retry.
     progress.paused = true
   }
@@ -153,10 +150,8 @@ export class RaftNode {
 
   /** Reports that a Ready and all earlier ones are durable, and any snapshot in them has replaced the state machine. */
   persisted({ ready }: Persisted): void {
-    invariant(ready <= this.reported.number, 'persisted a Ready that was not taken', {
-      ready,
-      taken: this.reported.number
-    })
+    const taken = this.reported.number
+    invariant(ready <= taken, 'persisted a Ready that was not taken', { ready, taken })
     const { core } = this
     const { installed, hardState } = core.log.unstable.writesEnded(ready)
     if (hardState !== undefined) core.durableVote = hardState

@@ -32,9 +32,7 @@ function startLeaderRead(
   return undefined
 }
 
-/**
- * Handles a member's read request. If too many reads are pending, the request is dropped and times out on the member.
- */
+/** Handles a member's read request. If too many reads are pending, it is dropped and times out on the member. */
 export function handleReadIndex(core: Core, leader: LeaderState, message: ReadIndexMessage): void {
   startLeaderRead(core, leader, message)
 }

@@ -12,8 +12,8 @@ import type { Entry, HardState, ReadState, Snapshot, SoftState } from './types.t
  * 1. Send `messages`.
  * 2. Write, in this order and as one durable unit: `snapshot` (it replaces log and state machine), `entries` (truncate
  *   the stored log from `entries[0].index` on, then append), `hardState`. Update the LogStorage view no later than now.
- * 3. Once this Ready and all earlier ones are durable, send `messagesAfterPersist` and call `persisted({ ready: number
- *   })`. A Ready with nothing to write is durable as soon as the earlier ones are.
+ * 3. Once this Ready and all earlier ones are durable, send `messagesAfterPersist` and call `persisted` with this
+ *   Ready's number. A Ready with nothing to write is durable as soon as the earlier ones are.
  * 4. Apply `committedEntries` in order, then call `applied(index)`. They are already durable on this member, so
  *   applying them need not wait for step 2 of this Ready.
  *

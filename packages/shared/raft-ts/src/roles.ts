@@ -66,8 +66,7 @@ export function becomeLeader(core: Core): void {
     role: 'leader',
     progress: new Map(membersOf(core.conf).map((id) => [id, new Progress(termStart, core.config)])),
     termStart,
-    // The log may have pending changes at any index, and the term's first entry must commit before a new change is
-    // proposed.
+    // The log may have pending changes at any index, so a new change must wait for the term's first entry.
     pendingConfIndex: termStart,
     uncommitted: new SizedQueue(),
     reads: new PendingReads(),

@@ -13,9 +13,7 @@ export function totalBytes(entries: readonly { readonly data: Uint8Array }[]): n
   return bytes
 }
 
-/**
- * Returns `entries[from]` .. `entries[to - 1]`, and stops scanning at `bytesMax`. Always returns at least one entry.
- */
+/** Returns `entries[from]` .. `entries[to - 1]`, limited to `bytesMax`, but always at least one entry. */
 export function sliceWithin<Item extends { readonly data: Uint8Array }>(
   entries: readonly Item[],
   { from, to, bytesMax }: { readonly from: number; readonly to: number; readonly bytesMax: number }

@@ -12,10 +12,7 @@ import { noNode } from './types.ts'
 export function step(core: Core, message: RaftMessage): void {
   if (message.to !== core.id || message.from === core.id) return
   if (message.term > core.term && !enterNewerTerm(core, message)) return
-  if (message.term < core.term) {
-    respondToOlderTerm(core, message)
-    return
-  }
+  if (message.term < core.term) return respondToOlderTerm(core, message)
   if (message.type === 'vote' || message.type === 'preVote') handleVoteRequest(core, message)
   else if (core.state.role === 'leader') stepLeader(core, core.state, message)
   else stepFollower(core, message)
@@ -73,28 +70,21 @@ function stepFollower(core: Core, message: RaftMessage): void {
   switch (message.type) {
     case 'append':
       hearLeader(core, message)
-      handleAppend(core, message)
-      return
+      return handleAppend(core, message)
     case 'heartbeat':
       hearLeader(core, message)
-      handleHeartbeat(core, message)
-      return
+      return handleHeartbeat(core, message)
     case 'snapshot':
       hearLeader(core, message)
-      handleSnapshot(core, message)
-      return
+      return handleSnapshot(core, message)
     case 'preVoteResponse':
-      handlePreVoteResponse(core, message)
-      return
+      return handlePreVoteResponse(core, message)
     case 'voteResponse':
-      handleVoteResponse(core, message)
-      return
+      return handleVoteResponse(core, message)
     case 'timeoutNow':
-      handleTimeoutNow(core, message)
-      return
+      return handleTimeoutNow(core, message)
     case 'readIndexResponse':
-      handleReadIndexResponse(core, message)
-      return
+      return handleReadIndexResponse(core, message)
     // These messages are meant for a leader, and this member is no longer one. Election messages are handled earlier.
     case 'appendResponse':
     case 'heartbeatResponse':

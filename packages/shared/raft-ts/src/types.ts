@@ -103,7 +103,7 @@ export interface Persisted {
 }
 
 /**
- * Why a request was dropped. Nothing of it is kept, and the caller decides whether to retry.
+ * Why a request was dropped. The request has no effect, and the caller decides whether to retry.
  * - `noLeader`: no leader is known. `notLeader`: the leader is `leaderId`.
  * - `transferring`: a leadership transfer is in progress.
  * - `uncommittedFull`: too many bytes are uncommitted (`uncommittedBytesMax`). `entryTooLarge`: an entry exceeds

@@ -1,6 +1,6 @@
 import { invariant } from './invariant.ts'
-import { Writes } from './writes.ts'
-import type { Entry, NodeId, Snapshot } from './types.ts'
+import { type Write, Writes } from './writes.ts'
+import type { Entry, Snapshot } from './types.ts'
 
 /**
  * The tail of the log that is not durable yet. Its entries are either being written or have not been handed to the
@@ -38,20 +38,15 @@ export class Unstable {
   append(entries: readonly Entry[]): void {
     const first = entries[0]
     if (first === undefined) return
-    invariant(first.index <= this.lastIndex() + 1, 'append leaves a gap', {
-      index: first.index,
-      last: this.lastIndex()
-    })
-    if (first.index <= this.lastIndex()) this.truncateFrom(first.index)
+    const last = this.lastIndex()
+    invariant(first.index <= last + 1, 'append leaves a gap', { index: first.index, last })
+    if (first.index <= last) this.truncateFrom(first.index)
     for (const entry of entries) this.entries.push(entry)
   }
 
   private truncateFrom(index: number): void {
-    invariant(
-      this.snapshot === undefined || index > this.snapshot.index,
-      'cannot truncate entries that are covered by a snapshot',
-      { index }
-    )
+    const isCovered = this.snapshot !== undefined && index <= this.snapshot.index
+    invariant(!isCovered, 'cannot truncate entries that are covered by a snapshot', { index })
     this.entries.length = Math.max(0, index - this.offset)
     this.offset = Math.min(this.offset, index)
     this.durable = Math.min(this.durable, index - 1)
@@ -83,7 +78,7 @@ export class Unstable {
   }
 
   /** Records that the driver has taken the result of nextWrites(), and `hardState`, as Ready number `ready`. */
-  writesTaken(ready: number, hardState: { readonly term: number; readonly vote: NodeId } | undefined): void {
+  writesTaken(ready: number, hardState: Write['hardState']): void {
     const { entries, snapshot } = this.nextWrites()
     if (entries.length === 0 && snapshot === undefined && hardState === undefined) return
     const stableTo = entries.at(-1)?.index ?? 0
@@ -93,12 +88,9 @@ export class Unstable {
   }
 
   /** Records that writes are durable, and returns what they persisted besides entries. */
-  writesEnded(ready: number): {
-    readonly installed: Snapshot | undefined
-    readonly hardState: { readonly term: number; readonly vote: NodeId } | undefined
-  } {
+  writesEnded(ready: number): { readonly installed: Snapshot | undefined; readonly hardState: Write['hardState'] } {
     let installed: Snapshot | undefined
-    let hardState: { readonly term: number; readonly vote: NodeId } | undefined
+    let hardState: Write['hardState']
     for (const write of this.writes.end(ready)) {
       if (this.snapshot !== undefined && write.snapshotIndex === this.snapshot.index) {
         installed = this.snapshot

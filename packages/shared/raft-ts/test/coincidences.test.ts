@@ -67,7 +67,7 @@ describe('a leadership transfer', () => {
 })
 
 describe('a member with unapplied committed changes', () => {
-  test('does not block other candidates as if it had an active leader', () => {
+  test('does not ignore other candidates once its leader has been silent', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ entries: [config(2, 2, addLearner(4))], commit: 2 }))
     member.take()
@@ -168,7 +168,7 @@ describe('a Ready', () => {
 })
 
 describe('a snapshot that a member needs', () => {
-  test('is sent once the member is heard from, but not while it has been silent for an election timeout', () => {
+  test('is withheld while the member has been silent for an election timeout, and sent once the member responds', () => {
     const member = leader()
     member.node.propose([new Uint8Array(1)])
     member.sync()

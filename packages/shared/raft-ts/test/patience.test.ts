@@ -4,7 +4,7 @@ import { LoneMember } from './support/lone-member.ts'
 
 const heartbeat: RaftMessage = { type: 'heartbeat', from: 2, to: 1, term: 2, commit: 0, context: 0 }
 
-describe('with a patience of 3 for late heartbeats', () => {
+describe('with a timeout factor of 3 for late heartbeats', () => {
   test('a follower tolerates a silent leader three times as long, and ignores candidates in the meantime', () => {
     const member = new LoneMember({ config: { electionTicks: 10 } })
     member.node.step(heartbeat)

@@ -170,7 +170,7 @@ describe('§5.3 log replication', () => {
     }
   )
 
-  test('committing an entry of its own term lets a leader commit all earlier entries', () => {
+  test('a leader commits all earlier entries when it commits an entry of its own term', () => {
     const member = new LoneMember({ term: 3, terms: [2, 3] })
     member.lead()
     member.accept(2, 4)

@@ -112,7 +112,7 @@ function run(group: SimCluster, event: Event): void {
 }
 
 /**
- * Runs the members on one side of a partition together. `elect` first times out their leader, and `replaceDisk`
+ * Advances the members on one side of a network partition. `elect` first times out their leader, and `replaceDisk`
  * performs the operator's steps for a lost disk on that side.
  */
 function runOnSide(group: SimCluster, event: Extract<Event, { side: number }>): void {

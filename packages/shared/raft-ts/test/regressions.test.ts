@@ -29,7 +29,7 @@ describe('bugs found in other implementations', () => {
     expect(member.take().committedEntries).toEqual(entriesOf([2]))
   })
 
-  test('B4 the response for an entry that is written a second time waits for the second write', () => {
+  test('B4 if an entry is written twice, its append response waits for the second write', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ from: 2, term: 2, entries: entriesOf([2]) }))
     member.take()
@@ -149,7 +149,7 @@ describe('a member that restarts', () => {
     data: encodeConfChange({ steps: [{ type: 'addLearner', id: learner }], transition: 'auto' })
   })
 
-  test('hands out the unapplied entries again', () => {
+  test('returns the unapplied entries in a Ready again', () => {
     const log = new MemoryLog({
       confState: votersOnly([1]),
       hardState: { term: 2, vote: 1, commit: 4 },
@@ -172,7 +172,7 @@ describe('a member that restarts', () => {
     expect(node.confState().learners).toEqual([5, 6])
   })
 
-  test('uses the membership that it has applied, not one that was merely handed out', () => {
+  test('uses the membership that it has applied, not a membership that a Ready has only delivered', () => {
     const log = new MemoryLog({
       confState: votersOnly([1, 2]),
       hardState: { term: 2, vote: -1, commit: 4 },
@@ -231,7 +231,7 @@ describe('limits', () => {
     }
   })
 
-  test('entries are handed out only as fast as they are applied', () => {
+  test('Readies deliver committed entries only as fast as they are applied', () => {
     const log = new MemoryLog({
       confState: votersOnly([1]),
       hardState: { term: 2, vote: 1, commit: 5 },

@@ -37,8 +37,9 @@ export interface BalancerOptions {
   readonly logger: Logger
 }
 
-/** The interval between log dir reports, which is also the maximum age of a report that is used for planning. */
+/** The interval between log dir reports. */
 const REPORT_INTERVAL_MS = 300_000
+/** The maximum age of a report that is used for planning. */
 const REPORT_AGE_MAX_MS = 60_000
 const ROUND_INTERVAL_MS = 10_000
 /** Delay after a move ends, so that moves that end at about the same time trigger a single new round. */
@@ -46,7 +47,7 @@ const FOLLOW_UP_DELAY_MS = 200
 const MOVES_PER_PLAN = 100
 /** Kept small, because each leader change makes clients look up the new leader. */
 const LEADERS_PER_PLAN = 5
-/** Leader changes per request for a leaving broker. As in a shutdown, it gives up all leaderships right away. */
+/** Leader changes per request for a leaving broker, which gives up all leaderships at once, as in a shutdown. */
 const LEADERS_AWAY_PER_PLAN = 1_000
 /** Planning for many partitions runs in time slices of this length. */
 const SLICE_MS = 3
@@ -114,16 +115,11 @@ export class Balancer {
       if (state !== 'leaving') continue
       for (const replica of await this.#runInSlices(unplaceable(cluster, broker))) {
         const { partition, reason } = replica
-        // The replica will eventually move to a worse rack or host. Its move may be missing only because the plan is
-        // full.
+        // Such a replica will move to a worse rack or host. Its move may be missing only because the plan is full.
         const mayFollow = (reason.kind === 'racks' || reason.kind === 'hosts') && moves.length === MOVES_PER_PLAN
         if (mayFollow || planned.has(keyOf(partition))) continue
-        stuck.push({
-          topic: partition.topic,
-          partition: partition.partition,
-          broker,
-          text: explainUnplaceable(replica)
-        })
+        const text = explainUnplaceable(replica)
+        stuck.push({ topic: partition.topic, partition: partition.partition, broker, text })
       }
     }
     return stuck
@@ -326,11 +322,7 @@ const hasLostFollower = ({ before, after }: MetadataDelta['partitions'][number])
   before !== undefined && after.isr.length < before.isr.length && after.replicas.length === before.replicas.length
 
 function describe(move: Move): PlannedMove {
-  const {
-    partition: { topic, partition },
-    from,
-    to,
-    replicas
-  } = move
+  const { from, to, replicas } = move
+  const { topic, partition } = move.partition
   return { topic, partition, from, to, replicas, bytes: copiedBy(move), text: explainMove(move) }
 }

@@ -1,26 +1,24 @@
-import type { BrokerId, PartitionIndex, TopicId } from '@gregor/base'
-import { handPlaced, type MetadataDelta, type MetadataImage, removingReplicas } from '@gregor/metadata'
+import type { BrokerId } from '@gregor/base'
+import {
+  handPlaced,
+  type MetadataDelta,
+  type MetadataImage,
+  type PartitionImage,
+  removingReplicas
+} from '@gregor/metadata'
 import type { Copy } from '../core/balance/next-moves.ts'
 import { isDraining } from '../core/draining.ts'
 
 export type PartitionKey = `${string} ${number}`
 
-export const keyOf = ({
-  topicId,
-  partition
-}: {
-  readonly topicId: TopicId
-  readonly partition: PartitionIndex
-}): PartitionKey => `${topicId} ${partition}`
+export const keyOf = ({ topicId, partition }: Pick<PartitionImage, 'topicId' | 'partition'>): PartitionKey =>
+  `${topicId} ${partition}`
 
 /** Distinguishes the balancer's own moves from those started by operators and other tools. */
 export class MoveLedger {
   readonly #own = new Map<PartitionKey, Copy>()
 
-  /**
-   * Adopts the moves of earlier balancers. A balancer moves a manually placed replica only if its broker is draining or
-   * dead.
-   */
+  /** Adopts earlier balancers' moves. A balancer moves manually placed replicas only off draining or dead brokers. */
   constructor(image: MetadataImage, wallMs: number) {
     const mayLeave = (id: BrokerId): boolean => isDraining(image, id) || image.brokers.get(id)?.fenced !== false
     for (const [topicId, moving] of image.reassignments) {
@@ -70,10 +68,7 @@ export class MoveLedger {
       ended ||= isOver
     }
     for (const { id, partitions } of delta.removedTopics) {
-      for (const { partition } of partitions) {
-        const key = keyOf({ topicId: id, partition })
-        ended = this.#own.delete(key) || ended
-      }
+      for (const { partition } of partitions) ended = this.#own.delete(keyOf({ topicId: id, partition })) || ended
     }
     return { ended, foreign }
   }

@@ -221,7 +221,7 @@ export class BrokerSession implements BrokerLifecycle {
 
   #heartbeat(): void {
     const { appliedIndex, lacksRoom, isCordoned, heartbeatIntervalMs, clock } = this.#options
-    // While there is no session, the timer is in use for the next connection attempt.
+    // Without a session, the timer is reserved for the next connection attempt.
     if (this.#session === undefined) return
     const wantShutdown = this.#shutdown !== undefined
     const applied = appliedIndex()

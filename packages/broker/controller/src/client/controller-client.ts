@@ -35,7 +35,7 @@ export interface ControllerClientOptions {
   /** Returns the current epoch of this broker, or -1 if it is not registered. */
   readonly brokerEpoch: () => BrokerEpoch
   readonly leader: LeaderTracker
-  /** Undefined when this node is not a member of the quorum. */
+  /** Returns undefined if no address is known for the controller. */
   readonly linkTo: (controller: BrokerId) => ControllerLink | undefined
   /** Called when the active controller does not respond, since the quorum may need a new leader. */
   readonly suspectLeader: () => void
@@ -52,11 +52,7 @@ const RETRY_MS = 25
 /** The maximum size of an inter-broker message, minus the request overhead. */
 const forwardBytesMax = defaultPeerLimits.messageBytesMax - 64 * 1024
 
-export function createControllerClient(options: ControllerClientOptions): ControllerClient {
-  return new RetryingControllerClient(options)
-}
-
-class RetryingControllerClient implements ControllerClient {
+export class RetryingControllerClient implements ControllerClient {
   readonly #options: ControllerClientOptions
 
   constructor(options: ControllerClientOptions) {
@@ -81,7 +77,7 @@ class RetryingControllerClient implements ControllerClient {
     const abortReason = api.key === ApiKey.DescribeQuorum ? this.#options.whyQuorumIsLost : undefined
     const response = await this.#request(() => ({ forward }), { what: api.name, timeoutMs, onResent, abortReason })
     const body = response.forward?.body
-    if (body === undefined) throw refusedError(api.name, response)
+    if (body === undefined) throw rejectionError(api.name, response)
     return api.decodeResponse(new Reader(Buffer.from(body)), version)
   }
 
@@ -100,12 +96,10 @@ class RetryingControllerClient implements ControllerClient {
 
   async allocateProducerIds(): Promise<{ readonly first: ProducerId; readonly count: number }> {
     const { nodeId, brokerEpoch, requestTimeoutMs } = this.#options
-    const request = (): CallRequestInput => ({
-      allocateProducerIds: { brokerId: nodeId, brokerEpoch: brokerEpoch() }
-    })
+    const request = (): CallRequestInput => ({ allocateProducerIds: { brokerId: nodeId, brokerEpoch: brokerEpoch() } })
     const what = 'AllocateProducerIds'
     const response = await this.#request(request, { what, timeoutMs: requestTimeoutMs })
-    if (response.allocateProducerIds === undefined) throw refusedError(what, response)
+    if (response.allocateProducerIds === undefined) throw rejectionError(what, response)
     return { first: ProducerId(response.allocateProducerIds.firstId), count: response.allocateProducerIds.count }
   }
 
@@ -124,14 +118,13 @@ class RetryingControllerClient implements ControllerClient {
       return false
     }
     const request = { peerDown: { reporterId: nodeId, peerId: peer } }
-    const asked = this.#request(() => request, { what: 'PeerDown', timeoutMs: 2_000 })
-    return asked.then(
+    return this.#request(() => request, { what: 'PeerDown', timeoutMs: 2_000 }).then(
       ({ peerDown }) => peerDown?.alive === true,
       () => false
     )
   }
 
-  /** Sends a request to the active controller, and waits for the response. Retries only after NOT_CONTROLLER. */
+  /** Sends a request to the active controller. Retries after NOT_CONTROLLER or a lost response, until the timeout. */
   async #request(request: () => CallRequestInput, requestOptions: RequestOptions): Promise<CallResponse> {
     const { what, timeoutMs, onResent, abortReason } = requestOptions
     const { clock, leader } = this.#options
@@ -166,11 +159,9 @@ class RetryingControllerClient implements ControllerClient {
     deadlineMs: number
   ): Promise<CallResponse | string> {
     const { linkTo, leader } = this.#options
-    const link = controller === NO_BROKER ? undefined : linkTo(controller)
-    if (link === undefined)
-      return controller === NO_BROKER
-        ? 'the leader of the quorum is unknown'
-        : `node ${controller} is not in the quorum`
+    if (controller === NO_BROKER) return 'the leader of the quorum is unknown'
+    const link = linkTo(controller)
+    if (link === undefined) return `node ${controller} is not in the quorum`
     const change = leader.change(deadlineMs)
     try {
       const moved = change.happened.then(() => `node ${controller} did not respond`)
@@ -201,14 +192,12 @@ function unavailable(what: string, timeoutMs: number, last: string): ControllerU
   )
 }
 
-function refusedError(what: string, { errorCode, errorMessage }: CallResponse): ProtocolError {
+function rejectionError(what: string, { errorCode, errorMessage }: CallResponse): ProtocolError {
   const { code, name } = errorInfo(errorCode)
   return new ProtocolError(code, `${what} was rejected by the active controller: ${errorMessage || name}`)
 }
 
-type WireOutcome = AlterPartitionResponse['partitions'][number]
-
-function isrOutcome(outcome: WireOutcome): IsrChangeOutcome {
+function isrOutcome(outcome: AlterPartitionResponse['partitions'][number]): IsrChangeOutcome {
   const { topicId, partition, errorCode, leader, leaderEpoch, partitionEpoch, isr } = outcome
   return {
     topicId: TopicId(topicId),

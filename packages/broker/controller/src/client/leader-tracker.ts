@@ -4,7 +4,7 @@ import type { BrokerId, Scheduler } from '@gregor/base'
 export class LeaderTracker {
   readonly #scheduler: Scheduler
   readonly #current: () => BrokerId
-  #waiting: (() => void)[] = []
+  readonly #waiting = new Set<() => void>()
 
   constructor(scheduler: Scheduler, current: () => BrokerId) {
     this.#scheduler = scheduler
@@ -16,25 +16,22 @@ export class LeaderTracker {
   }
 
   changed(): void {
-    const waiting = this.#waiting
-    this.#waiting = []
-    for (const resolve of waiting) resolve()
+    for (const resume of this.#waiting) resume()
   }
 
   /** Resolves at the next change, or after `timeoutMs`. */
   change(timeoutMs: number): { readonly happened: Promise<void>; readonly cancel: () => void } {
-    let cancel = (): void => {}
+    let cancel!: () => void
     const happened = new Promise<void>((resolve) => {
-      const done = (): void => {
+      cancel = () => {
         timer.cancel()
-        this.#waiting = this.#waiting.filter((other) => other !== done)
+        this.#waiting.delete(cancel)
         resolve()
       }
-      const timer = this.#scheduler.after(timeoutMs, done)
-      this.#waiting.push(done)
-      cancel = done
+      const timer = this.#scheduler.after(timeoutMs, cancel)
+      this.#waiting.add(cancel)
     })
-    return { happened, cancel: () => cancel() }
+    return { happened, cancel }
   }
 
   async wait(timeoutMs: number): Promise<void> {

@@ -22,7 +22,7 @@ export function localLink(controller: LocalController, self: PeerIdentity): Cont
   return {
     session() {
       const pair = streamPair<BrokerMessageInput, BrokerMessage, ControllerMessageInput, ControllerMessage>({
-        toPermission: (message) => BrokerMessage.decode(BrokerMessage.encode(message)),
+        toRight: (message) => BrokerMessage.decode(BrokerMessage.encode(message)),
         toLeft: (message) => ControllerMessage.decode(ControllerMessage.encode(message))
       })
       controller.accept(pair.right, self)

@@ -7,7 +7,7 @@ type Handlers<Incoming> = Parameters<PeerStream<never, Incoming>['listen']>[0]
 
 /** The two ends of a stream within this process. Messages are delivered in order, in a later microtask. */
 export function streamPair<LeftOut, RightIn, RightOut, LeftIn>(convert: {
-  readonly toPermission: (message: LeftOut) => RightIn
+  readonly toRight: (message: LeftOut) => RightIn
   readonly toLeft: (message: RightOut) => LeftIn
 }): { readonly left: PeerStream<LeftOut, LeftIn>; readonly right: PeerStream<RightOut, RightIn> } {
   const left = new End<LeftIn>()
@@ -28,7 +28,7 @@ export function streamPair<LeftOut, RightIn, RightOut, LeftIn>(convert: {
     close,
     listen: (handlers) => own.listen(handlers)
   })
-  return { left: half(left, right, convert.toPermission), right: half(right, left, convert.toLeft) }
+  return { left: half(left, right, convert.toRight), right: half(right, left, convert.toLeft) }
 }
 
 class End<Incoming> {

@@ -31,10 +31,10 @@ export function alterPartition(request: AlterPartitionRequest): Operation<AlterP
       const rules = topicRules(state.image, state.config)
       const registered = isRegistered(state, request)
       return (change) => {
-        const { answer, records } = registered
+        const { outcome, records } = registered
           ? alterOne(state, request.brokerId, change, rules)
           : failed(change, ErrorCode.STALE_BROKER_EPOCH)
-        outcomes.push(answer)
+        outcomes.push(outcome)
         return records
       }
     },
@@ -63,7 +63,7 @@ function requestProblem(state: ControllerState, request: AlterPartitionRequest):
 }
 
 interface OneOutcome {
-  readonly answer: IsrChangeOutcome
+  readonly outcome: IsrChangeOutcome
   readonly records: readonly MetadataRecord[]
 }
 
@@ -89,7 +89,7 @@ function alterOne(
   if (errorCode !== ErrorCode.NONE) return failed(change, errorCode, partition)
   const { leaderEpochMin } = change
   if (leaderEpochMin !== undefined && leaderEpochMin > partition.leaderEpoch) {
-    const elect = partitionRules(state.image, partition, topicRule, (broker) => canLead(state, broker))
+    const elect = partitionRules(state, partition, topicRule)
     return done(change, { ...changePartition(partition, { newEpoch: true }, elect)!, leaderEpoch: leaderEpochMin })
   }
   const members = new Set(change.isr.map((member) => member.brokerId))
@@ -102,18 +102,17 @@ function alterOne(
   if (reassignment !== undefined && isr.includes(partition.leader)) {
     const records = movePartition(state, { partition, reassignment, isr, rules: topicRule })
     const [first = partition] = records.filter((record) => record.type === 'partition')
-    return { answer: responseOf(change, ErrorCode.NONE, first), records }
+    return { outcome: responseOf(change, ErrorCode.NONE, first), records }
   }
-  const mayLead = (broker: BrokerId): boolean => canLead(state, broker)
   // A leader that omits itself from the ISR has a failed disk. It resigns and is no longer eligible.
   const changed = isr.includes(partition.leader) ? { isr } : { isr, wiped: partition.leader }
-  const record = changePartition(partition, changed, partitionRules(state.image, partition, topicRule, mayLead))
+  const record = changePartition(partition, changed, partitionRules(state, partition, topicRule))
   const records = record === undefined ? [] : [record]
-  return { answer: responseOf(change, ErrorCode.NONE, record ?? partition), records }
+  return { outcome: responseOf(change, ErrorCode.NONE, record ?? partition), records }
 }
 
 function done(change: IsrChange, record: PartitionRecord): OneOutcome {
-  return { answer: responseOf(change, ErrorCode.NONE, record), records: [record] }
+  return { outcome: responseOf(change, ErrorCode.NONE, record), records: [record] }
 }
 
 /** Runs the checks in the same order as Kafka's controller, so that leaders get the same error codes. */
@@ -145,7 +144,7 @@ function isEligible(state: ControllerState, { brokerId, brokerEpoch }: IsrChange
 }
 
 function failed(change: IsrChange, errorCode: number, partition?: PartitionImage): OneOutcome {
-  return { answer: responseOf(change, errorCode, partition), records: [] }
+  return { outcome: responseOf(change, errorCode, partition), records: [] }
 }
 
 type Versions = Pick<IsrChangeOutcome, 'leader' | 'leaderEpoch' | 'partitionEpoch' | 'isr'>

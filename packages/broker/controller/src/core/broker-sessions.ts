@@ -45,7 +45,7 @@ export class BrokerSessions {
     return this.#sessions.get(broker)
   }
 
-  /** Brokers that have been silent since before `beforeMs`. */
+  /** Returns the brokers that were last heard from before `beforeMs`. */
   silentSince(beforeMs: number): BrokerId[] {
     return [...this.#sessions].filter(([, session]) => session.heardMs < beforeMs).map(([broker]) => broker)
   }

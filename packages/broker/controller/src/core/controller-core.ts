@@ -16,16 +16,13 @@ import { electMissingLeaders, repairPartitions } from './repair.ts'
 import type { ControllerState, OperationContext } from './state.ts'
 import { beginTerm } from './tier/tier-changes.ts'
 
-/**
- * A longer gap between ticks means that this process was paused. Brokers must not be fenced for heartbeats missed
- * during the pause.
- */
+/** A longer gap between ticks means that this process was paused. Heartbeats missed in a pause are not counted. */
 const TICK_GAP_MAX_MS = 1_000
 
 /**
  * The decision logic of the active controller. It has its own image, which runs ahead of the committed metadata:
- * `decide` runs an operation, and `proposed` replays the operation's records once they have been appended to the log.
- * Each term as leader gets a new instance.
+ * `proposed` replays an operation's records as soon as they are appended to the log. Each leader term gets a new
+ * instance.
  */
 export class ControllerCore {
   readonly state: ControllerState
@@ -38,10 +35,7 @@ export class ControllerCore {
   /** Reassignments may be able to complete after a config change, an election or a controller failover. */
   #movesDue = true
 
-  /**
-   * The core takes ownership of `image`, which must include everything up to the first entry of this term.
-   * `memberFeatures` may change later.
-   */
+  /** Takes ownership of `image`, which must be current up to this term's first entry. `memberFeatures` is live. */
   constructor(
     image: MetadataStore,
     config: BrokerConfig,

@@ -10,11 +10,6 @@ export function isDraining(image: Pick<MetadataImage, 'configOverrides'>, broker
 }
 
 export function stopDraining(broker: BrokerId): ConfigRecord {
-  return {
-    type: 'config',
-    resourceType: ConfigResourceType.broker,
-    resourceName: String(broker),
-    key,
-    value: undefined
-  }
+  const resourceName = String(broker)
+  return { type: 'config', resourceType: ConfigResourceType.broker, resourceName, key, value: undefined }
 }

@@ -32,11 +32,11 @@ export function foundingLevels(
   { memberFeatures }: ControllerState,
   firstVoters: readonly QuorumMember[]
 ): readonly MetadataRecord[] {
-  const told = firstVoters.flatMap(({ nodeId }) => memberFeatures.get(nodeId) ?? [])
+  const reported = firstVoters.flatMap(({ nodeId }) => memberFeatures.get(nodeId) ?? [])
   return features.flatMap((feature) => {
     const { foundingLevel } = feature
-    if (foundingLevel === undefined || told.length === 0) return []
-    const isSupported = told.every((supported) => levelsOf(supported, feature).maxLevel >= foundingLevel)
+    if (foundingLevel === undefined || reported.length === 0) return []
+    const isSupported = reported.every((supported) => levelsOf(supported, feature).maxLevel >= foundingLevel)
     return isSupported ? [featureRecord(feature, foundingLevel)] : []
   })
 }
@@ -62,7 +62,7 @@ export function raiseFeature(
   return refusal(ErrorCode.UNSUPPORTED_VERSION, `${node} ${problem}. ${remedy}`)
 }
 
-/** The first node that does not support a level. Brokers that are down are included, since they may return. */
+/** Returns the first node that does not support a level. Brokers that are down count too, since they may return. */
 export function findBlocker(
   { image, memberFeatures }: ControllerState,
   feature: Feature,
@@ -80,11 +80,11 @@ export function findBlocker(
   for (const { nodeId, voter } of image.quorumMembers.values()) {
     if (!voter) continue
     const node = `Controller ${nodeId}`
-    const told = memberFeatures.get(nodeId)
-    if (told === undefined && !image.brokers.has(nodeId)) {
+    const reported = memberFeatures.get(nodeId)
+    if (reported === undefined && !image.brokers.has(nodeId)) {
       return { node, levels: undefined, remedy: 'Start it, or remove it from the quorum' }
     }
-    const blocker = told === undefined ? undefined : check(node, told)
+    const blocker = reported === undefined ? undefined : check(node, reported)
     if (blocker !== undefined) return blocker
   }
   return undefined

@@ -21,11 +21,7 @@ export function unfence(state: ControllerState, broker: BrokerRegistration): Met
   const records: MetadataRecord[] = [fencingRecord(broker, { fenced: false, inControlledShutdown: false })]
   for (const partition of state.image.partitionsOf(broker.id)) {
     if (mayLead(partition.leader)) continue
-    const record = changePartition(
-      partition,
-      {},
-      partitionRules(state.image, partition, rules(partition.topic), mayLead)
-    )
+    const record = changePartition(partition, {}, partitionRules(state, partition, rules(partition.topic), mayLead))
     if (record !== undefined) records.push(record)
   }
   return records
@@ -39,11 +35,8 @@ function withdraw(state: ControllerState, broker: BrokerId): PartitionRecord[] {
   for (const partition of state.image.partitionsOf(broker)) {
     if (partition.leader !== broker && !partition.isr.includes(broker)) continue
     const isr = partition.isr.filter((other) => other !== broker)
-    const record = changePartition(
-      partition,
-      { isr },
-      partitionRules(state.image, partition, rules(partition.topic), mayLead)
-    )
+    const conditions = partitionRules(state, partition, rules(partition.topic), mayLead)
+    const record = changePartition(partition, { isr }, conditions)
     if (record !== undefined) records.push(record)
   }
   return records

@@ -10,10 +10,7 @@ import type { BrokerRegistration, ConfigRecord, MetadataStore, PartitionImage } 
 const RESOURCE_TYPE = 1_021
 const key = 'partitions'
 
-/**
- * A replica on the former storage. It stays valid until the leader epoch changes, because no other broker has led the
- * partition before then.
- */
+/** A replica on the former storage. It is valid until the leader epoch changes, that is, until another broker leads. */
 interface FormerReplica {
   readonly leaderEpoch: number
   /** True if the replica was an eligible leader (KIP-966), and false if it was the last known leader. */

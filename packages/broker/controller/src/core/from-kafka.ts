@@ -3,7 +3,7 @@ import type { BrokerRegistration, PartitionImage, PartitionRecord } from '@grego
 import { ErrorCode } from '@gregor/protocol'
 import { refusal, type Refusal } from './outcome.ts'
 import { changePartition } from './partition-change.ts'
-import { canLead, type ControllerState } from './state.ts'
+import type { ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
 /** How a broker last ran in Apache Kafka, before `gregor migrate` imported its directories. */
@@ -35,14 +35,13 @@ export function wrongDirectories(awaited: BrokerRegistration, run: KafkaRun | un
 
 /**
  * An imported partition waits for its last leader, which has the longest log and is its only eligible replica. The
- * other replicas with every committed record are listed as last known. A broker that was killed yields to those that
- * shut down cleanly (KIP-966).
+ * other replicas that have every committed record are listed in `lastKnownElr`. Brokers that shut down cleanly take
+ * precedence over a broker that was killed (KIP-966).
  */
 export function giveWay(state: ControllerState, killed: BrokerId): PartitionRecord[] {
   const rules = topicRules(state.image, state.config)
-  const mayLead = (broker: BrokerId): boolean => canLead(state, broker)
   return Array.from(state.image.partitionsOf(killed)).flatMap((partition) => {
-    const conditions = partitionRules(state.image, partition, rules(partition.topic), mayLead)
+    const conditions = partitionRules(state, partition, rules(partition.topic))
     if (partition.isr.length > 0) return changePartition(partition, { untrusted: killed }, conditions) ?? []
     const changed = behindOthers(partition, killed)
     return changed === undefined ? [] : changePartition({ ...partition, ...changed }, { newVersion: true }, conditions)!

@@ -1,9 +1,10 @@
 import { type BrokerId, NO_BROKER } from '@gregor/base'
-import type { PartitionImage, PartitionRecord } from '@gregor/metadata'
+import type { PartitionRecord } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
+import type { Move } from './move-partition.ts'
 import { changePartition } from './partition-change.ts'
 import { canTakeOver, type ControllerState } from './state.ts'
-import { partitionRules, type TopicRules } from './topic-rules.ts'
+import { partitionRules } from './topic-rules.ts'
 
 /**
  * Elects another in-sync replica, because the current leader is too low on disk space to accept produced records.
@@ -12,13 +13,9 @@ import { partitionRules, type TopicRules } from './topic-rules.ts'
  */
 export function handOver(
   state: ControllerState,
-  {
-    partition,
-    isr,
-    rules
-  }: { readonly partition: PartitionImage; readonly isr: readonly BrokerId[]; readonly rules: TopicRules }
+  { partition, isr, rules }: Omit<Move, 'reassignment'>
 ): PartitionRecord | number {
   const mayLead = (broker: BrokerId): boolean => broker !== partition.leader && canTakeOver(state, broker)
-  const record = changePartition(partition, { isr }, partitionRules(state.image, partition, rules, mayLead))
+  const record = changePartition(partition, { isr }, partitionRules(state, partition, rules, mayLead))
   return record === undefined || record.leader === NO_BROKER ? ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE : record
 }

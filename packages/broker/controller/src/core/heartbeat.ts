@@ -29,7 +29,7 @@ export type HeartbeatResponse =
   | { readonly ok: true; readonly fenced: boolean; readonly mayShutDown: boolean }
   | { readonly ok: false; readonly refusal: Refusal }
 
-/** Extends the session, unfences a caught-up broker, and moves leaderships off one that is shutting down. */
+/** Extends the session, unfences a caught-up broker, and moves leaderships off a broker that is shutting down. */
 export function heartbeat(
   state: ControllerState,
   request: HeartbeatRequest,

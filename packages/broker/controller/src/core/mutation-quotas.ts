@@ -30,7 +30,7 @@ export interface MutationRequest {
  */
 export class MutationQuotas {
   readonly #image: MetadataStore
-  /** The burst window. A client that has been idle for this long may use the entire window's quota at once. */
+  /** The burst window. A client that has been idle for this long may use the whole window's quota in one burst. */
   readonly #burstMs: number
   /** Cached rules. Undefined after a quota change, until the next request. */
   #rules: QuotaRules | undefined
@@ -108,7 +108,7 @@ export class MutationAllowance {
 
   /**
    * Charges a change to the quota, or rejects the change if the quota was already exceeded. Old clients do not know
-   * that error, so they get their changes applied and are throttled afterwards.
+   * that error code, so their changes are applied and they are throttled afterwards.
    */
   take(change: Change): { readonly code: number; readonly message: string } | undefined {
     const waitMs = Math.min(Math.ceil(this.#take(change)), WAIT_MS_MAX)

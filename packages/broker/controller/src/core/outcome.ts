@@ -1,4 +1,6 @@
+import { err, type Result } from '@gregor/base'
 import type { MetadataRecord } from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
 import type { ControllerState, OperationContext } from './state.ts'
 
 /** A controller decision. It reads the state without changing it, and returns records and a response. */
@@ -23,10 +25,7 @@ export const REQUEST_RECORDS_MAX = 10_000
 /** A slice of a long request ends after this many records, so that applying them does not block the event loop. */
 export const SLICE_RECORDS_MAX = 50
 
-/**
- * Maximum number of records per metadata log entry. A slice always fits into one entry, even if its last item is a
- * topic with the maximum number of records.
- */
+/** Maximum records per metadata log entry. A slice always fits, even if it ends with the largest possible topic. */
 export const ENTRY_RECORDS_MAX = REQUEST_RECORDS_MAX + SLICE_RECORDS_MAX
 
 /** Returns the index of the last log entry that `records` will occupy, starting at `context.index`. */
@@ -40,3 +39,11 @@ export interface Refusal {
 }
 
 export const refusal = (code: number, message: string): Refusal => ({ code, message })
+
+export const reject = (code: number, message: string) => err(refusal(code, message))
+
+/** Returns a result as the error fields of a Kafka response. */
+export function errorFields(result: Result<unknown, Refusal>): { errorCode: number; errorMessage: string | null } {
+  const { code, message } = result.ok ? { code: ErrorCode.NONE, message: null } : result.error
+  return { errorCode: code, errorMessage: message }
+}

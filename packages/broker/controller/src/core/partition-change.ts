@@ -63,8 +63,8 @@ export function changePartition(
 }
 
 /**
- * While fewer than min.insync.replicas are in sync, the high watermark does not advance. Replicas that leave the ISR in that
- * time keep every committed record and stay eligible to lead (KIP-966).
+ * While fewer than min.insync.replicas are in sync, the high watermark does not advance. Replicas that leave the ISR
+ * during that time still have every committed record, and stay eligible to lead (KIP-966).
  */
 function nextMembership(
   partition: PartitionImage,
@@ -95,7 +95,7 @@ function elect(
   rules: Election
 ): Membership & { leader: BrokerId } {
   const { isr, elr, lastKnownElr } = now
-  const canLead = (broker: BrokerId): boolean => rules.canLead(broker)
+  const { canLead } = rules
   const first = (candidates: readonly BrokerId[]): BrokerId | undefined =>
     replicas.find((broker) => candidates.includes(broker) && canLead(broker))
 

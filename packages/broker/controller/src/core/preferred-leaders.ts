@@ -3,7 +3,7 @@ import type { BrokerConfigValues } from '@gregor/config'
 import type { MetadataRecord, PartitionImage } from '@gregor/metadata'
 import { REQUEST_RECORDS_MAX } from './outcome.ts'
 import { changePartition } from './partition-change.ts'
-import { canLead, canTakeOver, type ControllerState } from './state.ts'
+import { canTakeOver, type ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
 /** How long to wait after a broker last rejoined an ISR, so that its leaderships all move back together. */
@@ -49,13 +49,12 @@ export class PreferredLeaders {
 
 function moveAll(state: ControllerState, brokers: readonly BrokerId[]): MetadataRecord[] {
   const rules = topicRules(state.image, state.config)
-  const mayLead = (other: BrokerId): boolean => canLead(state, other)
   const records: MetadataRecord[] = []
   for (const broker of brokers) {
     if (!canTakeOver(state, broker)) continue
     for (const partition of state.image.partitionsOf(broker)) {
       if (partition.replicas[0] !== broker || partition.leader === broker || !partition.isr.includes(broker)) continue
-      const topic = partitionRules(state.image, partition, rules(partition.topic), mayLead)
+      const topic = partitionRules(state, partition, rules(partition.topic))
       const record = changePartition(partition, { preferred: true }, topic)
       if (record !== undefined) records.push(record)
       if (records.length === REQUEST_RECORDS_MAX) return records

@@ -62,8 +62,8 @@ export function registerBroker(
     return { records: [], response: { type: 'conflict', other: known, refusal: refused } }
   }
   const isAwaited = isAwaitedFromKafka(state.image, brokerId)
-  const refused = levelProblem(state, request) ?? (isAwaited ? wrongDirectories(known!, request.kafkaRun) : undefined)
-  if (refused !== undefined) return { records: [], response: { type: 'refused', refusal: refused } }
+  const problem = levelProblem(state, request) ?? (isAwaited ? wrongDirectories(known!, request.kafkaRun) : undefined)
+  if (problem !== undefined) return { records: [], response: { type: 'refused', refusal: problem } }
   const epoch = BrokerEpoch(context.index)
   const registration = registrationOf(request, epoch)
   const records: MetadataRecord[] = [
@@ -129,12 +129,12 @@ function distrust(
       const restored = { ...partition, [list]: [...new Set([...partition[list], brokerId])] }
       const isComplete = topic.flushBeforeAck || replica.brokerEpoch === previousBrokerEpoch
       const change = { newVersion: true, untrusted: isComplete ? undefined : brokerId }
-      records.push(changePartition(restored, change, partitionRules(state.image, restored, topic, mayLead))!)
+      records.push(changePartition(restored, change, partitionRules(state, restored, topic, mayLead))!)
       continue
     }
     if (!wiped && topic.flushBeforeAck) continue
     const change = wiped ? { wiped: brokerId } : { untrusted: brokerId }
-    const record = changePartition(partition, change, partitionRules(state.image, partition, topic, mayLead))
+    const record = changePartition(partition, change, partitionRules(state, partition, topic, mayLead))
     if (record !== undefined) records.push(record)
   }
   return records

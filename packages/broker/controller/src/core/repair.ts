@@ -19,29 +19,21 @@ export function electMissingLeaders(state: ControllerState): MetadataRecord[] {
 
 function changeAll(state: ControllerState, concerned: (partition: PartitionImage) => boolean): MetadataRecord[] {
   const rules = topicRules(state.image, state.config)
-  const mayLead = (broker: BrokerId): boolean => canLead(state, broker)
   const live = (broker: BrokerId): boolean => state.image.brokers.get(broker)?.fenced === false
   const records: MetadataRecord[] = []
   for (const { partitions } of state.image.topics.values()) {
     for (const partition of partitions) {
-      if (!concerned(partition) || isHealthy(partition, { live, mayLead })) continue
+      if (!concerned(partition) || isHealthy(state, partition, live)) continue
       const isr = partition.isr.filter(live)
-      const record = changePartition(
-        partition,
-        { isr },
-        partitionRules(state.image, partition, rules(partition.topic), mayLead)
-      )
+      const record = changePartition(partition, { isr }, partitionRules(state, partition, rules(partition.topic)))
       if (record !== undefined) records.push(record)
     }
   }
   return records
 }
 
-/** Most partitions need no further check. */
-function isHealthy(
-  { leader, isr, elr, lastKnownElr }: PartitionImage,
-  brokers: { readonly live: (broker: BrokerId) => boolean; readonly mayLead: (broker: BrokerId) => boolean }
-): boolean {
-  const { live, mayLead } = brokers
-  return elr.length === 0 && lastKnownElr.length === 0 && isr.includes(leader) && mayLead(leader) && isr.every(live)
+/** A fast path, since most partitions need no change. */
+function isHealthy(state: ControllerState, partition: PartitionImage, live: (broker: BrokerId) => boolean): boolean {
+  const { leader, isr, elr, lastKnownElr } = partition
+  return elr.length + lastKnownElr.length === 0 && isr.includes(leader) && canLead(state, leader) && isr.every(live)
 }

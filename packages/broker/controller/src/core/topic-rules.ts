@@ -10,6 +10,7 @@ import {
 } from '@gregor/config'
 import { type MetadataImage, type PartitionImage, requiredReplicas } from '@gregor/metadata'
 import type { PartitionRules } from './partition-change.ts'
+import { canLead, type ControllerState } from './state.ts'
 
 export interface TopicRules {
   readonly minIsr: number
@@ -59,12 +60,12 @@ export function minIsrOf(
 }
 
 export function partitionRules(
-  image: Pick<MetadataImage, 'reassignment'>,
+  state: Pick<ControllerState, 'image'>,
   partition: PartitionImage,
   topic: TopicRules,
-  canLead: (broker: BrokerId) => boolean
+  mayLead = (broker: BrokerId): boolean => canLead(state, broker)
 ): PartitionRules {
-  return { canLead, minIsr: minIsrOf(image, partition, topic), unclean: allowsUnclean(partition, topic) }
+  return { canLead: mayLead, minIsr: minIsrOf(state.image, partition, topic), unclean: allowsUnclean(partition, topic) }
 }
 
 /**

@@ -20,8 +20,7 @@ export function withdrawReplica(
   const mayLead = (broker: BrokerId): boolean => broker !== brokerId && canLead(state, broker)
   const isr = partition.isr.filter((broker) => broker !== brokerId)
   const change = { isr, wiped: brokerId, newEpoch: true }
-  const record = changePartition(partition, change, partitionRules(state.image, partition, rules, mayLead))
-  if (record === undefined) return ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE
-  const left = [...record.isr, ...record.elr, ...record.lastKnownElr]
-  return left.length === 0 ? ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE : record
+  const record = changePartition(partition, change, partitionRules(state, partition, rules, mayLead))
+  const remaining = record === undefined ? 0 : record.isr.length + record.elr.length + record.lastKnownElr.length
+  return remaining === 0 ? ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE : record!
 }

@@ -3,7 +3,7 @@ import { DamagedRaftLogError, RaftStorageError, type QuorumOrigin, type StoredRa
 import type { LogEnd } from './end-mark.ts'
 import type { Seal } from './raft-record-codec.ts'
 
-/** Checks that the content matches the last write, and is not older than what is known to be durable. */
+/** Checks that the content matches the last write, and includes every write that is known to be durable. */
 export function checkIntact(seal: Seal | undefined, sum: number, end: LogEnd): void {
   if (seal?.sum !== sum) throw new DamagedRaftLogError('the metadata log is missing data that was written to it')
   if (seal.sequence >= end.sequence) return

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 export interface DirectoryBackup {
   /** Restores the directory; the database must be closed. */
   restore(): Promise<void>
-  /** Removes the backup, and lets the database continue. */
+  /** Removes the backup. The database may stay open. */
   drop(): Promise<void>
 }
 

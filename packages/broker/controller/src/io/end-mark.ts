@@ -43,7 +43,7 @@ export class EndMark {
     return newest(await linesOf(path))?.end
   }
 
-  /** Opens the mark at `path`; creates it durably when it does not exist. */
+  /** Opens the mark at `path`, or durably creates it if it does not exist. */
   static async open(path: string, end: LogEnd): Promise<EndMark> {
     const last = newest(await linesOf(path))
     if (last !== undefined) return new EndMark(await open(path, 'r+'), 1 - last.line)

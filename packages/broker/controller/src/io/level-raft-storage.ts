@@ -43,7 +43,7 @@ export interface LevelRaftStorageOptions {
   readonly sealed: boolean
 }
 
-/** Format version 2 adds the origin record. Versions of Gregor without seals ignore it. */
+/** Format version 2 adds the origin record. Seals did not change the version, because older releases ignore them. */
 const FORMAT_VERSION = 2
 const keys = {
   format: 'format',
@@ -126,7 +126,10 @@ class LevelRaftStorage implements RaftStorage {
       const { reason, kind } = explained(error)
       if (kind === 'locked') await files.drop()
       else await files.restore()
-      if (kind !== 'damage') throw error instanceof RaftStorageError ? error : this.#refusal(reason, error)
+      if (error instanceof RaftStorageError && kind !== 'damage') throw error
+      if (kind !== 'damage') {
+        throw new RaftStorageError(`cannot open the metadata log in ${directory}: ${reason}`, { cause: error })
+      }
       this.#lost = true
       return { ...nothing, lost: { reason, remedy: this.#remedy(content) } }
     }
@@ -191,9 +194,9 @@ class LevelRaftStorage implements RaftStorage {
   }
 
   /**
-   * After an incomplete write, LevelDB keeps appending behind the partial record. The next startup would treat
-   * everything after that record as damaged. Reopening the database drops the partial record. The content must then
-   * match the state either before or after the write.
+   * After an incomplete write, LevelDB keeps appending after the partial record, and the next startup would treat all
+   * later records as damaged. Reopening the database drops the partial record. The content must then match the state
+   * either before or after the write.
    */
   async #reopen(): Promise<void> {
     const { directory } = this.#options
@@ -350,11 +353,6 @@ class LevelRaftStorage implements RaftStorage {
       this.#sum.pop()
       batch.push({ type: 'del', key: entryKey(this.#last) })
     }
-  }
-
-  #refusal(reason: string, cause: unknown): RaftStorageError {
-    const { directory } = this.#options
-    return new RaftStorageError(`cannot open the metadata log in ${directory}: ${reason}`, { cause })
   }
 }
 

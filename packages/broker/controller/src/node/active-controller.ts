@@ -7,7 +7,8 @@ import {
   type Random,
   type Scheduler,
   type Timer,
-  untilNextTick
+  untilNextTick,
+  within
 } from '@gregor/base'
 import { encodeMetadataBatch, type BrokerRegistration, type MetadataRecord, type QuorumMember } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
@@ -33,8 +34,8 @@ export type RunResult<Response> =
 const TICK_MS = 200
 
 /**
- * Maximum number of slices of a long request that may be uncommitted at a time. With a limit of one, every slice would
- * need its own round trip and sync. Thousands of partitions would then stay out of sync much longer after a restart.
+ * Maximum number of uncommitted slices of a long request. With a limit of one, every slice would need its own round
+ * trip and sync, and thousands of partitions would stay out of sync much longer after a restart.
  */
 const SLICES_AHEAD_MAX = 100
 
@@ -93,17 +94,8 @@ export class ActiveController {
   /** Resolves when these brokers have applied the log up to `index`, or after `timeoutMs`. */
   async brokersApplied(brokers: ReadonlySet<BrokerId>, index: number, timeoutMs: number): Promise<void> {
     if (this.#over || this.#haveApplied(brokers, index)) return
-    await new Promise<void>((resolve) => {
-      const timer = this.#options.scheduler.after(timeoutMs, resolve)
-      this.#waiters.push({
-        brokers,
-        index,
-        resolve: () => {
-          timer.cancel()
-          resolve()
-        }
-      })
-    })
+    const applied = new Promise<void>((resolve) => this.#waiters.push({ brokers, index, resolve }))
+    await within(this.#options.scheduler, timeoutMs, applied)
   }
 
   /** Called when a broker has reported its applied index. */
@@ -144,10 +136,7 @@ export class ActiveController {
       return refusal(ErrorCode.REQUEST_TIMED_OUT, 'The metadata log cannot accept more changes now: try again')
     }
     const { firstIndex, outcome } = proposed.value
-    invariant(firstIndex === index, 'records were appended at a different log index than expected', {
-      firstIndex,
-      index
-    })
+    invariant(firstIndex === index, 'records were appended at an unexpected log index', { firstIndex, index })
     for (const [offset, chunk] of chunks.entries()) core.proposed(firstIndex + offset, chunk, nowMs)
     return outcome
   }

@@ -4,9 +4,8 @@ import type { Operation } from '../core/outcome.ts'
 import type { ControllerState } from '../core/state.ts'
 
 /**
- * Wraps an operation to record which brokers must apply its changes before a client can rely on them. For new
- * partitions, these are the leaders. For users, ACLs, quotas and reassignments, they are all live brokers. The response
- * can then wait for those brokers.
+ * Wraps an operation to record which brokers must apply its changes before the response is sent. New partitions must
+ * reach their leaders. Users, ACLs, quotas and reassignments must reach all live brokers.
  */
 export function notingBrokers<Response>(operation: Operation<Response>): {
   readonly operation: Operation<Response>

@@ -48,9 +48,8 @@ function logBrokers(logger: Logger, delta: MetadataDelta, image: MetadataImage):
 }
 
 function logPartition(logger: Logger, before: PartitionImage, after: PartitionImage): void {
-  const { topic, partition, leader, leaderEpoch, isr, elr } = after
+  const { topic, partition, leader, leaderEpoch, replicas, isr, elr } = after
   const place = { topic, partition, leader, leaderEpoch, isr, ...(elr.length > 0 ? { elr } : {}) }
-  const { replicas } = after
   if (before.replicas.join() !== replicas.join()) {
     logger.info({ ...place, replicas, replicasBefore: before.replicas }, 'replicas changed')
   } else if (before.leader === leader) logger.info({ ...place, isrBefore: before.isr }, 'ISR changed')

@@ -42,7 +42,7 @@ import type { RaftStatus } from 'raft-ts'
 import { Balancer } from '../balance/balancer.ts'
 import type { BalanceReport } from '../balance/report.ts'
 import { BrokerSession } from '../client/broker-lifecycle.ts'
-import { createControllerClient } from '../client/controller-client.ts'
+import { RetryingControllerClient } from '../client/controller-client.ts'
 import type { ControllerLink } from '../client/controller-link.ts'
 import { LeaderTracker } from '../client/leader-tracker.ts'
 import { localLink } from '../client/local-link.ts'
@@ -90,10 +90,7 @@ export interface ControllerNodeOptions {
   readonly voters: readonly PeerAddress[]
   /** `controller.quorum.bootstrap.servers`: used to discover the quorum if `voters` lists no other node. */
   readonly bootstrapServers?: readonly { readonly host: string; readonly port: number }[]
-  /**
-   * True if this node has the controller role. It may then fill a vacancy, or bootstrap a quorum via the bootstrap
-   * servers.
-   */
+  /** True if this node has the controller role, and so may fill a vacancy or bootstrap a quorum. */
   readonly mayBootstrap?: boolean
   readonly config: BrokerConfig
   /** The cluster id, if the data directory has one. Otherwise the first active controller creates it. */
@@ -106,15 +103,9 @@ export interface ControllerNodeOptions {
   readonly broker: () => BrokerDescription
   /** If false, this node is only a controller and registers no broker. Defaults to true. */
   readonly registers?: boolean
-  /**
-   * Called after the metadata log was lost, once the other nodes know this node by `directoryId`. The callback must
-   * persist that id.
-   */
+  /** Must persist `directoryId`. Called after a loss of the metadata log, once the other nodes know the new id. */
   readonly onReadmitted?: () => Promise<void>
-  /**
-   * Called once the directory has a metadata log, so that a later loss of the log can be detected. The node joins only
-   * after the promise resolves.
-   */
+  /** Must record that the directory has a metadata log, so that its loss is detectable. Awaited before joining. */
   readonly onMember?: () => Promise<void>
   /** Returns the metadata index up to which the broker has set up its partitions. Defaults to the applied index. */
   readonly appliedIndex?: () => number
@@ -196,14 +187,8 @@ class Node implements ControllerNode {
       listenerName,
       adminPort: config.values['admin.port']
     })
-    this.#service = new ControllerService({
-      active,
-      leaderId,
-      prober: this.#prober,
-      quorumChanges,
-      quorumAdmin,
-      logger
-    })
+    const prober = this.#prober
+    this.#service = new ControllerService({ active, leaderId, prober, quorumChanges, quorumAdmin, logger })
     this.#sessions = new SessionServer({ active, leaderId, service: this.#service, clock: options.clock, logger })
     this.#tracker = new LeaderTracker(scheduler, leaderId)
     const linkTo = (controller: BrokerId): ControllerLink | undefined => this.#linkTo(controller)
@@ -224,7 +209,7 @@ class Node implements ControllerNode {
       scheduler,
       logger
     })
-    this.client = createControllerClient({
+    this.client = new RetryingControllerClient({
       nodeId,
       brokerEpoch: () => this.#session.brokerEpoch,
       leader: this.#tracker,
@@ -351,8 +336,8 @@ class Node implements ControllerNode {
   #createMembership(): QuorumMembership {
     const {
       voters,
-      mayBootstrap = false,
       broker,
+      mayBootstrap = false,
       onMember = async () => {},
       onReadmitted = async () => {}
     } = this.#options
@@ -403,14 +388,8 @@ class Node implements ControllerNode {
       return
     }
     const core = new ControllerCore(this.#image.clone(), config, clock.monotonicMs(), this.#memberFeatures)
-    this.#active = new ActiveController({
-      core,
-      raft: this.#raft,
-      clock,
-      scheduler,
-      random,
-      operationSeconds: this.#metrics.operationSeconds
-    })
+    const { operationSeconds } = this.#metrics
+    this.#active = new ActiveController({ core, raft: this.#raft, clock, scheduler, random, operationSeconds })
     logger.info({ term: this.#raft.term }, 'this node is the active controller')
     this.#active.start(clusterId ?? randomUuid(random), this.#raft.origin?.firstVoters ?? [], firstUsers)
     this.#service.probeAllBrokers(this.#active, this.#formerLeader)
@@ -470,9 +449,17 @@ class Node implements ControllerNode {
 
   #registration(): RegisterInput {
     const { nodeId, incarnationId, config, broker, takenOver } = this.#options
-    const hasBucket = config.values['remote.log.storage.system.enable']
+    const { endpoints, rpcHost, rpcPort, previousBrokerEpoch, storageId } = broker()
     return {
-      ...registrationOf({ nodeId, incarnationId, rack: config.values['broker.rack'] }, broker(), hasBucket),
+      brokerId: nodeId,
+      incarnationId,
+      rpcHost,
+      rpcPort,
+      listeners: endpoints,
+      rack: config.values['broker.rack'] ?? '',
+      previousBrokerEpoch,
+      storageId,
+      features: withBucketSupport(supportedFeatures, config.values['remote.log.storage.system.enable']),
       kafkaIncarnationId: takenOver?.run?.incarnationId ?? '',
       kafkaWasKilled: takenOver?.run?.wasKilled ?? false
     }
@@ -481,21 +468,3 @@ class Node implements ControllerNode {
 
 /** How long a stopping leader waits for its successor. */
 const HAND_OVER_WAIT_MS = 1_000
-
-function registrationOf(
-  self: { readonly nodeId: BrokerId; readonly incarnationId: string; readonly rack: string | undefined },
-  { endpoints, rpcHost, rpcPort, previousBrokerEpoch, storageId }: BrokerDescription,
-  hasBucket: boolean
-): RegisterInput {
-  const { nodeId: brokerId, incarnationId, rack } = self
-  const address = { rpcHost, rpcPort, listeners: endpoints }
-  return {
-    brokerId,
-    incarnationId,
-    ...address,
-    rack: rack ?? '',
-    previousBrokerEpoch,
-    storageId,
-    features: withBucketSupport(supportedFeatures, hasBucket)
-  }
-}

@@ -48,11 +48,7 @@ export class ControllerService {
     if (active === undefined) return this.refused(this.notActive())
     if (request.alterPartition !== undefined) return this.#alterPartition(active, request.alterPartition, peer)
     if (request.allocateProducerIds !== undefined) {
-      const { brokerEpoch } = request.allocateProducerIds
-      return this.#allocateProducerIds(active, {
-        brokerId: BrokerId(peer.nodeId),
-        brokerEpoch: BrokerEpoch(brokerEpoch)
-      })
+      return this.#allocateProducerIds(active, request.allocateProducerIds.brokerEpoch, peer)
     }
     if (request.forward !== undefined) return this.#forward(active, request.forward)
     if (request.tierChange !== undefined)
@@ -87,10 +83,7 @@ export class ControllerService {
     }
   }
 
-  /**
-   * Probes an incarnation that is about to be replaced, and fences it if it is gone. Returns a Refusal if fencing
-   * fails.
-   */
+  /** Probes an incarnation that is about to be replaced, and fences it unless it responds. */
   fenceIfGone(active: ActiveController, registration: BrokerRegistration): Promise<'alive' | 'fenced' | Refusal> {
     return this.#fenceIf(active, registration, (result) => result !== 'alive')
   }
@@ -129,10 +122,8 @@ export class ControllerService {
     return { leaderId: NO_BROKER, alterPartition: { partitions: result.response.outcomes } }
   }
 
-  async #allocateProducerIds(
-    active: ActiveController,
-    request: { readonly brokerId: BrokerId; readonly brokerEpoch: BrokerEpoch }
-  ): Promise<CallResponseInput> {
+  async #allocateProducerIds(active: ActiveController, epoch: number, peer: PeerIdentity): Promise<CallResponseInput> {
+    const request = { brokerId: BrokerId(peer.nodeId), brokerEpoch: BrokerEpoch(epoch) }
     const result = await active.run((state) => allocateProducerIds(state, request))
     if (!result.ok) return this.refused(result.refusal)
     if (!result.response.ok) return this.refused(result.response.refusal)
@@ -164,17 +155,13 @@ export class ControllerService {
     const admin = adminOperations.get(apiKey)
     try {
       if (quorum !== undefined) {
-        const answer = await quorum(active, apiVersion, body)
-        if ('code' in answer) return this.refused(answer)
-        return { leaderId: NO_BROKER, forward: { body: answer } }
+        const response = await quorum(active, apiVersion, body)
+        return 'code' in response ? this.refused(response) : { leaderId: NO_BROKER, forward: { body: response } }
       }
       if (admin === undefined) {
         return this.refused(refusal(ErrorCode.INVALID_REQUEST, `API key ${apiKey} is not supported by the controller`))
       }
-      const operation = admin.decode(body, apiVersion, {
-        requestId: requestId === '' ? undefined : requestId,
-        principal
-      })
+      const operation = admin.decode(body, apiVersion, { requestId: requestId || undefined, principal })
       const allowance = active.core.mutationQuotas.allowanceOf(request)
       const awaited = notingBrokers(allowance === undefined ? operation : withAllowance(allowance, operation))
       const result = await active.run(awaited.operation)
@@ -193,9 +180,7 @@ export class ControllerService {
   }
 }
 
-type WireChange = AlterPartitionRequest['partitions'][number]
-
-function isrChange(change: WireChange): IsrChange {
+function isrChange(change: AlterPartitionRequest['partitions'][number]): IsrChange {
   const { topicId, partition, leaderEpoch, partitionEpoch, isr, withdraw, handOver } = change
   return {
     withdraw,

@@ -86,10 +86,7 @@ function voterKey(voterId: number, directoryId: string): VoterKey | undefined {
   return voterId < 0 || directoryId === ZERO_TOPIC_ID ? undefined : { nodeId: BrokerId(voterId), directoryId }
 }
 
-/**
- * Returns the response for the client. NOT_CONTROLLER goes to the broker instead, which retries with the next
- * controller.
- */
+/** Returns the client's response. NOT_CONTROLLER goes to the broker instead, which retries at the next controller. */
 function outcome(
   refused: Refusal | undefined
 ): Refusal | { readonly errorCode: number; readonly errorMessage: string | null } {
@@ -97,18 +94,18 @@ function outcome(
   return { errorCode: refused?.code ?? ErrorCode.NONE, errorMessage: refused?.message ?? null }
 }
 
-function isRefusal(answer: unknown): answer is Refusal {
-  return (answer as Partial<Refusal>).code !== undefined
+function isRefusal(response: unknown): response is Refusal {
+  return (response as Partial<Refusal>).code !== undefined
 }
 
 function served<Request, RequestInput, Response, ResponseInput>(
   api: Api<Request, RequestInput, Response, ResponseInput>,
-  answer: (active: ActiveController, request: Request, version: number) => Promise<ResponseInput | Refusal>
+  handle: (active: ActiveController, request: Request, version: number) => Promise<ResponseInput | Refusal>
 ): [number, Serve] {
   return [
     api.key,
     async (active, version, body) => {
-      const response = await answer(active, decodeRequest(api, body, version), version)
+      const response = await handle(active, decodeRequest(api, body, version), version)
       return isRefusal(response) ? response : encodeResponse(api, response, version)
     }
   ]

@@ -1,4 +1,4 @@
-import { addressText, BrokerId, type Clock, type Logger, type Scheduler } from '@gregor/base'
+import { addressText, BrokerId, type Clock, type Logger, type Scheduler, within } from '@gregor/base'
 import type { MetadataImage } from '@gregor/metadata'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { FailureDetector, JoinQuorumRequest, PeerIdentity, Peers } from '@gregor/rpc'
@@ -30,10 +30,7 @@ export interface QuorumChangesOptions {
 /** How long a membership change may wait for an earlier change to finish, or for its own commit. */
 const CHANGE_WAIT_MS = 10_000
 const POLL_INTERVAL_MS = 20
-/**
- * Timeout for pinging a member that has a different directory than the joining node. A slow member gets more time, and
- * the joining node waits.
- */
+/** Timeout for pinging the member that a joining node would replace. A slow member gets more time. */
 const pingMs = { usual: 1_500, most: 8_000 }
 
 /** Changes the quorum membership, one change at a time. Each step waits for the previous step to commit. */
@@ -82,18 +79,14 @@ export class QuorumChanges {
     })
   }
 
-  /**
-   * A leader that removed itself would lose the response. It hands over instead, and its successor handles the retry.
-   */
+  /** A leader that removed itself could not respond, so it hands over first and its successor handles the retry. */
   async #handOver(): Promise<Refusal> {
     const { clock, raft } = this.#options
     const deadlineMs = clock.monotonicMs() + CHANGE_WAIT_MS
     while (raft.isActive) {
       if (clock.monotonicMs() >= deadlineMs) {
-        return refusal(
-          ErrorCode.REQUEST_TIMED_OUT,
-          'No other voter could take over from the active controller: try again'
-        )
+        const message = 'No other voter could take over from the active controller: try again'
+        return refusal(ErrorCode.REQUEST_TIMED_OUT, message)
       }
       raft.handOver()
       await this.#pause()
@@ -170,10 +163,8 @@ export class QuorumChanges {
       const refused = await (step.type === 'change' ? this.#change(step.step) : this.#record(active, step))
       if (refused !== undefined) return refused
     }
-    return refusal(
-      ErrorCode.REQUEST_TIMED_OUT,
-      'The quorum change was not committed: is a majority of the voters running?'
-    )
+    const message = 'The quorum change was not committed: is a majority of the voters running?'
+    return refusal(ErrorCode.REQUEST_TIMED_OUT, message)
   }
 
   async #change(step: Extract<MembershipStep, { type: 'change' }>['step']): Promise<Refusal | undefined> {
@@ -187,10 +178,8 @@ export class QuorumChanges {
       return undefined
     }
     if (proposed.error === 'notLeader') return notController()
-    return refusal(
-      ErrorCode.INVALID_REQUEST,
-      `The change ${step.type} of node ${step.id} does not match the state of the quorum`
-    )
+    const message = `The change ${step.type} of node ${step.id} does not match the state of the quorum`
+    return refusal(ErrorCode.INVALID_REQUEST, message)
   }
 
   async #record(
@@ -202,20 +191,9 @@ export class QuorumChanges {
     return result === undefined || result.ok ? undefined : result.refusal
   }
 
-  /**
-   * Returns undefined on timeout. Without a majority, the work would never commit and would block the other changes.
-   */
-  async #within<Value>(work: Promise<Value>): Promise<Value | undefined> {
-    let cancel = (): void => {}
-    const late = new Promise<undefined>((resolve) => {
-      const timer = this.#options.scheduler.after(CHANGE_WAIT_MS, () => resolve(undefined))
-      cancel = () => timer.cancel()
-    })
-    try {
-      return await Promise.race([work, late])
-    } finally {
-      cancel()
-    }
+  /** Returns undefined on timeout. Without a majority, the work would never commit and would block other changes. */
+  #within<Value>(work: Promise<Value>): Promise<Value | undefined> {
+    return within(this.#options.scheduler, CHANGE_WAIT_MS, work)
   }
 
   #pause(): Promise<void> {

@@ -26,8 +26,7 @@ export interface QuorumSituation {
 }
 
 /**
- * DescribeQuorum (55): leader, voters and observers of the metadata log with their progress. As in Kafka, an end offset is one
- * after the last entry.
+ * DescribeQuorum (55): the leader, voters and observers of the metadata log. As in Kafka, end offsets are exclusive.
  */
 export function describeQuorum(
   { topics }: DescribeQuorumRequest,

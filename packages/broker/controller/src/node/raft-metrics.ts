@@ -57,15 +57,8 @@ function memberGauges(metrics: Metrics): (status: RaftStatus) => void {
 }
 
 function stateOf({ role, id, confState }: RaftStatus): State {
-  switch (role) {
-    case 'leader':
-    case 'candidate':
-      return role
-    case 'preCandidate':
-      return 'prospective'
-    case 'follower':
-      return confState.voters.includes(id) ? 'follower' : 'observer'
-  }
+  if (role === 'preCandidate') return 'prospective'
+  return role === 'follower' && !confState.voters.includes(id) ? 'observer' : role
 }
 
 /** Wraps a storage to time its writes. */

@@ -3,7 +3,7 @@ import type { BrokerMessage, ControllerMessageInput, Heartbeat, PeerIdentity, Pe
 import { ErrorCode } from '@gregor/protocol'
 import { heartbeat } from '../core/heartbeat.ts'
 import { refusal, type Refusal } from '../core/outcome.ts'
-import { registerBroker, type RegisterRequest } from '../core/register-broker.ts'
+import { registerBroker, type RegisterRequest, type RegisterResponse } from '../core/register-broker.ts'
 import type { ActiveController, RunResult } from './active-controller.ts'
 import type { ControllerService } from './controller-service.ts'
 
@@ -99,19 +99,13 @@ class Session {
   }
 
   /** If another incarnation is considered alive, it is probed first and replaced if it does not respond. */
-  async #tryRegister(active: ActiveController, request: RegisterRequest): ReturnType<typeof this.run> {
-    const first = await this.run(active, request)
+  async #tryRegister(active: ActiveController, request: RegisterRequest): Promise<RunResult<RegisterResponse>> {
+    const register = () => active.run((state, context) => registerBroker(state, request, context))
+    const first = await register()
     if (!first.ok || first.response.type !== 'conflict') return first
     const other = await this.#options.service.fenceIfGone(active, first.response.other)
     if (other === 'alive') return first
-    return other === 'fenced' ? this.run(active, request) : { ok: false, refusal: other }
-  }
-
-  run(
-    active: ActiveController,
-    request: RegisterRequest
-  ): Promise<RunResult<ReturnType<typeof registerBroker>['response']>> {
-    return active.run((state, context) => registerBroker(state, request, context))
+    return other === 'fenced' ? register() : { ok: false, refusal: other }
   }
 
   async #heartbeat(active: ActiveController, message: Heartbeat): Promise<void> {

@@ -19,7 +19,7 @@ export class AddressBook {
   readonly bootstrapConnections: readonly PeerConnection[]
   readonly #pool: PeerPool
   /** Addresses that were learned directly from other nodes rather than from the metadata. */
-  readonly #told = new Map<BrokerId, PeerAddress>()
+  readonly #learned = new Map<BrokerId, PeerAddress>()
 
   constructor(options: AddressBookOptions) {
     this.#options = options
@@ -31,18 +31,15 @@ export class AddressBook {
   /** Every other node that may be a quorum member or may know the members. */
   get contacts(): readonly BrokerId[] {
     const { nodeId, configured, image } = this.#options
-    const ids = [
-      ...configured.map((address) => BrokerId(address.nodeId)),
-      ...image.quorumMembers.keys(),
-      ...this.#told.keys()
-    ]
+    const configuredIds = configured.map((address) => BrokerId(address.nodeId))
+    const ids = [...configuredIds, ...image.quorumMembers.keys(), ...this.#learned.keys()]
     return [...new Set(ids)].filter((id) => id !== nodeId)
   }
 
   learn(address: PeerAddress | QuorumMember): void {
     const { nodeId, host, port } = address
     if (nodeId !== this.#options.nodeId && host !== '' && port > 0) {
-      this.#told.set(BrokerId(nodeId), { nodeId, host, port })
+      this.#learned.set(BrokerId(nodeId), { nodeId, host, port })
     }
   }
 
@@ -78,7 +75,7 @@ export class AddressBook {
     const candidates = [
       broker && { nodeId: id, host: broker.rpcHost, port: broker.rpcPort },
       image.quorumMembers.get(id),
-      this.#told.get(id),
+      this.#learned.get(id),
       configured.find(({ nodeId }) => nodeId === id)
     ]
     const found: PeerAddress[] = []

@@ -18,10 +18,7 @@ export type FirstMetadata =
   | { readonly type: 'wait'; readonly why: string }
   | { readonly type: 'imported'; readonly records: Uint8Array; readonly from: BrokerId }
 
-/**
- * Fetches the newest copy of Kafka's metadata from the initial voters. Throws if the local directories contradict that
- * copy.
- */
+/** Fetches the newest copy of Kafka's metadata from the initial voters. Throws if the local data contradicts it. */
 export async function fetchFirstMetadata(
   self: { readonly nodeId: BrokerId; readonly takenOver?: TakenOver | undefined },
   firstVoters: readonly QuorumMember[],

@@ -74,7 +74,7 @@ export class MembersTransport implements RaftTransport {
     return link
   }
 
-  /** A snapshot that was being sent to this member will not arrive. */
+  /** Stops a member's transport, and reports any snapshot in progress as failed. */
   #leave(id: NodeId, { transport }: MemberLink): void {
     transport.stop()
     this.#options.scheduler.defer(() => {

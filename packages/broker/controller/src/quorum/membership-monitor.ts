@@ -25,22 +25,19 @@ export interface MembershipMonitorOptions {
   readonly logger: Logger
 }
 
-/** A member that has had no leader for several checks asks whether it is still a member. */
-const leaderCheck = { everyMs: 1_000, looks: 3 }
+/** A member that has had no leader for several checks in a row verifies that it is still a member. */
+const leaderCheck = { everyMs: 1_000, count: 3 }
 /** While there is no leader, a warning is logged once per this many rounds, which is about once a minute. */
 const ROUNDS_PER_WARNING = 20
 
-/** Ensures that this node votes once it is allowed to, that the others know its address, and that it has a leader. */
+/** Ensures that this node votes once it may, that the other nodes know its address, and that it has a leader. */
 export class MembershipMonitor {
   readonly #options: MembershipMonitorOptions
   #askingToVote = false
   #leaderless = 0
   #leaderlessRounds = 0
   #whyLost: string | undefined
-  /**
-   * An index reported by another node. By that index, this directory had been replaced or the quorum had been
-   * recovered.
-   */
+  /** An index, reported by another node, by which this directory had been replaced or the quorum recovered. */
   #replacedAt = 0
   #stopped = false
   #timer: Timer | undefined
@@ -97,10 +94,7 @@ export class MembershipMonitor {
     if (this.#wantsVote()) void this.#askToVote()
   }
 
-  /**
-   * If the node has run with another directory in the meantime, this directory lacks the votes and acknowledgements
-   * from that period.
-   */
+  /** If the node has since run with another directory, this one is missing the votes and acks from that period. */
   #suspendWhileReplaced(): void {
     const { raft, image, nodeId } = this.#options
     raft.suspendVoting(raft.appliedIndex < this.#replacedAt || this.#isOtherDirectory(image.quorumMembers.get(nodeId)))
@@ -145,10 +139,9 @@ export class MembershipMonitor {
   }
 
   /**
-   * Rejoins the quorum if necessary. A member that was removed while it was down is unaware of its removal, and
-   * receives nothing. A member may also have a leader but no record, because a leader died between the two steps. Or
-   * the member may have a new address. An unnecessary request is harmless. If this directory was replaced by another
-   * one of the same node, it asks to rejoin only once a leader sends it the log.
+   * Rejoins the quorum if necessary; an unnecessary request is harmless. There are three cases: the member was removed
+   * while it was down and receives nothing, a leader died after adding the member but before recording it, or the
+   * member has a new address. If this directory was replaced, the node rejoins only once a leader sends it the log.
    */
   async #check(): Promise<void> {
     const { raft, quorumClient, nodeId, directoryId } = this.#options
@@ -159,7 +152,7 @@ export class MembershipMonitor {
       if (this.#isRecordedWrongly()) await quorumClient.requestJoin(BrokerId(raft.leaderId), { caughtUp: false })
       return
     }
-    if (this.#leaderless < leaderCheck.looks) return
+    if (this.#leaderless < leaderCheck.count) return
     this.#leaderless = 0
     const states = await quorumClient.queryAll()
     this.#examine(states)

@@ -34,7 +34,7 @@ const JOIN_DEADLINE_MS = 12_000
 /** The metadata of a large cluster is several megabytes. */
 const RECORDS_DEADLINE_MS = 30_000
 /** Maximum number of distinct rejections to remember. */
-const REFUSALS_MAX = 20
+const REJECTIONS_MAX = 20
 
 /** Queries the other quorum nodes for their state, and remembers their responses. */
 export class QuorumClient {
@@ -46,7 +46,7 @@ export class QuorumClient {
   /** The reason why each node did not respond to the last request. */
   readonly #failures = new Map<string, string>()
   /** Rejections that were already logged, since they recur constantly. */
-  readonly #told = new Set<string>()
+  readonly #logged = new Set<string>()
 
   constructor(options: QuorumClientOptions) {
     this.#options = options
@@ -102,10 +102,7 @@ export class QuorumClient {
     for (const founder of this.#founders) this.#options.book.learn(founder)
   }
 
-  /**
-   * The nodes that responded recently, leader first. Others are left out, because a request to a dead node blocks until
-   * its deadline.
-   */
+  /** The nodes that responded recently, leader first. A request to a dead node would block until its deadline. */
   get likelyControllers(): readonly BrokerId[] {
     return [...this.#heard.keys()].toSorted(
       (left, right) => Number(right === this.#leader) - Number(left === this.#leader)
@@ -141,13 +138,9 @@ export class QuorumClient {
     )
   }
 
-  #stateRequest(
-    wishes: { readonly wantsKafkaRecords?: true; readonly wantsAppliedRecords?: true } = {}
-  ): CallRequestInput {
-    const { directoryId, address } = this.#options
-    return {
-      quorumState: { directoryId, ...address(), recoveryIndex: this.#options.recoveryIndex?.() ?? 0, ...wishes }
-    }
+  #stateRequest(extras: { wantsKafkaRecords?: true; wantsAppliedRecords?: true } = {}): CallRequestInput {
+    const { directoryId, address, recoveryIndex } = this.#options
+    return { quorumState: { directoryId, ...address(), recoveryIndex: recoveryIndex?.() ?? 0, ...extras } }
   }
 
   /** Records a response, and returns the id of the node. */
@@ -185,31 +178,21 @@ export class QuorumClient {
       const place = { node: nodeId, host, port, kind: error.kind }
       this.#options.logger.debug(place, `no response to a quorum status request: ${error.message}`)
       this.#failures.set(failureKey(connection.address), error.message)
-      if (error.kind === 'refused') this.#logRefusal(place, error.message)
+      if (error.kind === 'refused') this.#logRejection(place, error.message)
       return undefined
     }
   }
 
-  /**
-   * Logs a rejection for a wrong cluster, a wrong node or a duplicate node id. These errors persist, and only the peer
-   * detects them.
-   */
-  #logRefusal(place: object, message: string): void {
-    if (this.#told.has(message) || this.#told.size >= REFUSALS_MAX) return
-    this.#told.add(message)
+  /** Logs a rejection for a wrong cluster, wrong node or duplicate node id, which only the peer can detect. */
+  #logRejection(place: object, message: string): void {
+    if (this.#logged.has(message) || this.#logged.size >= REJECTIONS_MAX) return
+    this.#logged.add(message)
     this.#options.logger.warn(place, `another node of the quorum rejected this node: ${message}`)
   }
 }
 
-function stateOf({
-  nodeId,
-  firstVoters,
-  members,
-  founders,
-  kafkaMetadata,
-  appliedMetadata,
-  ...state
-}: QuorumStateResponse): QuorumState {
+function stateOf(response: QuorumStateResponse): QuorumState {
+  const { nodeId, firstVoters, members, founders, kafkaMetadata, appliedMetadata, ...state } = response
   const known = { firstVoters: firstVoters.map(memberOf), members: members.map(memberOf) }
   return {
     ...state,

@@ -42,10 +42,7 @@ export interface QuorumMembershipOptions {
   readonly directoryId: string
   /** All of `controller.quorum.voters`, which may include this node. */
   readonly voters: readonly QuorumMember[]
-  /**
-   * True if this node has the controller role. It may then fill a vacancy and, without `voters`, bootstrap a quorum
-   * with the bootstrap servers.
-   */
+  /** True if this node has the controller role, and so may fill a vacancy or bootstrap via the bootstrap servers. */
   readonly mayBootstrap: boolean
   readonly address: () => { readonly host: string; readonly port: number }
   /** Set if the directories were migrated from Apache Kafka. */
@@ -101,10 +98,8 @@ export class QuorumMembership {
       this.#lost = lost
       if (lost !== undefined) {
         this.#losses.inc()
-        logger.error(
-          {},
-          `${lost.reason}. This node will ask the other voters to readmit it, and copy the metadata from them`
-        )
+        const plan = 'This node will ask the other voters to readmit it, and copy the metadata from them'
+        logger.error({}, `${lost.reason}. ${plan}`)
       }
       this.#markLoaded()
       this.#begin().catch((error: unknown) => {
@@ -214,10 +209,7 @@ export class QuorumMembership {
     }
   }
 
-  /**
-   * Starts this node as an initial voter, using Kafka's metadata after a migration. Returns false if the voters must be
-   * queried again.
-   */
+  /** Starts this node as an initial voter. Returns false if it must still wait for the metadata migrated from Kafka. */
   async #found(firstVoters: readonly QuorumMember[], round: number): Promise<boolean> {
     const { logger } = this.#options
     const first = await fetchFirstMetadata(this.#options, firstVoters, this.#quorumClient)
@@ -284,9 +276,7 @@ export class QuorumMembership {
     )
   }
 
-  /**
-   * Persists the member's origin, and then starts the member. Until then, it neither votes nor acknowledges anything.
-   */
+  /** Persists the member's origin, and then starts Raft. Before that, the member neither votes nor acknowledges. */
   async #become(
     how: { readonly firstVoters: readonly QuorumMember[]; readonly joining: boolean },
     hardState?: HardState,
@@ -317,9 +307,7 @@ export class QuorumMembership {
     this.#markLoaded()
   }
 
-  /**
-   * Joins with an empty log. The node starts from the leader's term, regardless of how it voted with another directory.
-   */
+  /** Joins with an empty log, starting from the leader's term regardless of any votes cast with another directory. */
   async #join(): Promise<void> {
     const { logger, nodeId, directoryId } = this.#options
     logger.info({ nodeId, directoryId }, 'joining the quorum with an empty metadata log')
@@ -327,18 +315,15 @@ export class QuorumMembership {
     if (term !== undefined) await this.#become({ firstVoters: [], joining: true }, { term, vote: noNode, commit: 0 })
   }
 
-  /**
-   * Retries until the active controller admits this node. Returns the controller's term, or undefined if this node is
-   * stopping.
-   */
+  /** Retries until the active controller admits this node. Returns its term, or undefined if this node is stopping. */
   async #requestJoin(): Promise<number | undefined> {
     const { book, logger } = this.#options
     for (let round = 0; !this.#stopped; round++) {
-      let last = 'nobody answers'
+      let last = 'no node responded'
       for (const id of this.#quorumClient.likelyControllers) {
-        const answer = await this.#quorumClient.requestJoin(id, { caughtUp: false })
-        if (answer?.joinQuorum !== undefined) return answer.joinQuorum.term
-        last = answer?.errorMessage ?? last
+        const response = await this.#quorumClient.requestJoin(id, { caughtUp: false })
+        if (response?.joinQuorum !== undefined) return response.joinQuorum.term
+        last = response?.errorMessage ?? last
       }
       if (isTimeToLog(round)) {
         const remedy = this.#remedy || `. If most voters have lost their disks, ${recoveryAdvice}`

@@ -67,11 +67,10 @@ export async function planRecovery(options: RecoveryOptions): Promise<Result<Rec
     for (let round = 0; round < ROUNDS; round++)
       for (const [id, state] of await client.queryAll()) states.set(id, state)
     const leader = [...states.values()].find(({ leads }) => leads)
-    if (leader !== undefined) {
+    if (leader)
       return err(
         `the quorum is working, and node ${leader.nodeId} leads it. Start this node: it will join automatically`
       )
-    }
     const newest = await newestCopy(own, states, client)
     if (!newest.ok) return newest
     const { image, ...position } = newest.value

@@ -129,10 +129,7 @@ class OutgoingLink {
     return true
   }
 
-  /**
-   * The core only sends another snapshot after abandoning the previous one, for example when it becomes leader again.
-   * Only the result of the latest snapshot is therefore reported.
-   */
+  /** The core sends a new snapshot only after abandoning the previous one, so only the latest result is reported. */
   #sendSnapshot(message: SnapshotMessage): void {
     this.#snapshot?.abandon()
     const { connection, scheduler, logger, onSnapshotEnd } = this.#options
@@ -182,7 +179,7 @@ class OutgoingLink {
     this.#backoffMs = Math.min(this.#backoffMs * 2, redialMs.most)
   }
 
-  /** Reconnects immediately, because the member has been heard from. */
+  /** Ends the backoff, because the member has been heard from. */
   alive(): void {
     this.#backoffMs = redialMs.least
     this.#backoffTimer = false

@@ -166,14 +166,12 @@ export class RaftDriver {
     if (snapshot !== undefined) stateMachine.restore(snapshot.index, snapshot.data)
     this.#appliedIndex = this.#log.snapshot().index
     this.#appliedTerm = this.#log.snapshot().term
-    const { electionTicks, heartbeatTicks } = timing
-    const chance = (below: number): number => random.int(below)
-    const times = { electionTicks, heartbeatTicks }
     this.#node = new RaftNode({
       id,
       log: this.#log,
-      random: chance,
-      ...times,
+      random: (below) => random.int(below),
+      electionTicks: timing.electionTicks,
+      heartbeatTicks: timing.heartbeatTicks,
       voting: !joining,
       applyingBytesMax: APPLYING_BYTES_MAX
     })
@@ -319,13 +317,17 @@ export class RaftDriver {
   }
 
   async stop(): Promise<void> {
+    this.#halt()
+    await this.#writer?.idle()
+    await this.#options.storage.close()
+  }
+
+  #halt(): void {
     this.#stopped = true
     this.#ticker?.cancel()
     this.#campaigns.cancel()
     this.#options.transport.stop()
     this.#deactivate()
-    await this.#writer?.idle()
-    await this.#options.storage.close()
   }
 
   #scheduleTick(): void {
@@ -526,8 +528,7 @@ export class RaftDriver {
   }
 
   #sendTo(to: NodeId, batch: readonly RaftMessage[]): void {
-    const sent = this.#options.transport.send(to, batch)
-    if (sent) return
+    if (this.#options.transport.send(to, batch)) return
     this.#node.reportUnreachable(to)
     if (batch.some((message) => message.type === 'snapshot')) this.#node.reportSnapshot(to, false)
   }
@@ -541,11 +542,7 @@ export class RaftDriver {
   #fail(error: Error): void {
     if (this.#stopped) return
     this.#options.logger.error({ err: error }, 'the metadata log cannot be written: this node is leaving the quorum')
-    this.#stopped = true
-    this.#ticker?.cancel()
-    this.#campaigns.cancel()
-    this.#options.transport.stop()
-    this.#deactivate()
+    this.#halt()
     this.#options.listener.onFailure(error)
   }
 }

@@ -6,7 +6,7 @@ import type { Entry, HardState, Snapshot } from 'raft-ts'
  * member starts. A directory without an origin has never voted or acknowledged anything.
  */
 export interface QuorumOrigin {
-  /** `directory.id` of the directory. */
+  /** The `directory.id` of the metadata log directory. */
   readonly directoryId: string
   /** The initial voters of the quorum. Empty if this member joined later. */
   readonly firstVoters: readonly QuorumMember[]

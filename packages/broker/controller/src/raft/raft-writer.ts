@@ -5,7 +5,7 @@ import type { QuorumOrigin, RaftStorage, RaftWrite } from './raft-storage.ts'
 export interface RaftWriterOptions {
   readonly storage: RaftStorage
   readonly log: MemoryLog
-  /** Called when these Readies, and all earlier ones, are durable and stored in the log. */
+  /** Called once these Readies and all earlier ones are durable and have been added to the in-memory log. */
   readonly onWritten: (readies: readonly Ready[]) => void
   readonly onFailure: (error: Error) => void
 }
@@ -20,7 +20,7 @@ interface Compaction {
   readonly keepEntries: number
 }
 
-/** Writes Readies in order, one write at a time; those that arrive during a write are written together. */
+/** Writes Readies in order, one write at a time. Readies that arrive during a write are batched into the next. */
 export class RaftWriter {
   readonly #options: RaftWriterOptions
   #waiting: Ready[] = []

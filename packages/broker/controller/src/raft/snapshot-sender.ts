@@ -8,9 +8,7 @@ export interface SnapshotSenderOptions {
   /** A stream for the snapshot only, so that other messages do not wait behind it. */
   readonly stream: PeerStream<RaftBatch, RaftBatch>
   readonly message: SnapshotMessage
-  /**
-   * Called once with true if the member received the snapshot, or false if not. Not called for an abandoned transfer.
-   */
+  /** Called once with whether the member received the snapshot. Not called for an abandoned transfer. */
   readonly onEnd: (delivered: boolean) => void
 }
 
@@ -54,8 +52,7 @@ export class SnapshotSender {
 
   #end(delivered: boolean): void {
     if (this.#ended) return
-    this.#ended = true
-    this.#options.stream.close()
+    this.abandon()
     this.#options.onEnd(delivered)
   }
 }

@@ -194,13 +194,13 @@ describe('gregor.drain: a draining broker', () => {
     expect(replicasOn(3)).toBe(staying)
   })
 
-  test('does not receive replicas from another broker drained by the same request', async () => {
+  test('does not receive replicas from another broker that is drained by the same request', async () => {
     await start()
     const refused = { errorCode: ErrorCode.INVALID_CONFIG }
     expect(await configure([2, 3], 'gregor.drain', 'true')).toMatchObject([refused, refused])
   })
 
-  test('the drain is rejected with advice if the replicas cannot be placed elsewhere', async () => {
+  test('is not drained if its replicas cannot be placed elsewhere, and the error gives advice', async () => {
     await start()
     await cluster.createTopic(1, 'on-all')
     const { errorCode, errorMessage } = await drain(3)

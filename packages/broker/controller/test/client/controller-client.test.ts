@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { BrokerEpoch, BrokerId } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
-import { createControllerClient } from '../../src/client/controller-client.ts'
+import { RetryingControllerClient } from '../../src/client/controller-client.ts'
 import { LeaderTracker } from '../../src/client/leader-tracker.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 
@@ -10,7 +10,7 @@ test('a request that exceeds the inter-broker message size is rejected before it
   const never = (): never => {
     throw new Error('nobody is to be asked')
   }
-  const client = createControllerClient({
+  const client = new RetryingControllerClient({
     nodeId: BrokerId(1),
     brokerEpoch: () => BrokerEpoch(1),
     leader: new LeaderTracker({ after: never, defer: never }, () => BrokerId(2)),

@@ -59,9 +59,13 @@ describe('CreateAcls', () => {
     ['any operation', { operation: 1 }, 'Invalid operation 1'],
     ['any permission', { permissionType: 1 }, 'Invalid permissionType 1'],
     ['an empty name', { resourceName: '' }, 'Resource name should not be empty'],
-    ['another cluster', { resourceType: 4 }, 'The only valid name for the CLUSTER resource is kafka-cluster'],
+    [
+      'a cluster resource with the wrong name',
+      { resourceType: 4 },
+      'The only valid name for the CLUSTER resource is kafka-cluster'
+    ],
     ['a principal without a type', { principal: 'alice' }, 'no colon is present']
-  ])('rejects %s, and adds the other ACLs', (_, given, problem) => {
+  ])('rejects an ACL with %s, and adds the other ACLs', (_, given, problem) => {
     const controller = new CoreHarness()
     const [bad, good] = create(controller, { ...creation, ...given }, creation)
     expect(bad!.errorCode).toBe(ErrorCode.INVALID_REQUEST)
@@ -112,7 +116,7 @@ describe('the host of an ACL', () => {
     expect(controller.image.acls.size).toBe(0)
   })
 
-  test('cannot be an address range unless all brokers can enforce ranges', () => {
+  test('can be an address range only if all brokers can enforce ranges', () => {
     const controller = new CoreHarness()
     controller.register(2, earlier)
     expect(create(controller, range, creation)).toMatchObject([
@@ -122,7 +126,7 @@ describe('the host of an ACL', () => {
     expect([...controller.image.acls.values()]).toMatchObject([{ host: '*' }])
   })
 
-  test('keeps brokers of earlier versions from joining while it is an address range', () => {
+  test('prevents brokers of earlier versions from registering if it is an address range', () => {
     const controller = new CoreHarness()
     const featureUpdates = [
       { feature: 'gregor.acl.version', maxVersionLevel: 0, allowDowngrade: false, upgradeType: 2 }

@@ -33,7 +33,7 @@ describe('an ISR change requested by the leader', () => {
     expect(controller.partition('t').partitionEpoch).toBe(2)
   })
 
-  test('elects another leader and makes the old one ineligible if the leader omits itself after a disk failure', () => {
+  test('elects another leader if the leader omits itself after a disk failure, and makes the old leader ineligible', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]], { 'min.insync.replicas': '2' })
@@ -116,7 +116,7 @@ describe('withdrawing a damaged replica', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')
   })
 
-  test('waits for the other eligible replicas if they are offline', () => {
+  test('leaves the partition waiting for the other eligible replicas if they are offline', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]], { 'min.insync.replicas': '2' })
@@ -163,14 +163,14 @@ describe('a leader that is low on disk space', () => {
     return outcome(controller, { isr: members, handOver: true })
   }
 
-  test('hands over to an in-sync replica with space, and stays in the ISR if it can follow', () => {
+  test('hands over to an in-sync replica that has space, and stays in the ISR if it can still replicate', () => {
     const controller = cluster()
     controller.beat(2, { lacksRoom: true })
     expect(handOver(controller, [1, 2, 3])).toBe(ErrorCode.NONE)
     expect(controller.state('t')).toBe('leader 3 epoch 1 isr 1,2,3')
   })
 
-  test('leaves the ISR if it cannot follow', () => {
+  test('leaves the ISR if it cannot replicate', () => {
     const controller = cluster()
     expect(handOver(controller, [2, 3])).toBe(ErrorCode.NONE)
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')

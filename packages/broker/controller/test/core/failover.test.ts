@@ -40,7 +40,7 @@ describe('when a broker dies', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 2 isr 2,3')
   })
 
-  test('unclean.leader.election.enable: an unclean election happens only if it is allowed', () => {
+  test('unclean.leader.election.enable: an unclean election happens only if this config allows it', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('safe', [[1, 2]])
@@ -145,7 +145,7 @@ describe('when a broker returns', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 2 isr 2')
   })
 
-  test('an unclean shutdown makes the broker ineligible only for topics that acknowledge before flushing', () => {
+  test('an unclean shutdown makes the broker ineligible to lead, but only for topics that acknowledge before flushing', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('flushed', [[1, 2]], { 'min.insync.replicas': '2' })

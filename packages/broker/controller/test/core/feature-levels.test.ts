@@ -77,7 +77,7 @@ describe('a broker that registers', () => {
     expect(controller.image.brokers.has(BrokerId(2))).toBe(false)
   })
 
-  test('gets its features recorded by a new controller if the old one missed them', () => {
+  test('has its features recorded by a new controller if the old controller did not record them', () => {
     const controller = new CoreHarness()
     controller.register(1, { incarnationId: 'same', ...firstRelease })
     controller.beat(1)

@@ -120,7 +120,7 @@ describe("the copy of Kafka's metadata from which a quorum starts", () => {
     return chooseKafkaMetadata(self!, voters, new Map(others.map((state) => [state.nodeId, state])))
   }
 
-  test('is the longest one in the newest epoch, with ties broken identically on all nodes', () => {
+  test('is the longest copy in the newest epoch, and all nodes break ties the same way', () => {
     expect(
       choose([
         [4, 90],
@@ -137,7 +137,7 @@ describe("the copy of Kafka's metadata from which a quorum starts", () => {
     ).toEqual({ type: 'newest', nodeId: 2 })
   })
 
-  test('is not chosen while a voter has no copy or now has another directory', () => {
+  test('is not chosen while a voter has no copy or has changed its directory', () => {
     expect(choose([undefined, [5, 70], [5, 80]])).toMatchObject({
       type: 'wait',
       why: expect.stringContaining('from node 1.')

@@ -6,8 +6,8 @@ import { createTopics } from '../../src/core/admin/create-topics.ts'
 import { CoreHarness } from '../support/core-harness.ts'
 
 /**
- * Tests how unusual values are handled: the text that is stored, or the error. Each case was checked against Apache
- * Kafka 4.3.1, and rows where Gregor differs on purpose say why.
+ * Tests whether unusual config values are stored or rejected. Each case was checked against Apache Kafka 4.3.1. Rows in
+ * which Gregor differs on purpose have a comment with the reason.
  */
 const { INVALID_CONFIG, INVALID_REQUEST } = ErrorCode
 const { topic: TOPIC, broker: BROKER, clientMetrics: METRICS, group: GROUP } = ConfigResourceType

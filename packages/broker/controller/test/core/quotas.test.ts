@@ -125,7 +125,7 @@ describe('controller_mutation_rate', () => {
       this.ask(() => ({ records: [record], response: undefined }))
     }
 
-    /** Returns the response to alice, and her throttle time. */
+    /** Returns the response that alice receives, and her throttle time. */
     answer<Response>(apiKey: number, apiVersion: number, operation: Operation<Response>): [Response, number] {
       const request = { apiKey, apiVersion, principal: 'User:alice', clientId: 'any' }
       const allowance = this.core.mutationQuotas.allowanceOf(request)!
@@ -140,7 +140,7 @@ describe('controller_mutation_rate', () => {
 
   const over = ErrorCode.THROTTLING_QUOTA_EXCEEDED
 
-  test('allows an eleven-second burst plus the change that exceeds it, and then throttles clients', () => {
+  test('allows a burst of eleven seconds of quota plus one more change, and then throttles the client', () => {
     const controller = new Controller()
     // The burst allows 22 partitions, and the 8 additional ones cost 4 seconds.
     expect(controller.create(7, topicOf('a', 20), topicOf('b', 10), topicOf('c', 1))).toEqual([[0, 0, over], 4000])
@@ -167,7 +167,7 @@ describe('controller_mutation_rate', () => {
     controller.nowMs += 1000
     const [deleted] = controller.answer(ApiKey.DeleteTopics, 5, deleteTopics(request))
     expect(deleted.responses[0]!.errorCode).toBe(0)
-    // The topic's 24 partitions have to be paid off.
+    // The topic's 24 partitions count against the quota.
     expect(controller.create(7, topicOf('b', 1))).toEqual([[over], 12_000])
   })
 

@@ -70,7 +70,7 @@ describe('a reassignment', () => {
     expect(controller.index).toBe(index)
   })
 
-  test('that lowers the replication factor completes as soon as all remaining replicas are in sync', () => {
+  test('completes as soon as all remaining replicas are in sync if it lowers the replication factor', () => {
     const controller = cluster()
     controller.wishIsr('t', [1, 2])
     move(controller, [1, 3])
@@ -81,7 +81,7 @@ describe('a reassignment', () => {
     expect(state(controller)).toBe('replicas 1; leader 1 epoch 2 isr 1')
   })
 
-  test('does not complete below min.insync.replicas, although Kafka allows that', () => {
+  test('does not complete while the ISR is below min.insync.replicas, although Kafka allows that', () => {
     const controller = cluster([1, 2, 3], { 'min.insync.replicas': '2' })
     controller.wishIsr('t', [1])
     move(controller, [4, 2, 3])
@@ -247,7 +247,7 @@ describe('an invalid reassignment request', () => {
     expect(move(controller, [1, 2, 4], { factor: false })).toEqual(done)
   })
 
-  test('is rejected for the second entry if it lists a partition twice, while the first entry is applied', () => {
+  test('fails only for the second entry if it lists a partition twice', () => {
     const controller = cluster()
     const partitions = [
       [4, 2, 3],

@@ -58,7 +58,7 @@ describe('the configs of a tiered topic', () => {
     [{ 'remote.log.copy.disable': 'true', 'local.retention.ms': '5' }, /set local.retention.ms to -2/],
     [{ 'remote.copy.lag.ms': '6', 'local.retention.ms': '5' }, /remote.copy.lag.ms \(6\) .* local.retention.ms/],
     [{ 'remote.copy.lag.bytes': '6', 'retention.bytes': '5' }, /remote.copy.lag.bytes \(6\) .* retention.bytes/]
-  ])('are rejected if they contain %j, regardless of how it is set', (configs, message) => {
+  ])('are rejected if they contain %j, whichever API sets them', (configs, message) => {
     const { controller } = withTopic()
     expect(() => controller.createTopic('new', [[1]], { ...tiered, ...configs })).toThrow(message)
     expect(alter(controller, 't', configs)).toMatch(message)
@@ -81,7 +81,7 @@ describe('the configs of a tiered topic', () => {
     expect(() => cluster().createTopic('__consumer_offsets', [[1]], tiered)).toThrow('internal topic')
   })
 
-  test('include the broker defaults, so a default cannot be changed to a value that breaks the topic', () => {
+  test('include the broker defaults, so a default that would make them invalid is rejected', () => {
     expect(() => withTopic({ 'log.cleanup.policy': 'compact' })).toThrow('needs cleanup.policy=delete')
     const { controller } = withTopic()
     const compact = { 'log.cleanup.policy': 'compact' }
@@ -110,7 +110,7 @@ describe('the configs of a tiered topic', () => {
 })
 
 describe('gregor.version 3', () => {
-  test('is not enabled until the last broker supports it', () => {
+  test('is not enabled until all brokers support it', () => {
     const controller = cluster()
     controller.register(3, { features: 'gregor.version=1-2' })
     expect(() => controller.createTopic('t', [[1]], tiered)).toThrow('Broker 3 runs a version that cannot keep records')
@@ -155,7 +155,7 @@ describe('a deleted tiered topic', () => {
     return { ...made, restore: () => controller.ask(changeTier({ kind: 'restore', ...change }))?.message }
   }
 
-  test('gregor.tier.undelete.ms: its objects are deleted only after this time, and then it cannot be undeleted', () => {
+  test('gregor.tier.undelete.ms: its objects are deleted only after this time, after which the topic cannot be undeleted', () => {
     const { controller, state, step, restore } = deleted()
     controller.nowMs += dayMs - 1
     expect([step('empty'), state()]).toEqual([expect.stringMatching('must be kept'), 'kept'])

@@ -160,7 +160,7 @@ describe('CreateTopics', () => {
     expect(controller.image.topicByName('constructor')?.name).toBe('constructor')
   })
 
-  test('uses the request id to recognize exactly the topics that a retried request created', () => {
+  test('uses the request id to recognize the topics that an earlier attempt of the request created', () => {
     const controller = cluster()
     const request = { topics: [plain], timeoutMs: 1000, validateOnly: false }
     const first = 'AAAAAAAAQACAAAAAAAAAAQ'

@@ -96,7 +96,7 @@ describe('UpdateFeatures', () => {
     )
   })
 
-  test('raises share.version once all brokers support it, and can lower it again for an older broker', () => {
+  test('raises share.version once all brokers support it, and can lower it so that an older broker can join', () => {
     const controller = new CoreHarness()
     const earlier = { features: 'gregor.version=1-2' }
     controller.register(2, earlier)

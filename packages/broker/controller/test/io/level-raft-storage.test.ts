@@ -86,7 +86,7 @@ describe('the metadata log on disk', () => {
     expect(await after((storage) => storage.write(write))).toBe('term 1 commit 2 snapshot undefined entries 2:1 3:1')
   })
 
-  test("persists the member's origin and its permission to vote again", async () => {
+  test("persists the member's origin, including whether the member may vote", async () => {
     await after(async () => {})
     const read = async (): Promise<QuorumOrigin | undefined> => {
       const storage = open()

@@ -13,7 +13,7 @@ function raise(level: number): Promise<UpdateFeaturesResponse> {
   return cluster.finish(cluster.node(1).client.forward(UpdateFeaturesApi, 2, request, options))
 }
 
-test('a controller-only node also reports its supported features', async () => {
+test('a controller-only node reports its supported features', async () => {
   cluster = new TestCluster()
   cluster.controllersOnly.add(3)
   cluster.firstRelease.add(3)

@@ -16,9 +16,9 @@ function isCurrent(cluster: TestCluster, id: number): boolean {
 }
 
 /**
- * Whether the node's disk may be wiped. That is safe if the node does not vote. It is also safe if every voter has its
- * disk, and enough voters would remain even after a pending removal. The other configured voters must have their disks
- * too, so that the configured voters cannot bootstrap a new quorum.
+ * Whether the node's disk may be wiped. Wiping is safe if the node does not vote. It is also safe if every voter has
+ * its disk, and enough voters would remain even after a pending removal. The other configured voters must have their
+ * disks too, so that they cannot bootstrap a new quorum.
  */
 function mayLose(cluster: TestCluster, id: number): boolean {
   if (cluster.active === undefined) return false
@@ -114,5 +114,5 @@ describe('a quorum whose voters change while nodes die, lose disks and are cut o
 
   test('a voter regains its vote if the leader dies while removing it', () => check(153))
 
-  test('a learner asks to be recorded again if the leader died before recording it', () => check(364))
+  test('a learner requests to join again if the leader died before recording it', () => check(364))
 })

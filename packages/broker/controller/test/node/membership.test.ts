@@ -107,7 +107,7 @@ describe('on the first start', () => {
     await untilVoters([1, 2, 3])
   })
 
-  test('a voter joins when it comes back if the others started without it', async () => {
+  test('a returning voter joins the quorum if the other voters started without it', async () => {
     cluster = new TestCluster()
     await cluster.start(1, 2, 3)
     // The node has reported that it is empty, and dies before it hears from the others.
@@ -156,7 +156,7 @@ describe('a voter with a wiped disk (B6)', () => {
     await untilVoters([1, 2, 3])
   })
 
-  test('cannot help an isolated old leader commit entries that the others never see', async () => {
+  test('cannot help an isolated former leader commit entries that the other voters never see', async () => {
     await started()
     const [old, wiped, other] = [cluster.activeId, ...others(cluster.activeId)] as [number, number, number]
     cluster.network.isolate(old)
@@ -246,7 +246,7 @@ describe('when voters are added and removed at run time', () => {
     expect(await addVoter(4)).toMatchObject({ errorCode: ErrorCode.DUPLICATE_VOTER })
   })
 
-  test('an observer starts from a snapshot and takes its own, so its log stays bounded too', async () => {
+  test('an observer starts from a snapshot and later takes snapshots itself, so its log stays bounded', async () => {
     await started([1, 2, 3], { 'metadata.log.max.record.bytes.between.snapshots': '2000' })
     const { client } = cluster.node(cluster.activeId)
     for (let block = 0; block < 1_200; block++) await client.allocateProducerIds()
@@ -274,7 +274,7 @@ describe('when voters are added and removed at run time', () => {
     await cluster.time.until(() => cluster.active !== undefined)
   })
 
-  test('a live voter becomes an observer, and a dead one is removed', async () => {
+  test('a removed voter becomes an observer if it is alive, and leaves the quorum if it is dead', async () => {
     await started()
     const alive = aFollower()
     expect(await removeVoter(alive)).toMatchObject({ errorCode: 0 })
@@ -341,7 +341,7 @@ describe('when voters are added and removed at run time', () => {
     })
   })
 
-  test('all voters can be replaced one by one, and the old ones discarded', async () => {
+  test('all voters can be replaced one by one, and the old nodes can then be discarded', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
     for (const id of [4, 5, 6]) {
@@ -354,7 +354,7 @@ describe('when voters are added and removed at run time', () => {
     for (const id of [1, 2, 3]) await cluster.kill(id)
     cluster.ids = [4, 5, 6]
     await cluster.time.until(() => cluster.active !== undefined)
-    // Their configs only list nodes that are gone, so they find each other through their own metadata.
+    // The configs of the new nodes list only nodes that are gone, so they find each other through their metadata.
     for (const id of [4, 5, 6]) await cluster.kill(id)
     await cluster.start(4, 5, 6)
     await cluster.untilReady()
@@ -445,7 +445,7 @@ describe('a disk that returns after the node has voted with another disk', () =>
     expect(names(3)).toEqual(['meanwhile'])
   })
 
-  test('does not help elect a leader that is missing entries acknowledged by the other disk', async () => {
+  test('does not help elect a leader that is missing entries that the node acknowledged with the other disk', async () => {
     await started()
     const putBack = await startWithoutVolume(3)
     const leader = cluster.activeId
@@ -464,7 +464,7 @@ describe('a disk that returns after the node has voted with another disk', () =>
     expect(names(behind)).toEqual(names(leader))
   })
 
-  test('does not form a majority with a second such disk', async () => {
+  test('does not form a majority with another returning disk', async () => {
     await started()
     const putBack = [await startWithoutVolume(2), await startWithoutVolume(3)]
     await cluster.kill(1)

@@ -33,7 +33,7 @@ function strangers(cluster: TestCluster): number {
   return cluster.ids.length - known.length
 }
 
-/** A minority of nodes may lose their disks without any data loss. */
+/** Whether another disk may be lost. No data is lost as long as only a minority of nodes lose their disks. */
 function mayLoseADisk(cluster: TestCluster): boolean {
   return strangers(cluster) < Math.floor((cluster.ids.length - 1) / 2)
 }
@@ -118,7 +118,7 @@ describe('a quorum under random kills, restarts and network partitions', () => {
   })
 })
 
-test('a directory votes before it knows that it is a voter again, since the others may need it to elect a leader', async () => {
+test('a readmitted node votes before it knows that it is a voter again, since an election may need its vote', async () => {
   // The promotion was committed, but the only leader that knew this lost its disk before it could announce the commit.
   // The random test found this case.
   const cluster = new TestCluster()

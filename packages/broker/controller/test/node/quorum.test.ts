@@ -111,7 +111,7 @@ describe('when the active controller fails', () => {
     expect(await Promise.all(replies)).toEqual([false, false])
   })
 
-  test('a healthy controller stays active if a node reports it just because of a lost stream', async () => {
+  test('a healthy controller stays active if a node reports it as down because of a broken stream', async () => {
     await started()
     const { activeId } = cluster
     const { term } = cluster.active!.quorumStatus!
@@ -121,7 +121,7 @@ describe('when the active controller fails', () => {
     expect(cluster.active!.quorumStatus).toMatchObject({ id: activeId, term })
   })
 
-  test('a request sent in the meantime is carried out by the next controller', async () => {
+  test('a request that is sent during the failover is handled by the next controller', async () => {
     await started()
     const killed = cluster.activeId
     const other = cluster.ids.find((id) => id !== killed)!
@@ -139,7 +139,7 @@ describe('when the active controller fails', () => {
     await cluster.start(killed)
     await cluster.untilReady()
     expect(cluster.node(killed).image.topicByName('while-away')).toBeDefined()
-    // Every leader readmits it to the ISR, as replication would.
+    // Simulate replication: every leader adds the restarted broker back to the ISR.
     for (const partition of cluster.active!.image.topicByName(name)!.partitions) {
       const { brokers } = cluster.active!.image
       const isr = partition.replicas.map((brokerId) => ({ brokerId, brokerEpoch: brokers.get(brokerId)!.epoch }))
@@ -174,7 +174,7 @@ describe('when a broker is killed', () => {
     expect(cluster.active!.image.brokers.get(BrokerId(suspect!))?.fenced).toBe(false)
   })
 
-  test('the broker gets a new epoch and loses its leaderships even if its restart goes unnoticed', async () => {
+  test('the broker gets a new epoch and loses its leaderships even if it restarts before the controller notices', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
     const killed = cluster.ids.find((id) => id !== cluster.activeId)!

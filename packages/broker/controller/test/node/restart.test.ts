@@ -34,7 +34,7 @@ describe('voters that were all down', () => {
     [3, 2],
     [1, 3]
   ])(
-    'elect a leader promptly when %i starts first and %i much later, while the third stays down',
+    'elect a leader promptly if node %i starts first, node %i starts much later, and the third stays down',
     async (first, second) => {
       await killAllOfThree()
       await cluster.start(first)

@@ -56,7 +56,7 @@ describe('a broker that registers while another incarnation is considered alive'
     expect(await answerTo('alive')).toBe(ErrorCode.DUPLICATE_BROKER_REGISTRATION)
   })
 
-  test('is sent to another controller if this one loses the quorum before fencing the dead incarnation (simulator seed 1570)', async () => {
+  test('is redirected if the controller loses the quorum before fencing the dead incarnation (simulator seed 1570)', async () => {
     const lost = refusal(ErrorCode.NOT_CONTROLLER, 'This node is not the active controller')
     expect(await answerTo(lost)).toBe(ErrorCode.NOT_CONTROLLER)
   })

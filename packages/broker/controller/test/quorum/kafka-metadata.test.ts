@@ -28,12 +28,12 @@ function fetchAfter(incarnationId: string, response: Buffer | undefined) {
 }
 
 describe("a voter whose copy of Kafka's metadata is older", () => {
-  test('takes the newest copy, and waits until it arrives', async () => {
+  test('fetches the newest copy, and waits until it arrives', async () => {
     expect(await fetchAfter('last', newest)).toEqual({ type: 'imported', records: newest, from: other })
     expect(await fetchAfter('last', undefined)).toMatchObject({ type: 'wait' })
   })
 
-  test('rejects a copy that records a different run of its broker', async () => {
+  test("rejects a copy that records a different Kafka incarnation of the voter's broker", async () => {
     await expect(fetchAfter('earlier', newest)).rejects.toThrow(
       'do not match the newest Kafka metadata, which is on node 2'
     )

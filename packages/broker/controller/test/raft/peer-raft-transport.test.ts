@@ -96,7 +96,7 @@ describe('a snapshot over gRPC', () => {
     return { told, transport }
   }
 
-  test('arrives intact without blocking heartbeats if it exceeds the message size limit', async () => {
+  test('that exceeds the message size limit arrives intact, without blocking heartbeats', async () => {
     const { told: atReceiver, port } = await receiver()
     const { told: atSender, transport } = sender(port)
     const message = snapshotOf(70 * mebibyte)
@@ -249,7 +249,7 @@ describe('the sender of a snapshot', () => {
     expect(peer.told.snapshotEnds).toEqual([false])
   })
 
-  test('abandons a snapshot for a newer one, and reports only the newer one', () => {
+  test('abandons a snapshot when a newer snapshot is sent, and reports only the newer result', () => {
     const peer = new PlayedPeer()
     const first = peer.sendSnapshot(snapshotOf(10, 9))
     const second = peer.sendSnapshot(snapshotOf(10, 12))

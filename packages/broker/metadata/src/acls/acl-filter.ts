@@ -13,15 +13,15 @@ export interface AclFilter {
   readonly permission: number
 }
 
-export function aclFilterOf(asked: DeleteAclsFilter): AclFilter {
+export function aclFilterOf(request: DeleteAclsFilter): AclFilter {
   return {
-    resourceType: asked.resourceTypeFilter,
-    resourceName: asked.resourceNameFilter,
-    patternType: asked.patternTypeFilter,
-    principal: asked.principalFilter,
-    host: asked.hostFilter,
-    operation: asked.operation,
-    permission: asked.permissionType
+    resourceType: request.resourceTypeFilter,
+    resourceName: request.resourceNameFilter,
+    patternType: request.patternTypeFilter,
+    principal: request.principalFilter,
+    host: request.hostFilter,
+    operation: request.operation,
+    permission: request.permissionType
   }
 }
 

@@ -1,3 +1,4 @@
+import { entryOf } from '../entry-of.ts'
 import { type Acl, AclOperation, AclPatternType, AclPermission, wildcard, wildcardPrincipal } from './acl.ts'
 import { hostMatcher } from './host-pattern.ts'
 
@@ -103,9 +104,7 @@ export class AclRules {
     return { allowed: true, rule: 'no ACL is about the resource' }
   }
 
-  /**
-   * Whether the actor might be allowed to perform the action on at least one resource. Implied operations are ignored.
-   */
+  /** Whether the actor might be allowed the action on at least one resource. Implied operations are ignored. */
   allowsOnAny(actor: Actor, action: Action): boolean {
     const { superUsers, allowsWithoutAcl } = this.#defaults
     if (superUsers.has(actor.principal)) return true
@@ -150,9 +149,3 @@ const impliedBy: ReadonlyMap<number, ReadonlySet<number>> = new Map([
   ],
   [AclOperation.describeConfigs, new Set<number>([AclOperation.alterConfigs])]
 ])
-
-function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, create: () => Value): Value {
-  let value = map.get(key)
-  if (value === undefined) map.set(key, (value = create()))
-  return value
-}

@@ -59,14 +59,7 @@ export function aclText(acl: Acl): string {
 
 /** The inverse of `aclText`. */
 export function aclOfText(text: string): Acl {
-  const [resourceType, patternType, resourceName, principal, host, operation, permission] = JSON.parse(text) as [
-    number,
-    number,
-    string,
-    string,
-    string,
-    number,
-    number
-  ]
+  type Fields = [number, number, string, string, string, number, number]
+  const [resourceType, patternType, resourceName, principal, host, operation, permission] = JSON.parse(text) as Fields
   return { resourceType, resourceName, patternType, principal, host, operation, permission }
 }

@@ -1,8 +1,6 @@
 export const anonymousPrincipal = 'User:ANONYMOUS'
 
-/**
- * The principal of the other brokers. No client can have this principal, because clients always have the type `User`.
- */
+/** The principal of other brokers. No client can have it, because a client's principal always has the type `User`. */
 export const brokerPrincipal = 'Broker:*'
 
 export const principalText = (type: string, name: string): string => `${type}:${name}`

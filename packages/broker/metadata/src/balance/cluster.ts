@@ -74,10 +74,7 @@ export interface Move {
 }
 
 /** Makes another replica the preferred leader. No data is moved. */
-export interface LeaderChange {
-  readonly partition: BalancePartition
-  readonly from: BrokerId
-  readonly to: BrokerId
+export interface LeaderChange extends Pick<Move, 'partition' | 'from' | 'to'> {
   /** The same replicas in the new order. */
   readonly replicas: readonly BrokerId[]
 }

@@ -67,11 +67,6 @@ function resetPairs({ mean }: ClusterLoad, pairs: readonly Pair[], { partition, 
 function reasonOf({ from, to }: Candidate): MoveReason {
   const difference = (resource: Resource): number => from.load(resource) - to.load(resource)
   const resource = resources.reduce((most, one) => (difference(one) > difference(most) ? one : most))
-  return {
-    kind: 'balance',
-    resource,
-    from: from.load(resource),
-    to: to.load(resource),
-    isEmpty: to.carried.replicas === 0
-  }
+  const isEmpty = to.carried.replicas === 0
+  return { kind: 'balance', resource, from: from.load(resource), to: to.load(resource), isEmpty }
 }

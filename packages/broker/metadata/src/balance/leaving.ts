@@ -32,10 +32,7 @@ function inOrder(left: Replica, right: Replica): number {
   return biggestFirst(left.partition, right.partition) || left.from.id - right.from.id
 }
 
-/**
- * The only broker in a better rack or on a better host may be briefly down. Waiting for a later plan then avoids moving
- * the replica twice.
- */
+/** Whether a broker at a better site is briefly down. Waiting for a later plan then avoids moving the replica twice. */
 function waitsForSite(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad, to: BrokerLoad): boolean {
   const closeness = load.closeness(partition, from.id, to.site)
   return load.brokers.some(

@@ -1,3 +1,4 @@
+import { entryOf } from '../entry-of.ts'
 import { type BrokerLoad, rateOf } from './broker-load.ts'
 import type { BalancePartition } from './cluster.ts'
 import type { ClusterLoad } from './cluster-load.ts'
@@ -47,12 +48,7 @@ export class SimilarPartitions {
 
   /** If rack or host constraints forbid every move, one search covers all brokers of a site. */
   #firstForSite(to: BrokerLoad, load: ClusterLoad): number {
-    let found = this.#foundForSite.get(to.site)
-    if (found === undefined) {
-      found = this.#search(0, (partition) => this.#keepsApart(partition, to, load))
-      this.#foundForSite.set(to.site, found)
-    }
-    return found
+    return entryOf(this.#foundForSite, to.site, () => this.#search(0, (one) => this.#keepsApart(one, to, load)))
   }
 
   #keepsApart(partition: BalancePartition, to: BrokerLoad, load: ClusterLoad): boolean {
@@ -73,9 +69,7 @@ export function* groupSimilar(from: BrokerLoad): InSlices<SimilarPartitions[]> {
     if (++counted % GROUP_LENGTH_MAX === 0) yield
     if (partition.pinned !== undefined) continue
     const kind = powerOf(partition.bytes) * 64 + powerOf(rateOf(partition))
-    const similar = byKind.get(kind)
-    if (similar === undefined) byKind.set(kind, [partition])
-    else similar.push(partition)
+    entryOf(byKind, kind, () => []).push(partition)
   }
   const groups: SimilarPartitions[] = []
   for (const partitions of byKind.values()) {

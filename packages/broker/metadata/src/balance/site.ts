@@ -1,3 +1,5 @@
+import { entryOf } from '../entry-of.ts'
+
 /** One object per rack. A broker without a rack is treated as its own rack. */
 export interface Rack {
   readonly name: string | undefined
@@ -35,17 +37,11 @@ export class Sites {
   at(rackName: string | undefined, hostName: string | undefined): Site {
     const rack = named(this.#racks, rackName)
     const host = named(this.#hosts, hostName)
-    let sites = this.#shared.get(rack)
-    if (sites === undefined) this.#shared.set(rack, (sites = new Map()))
-    let site = sites.get(host)
-    if (site === undefined) sites.set(host, (site = { rack, host }))
-    return site
+    const sites = entryOf(this.#shared, rack, () => new Map<Host, Site>())
+    return entryOf(sites, host, () => ({ rack, host }))
   }
 }
 
 function named(known: Map<string, Rack | Host>, name: string | undefined): Rack | Host {
-  if (name === undefined) return { name }
-  let found = known.get(name)
-  if (found === undefined) known.set(name, (found = { name }))
-  return found
+  return name === undefined ? { name } : entryOf(known, name, () => ({ name }))
 }

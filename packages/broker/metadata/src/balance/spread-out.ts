@@ -6,7 +6,7 @@ import { byName, targetFor } from './targets.ts'
 import type { Plan } from './plan.ts'
 import { sharesFewerRacks } from './site.ts'
 
-/** Where a rack or host has several replicas of a partition, moves one to a rack or host that has fewer. */
+/** Where a rack or host has several replicas of a partition, moves one of them to a rack or host that has fewer. */
 export function* spreadOut(load: ClusterLoad, plan: Plan): InSlices<void> {
   if (plan.full) return
   const movable: BalancePartition[] = []
@@ -28,7 +28,7 @@ interface CandidateMove {
   readonly reason: MoveReason
 }
 
-/** Picks the source where the replicas are closest together, and then the broker that gains most from the move. */
+/** Tries the most crowded replica first, then the broker that gains most, and returns the first move that helps. */
 function betterTarget(load: ClusterLoad, partition: BalancePartition): CandidateMove | undefined {
   const closeness = ({ id, site }: BrokerLoad): number => load.closeness(partition, id, site)
   const sources = partition.replicas

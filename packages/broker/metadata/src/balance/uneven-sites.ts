@@ -5,10 +5,7 @@ import { forEachInSlices, type InSlices } from './in-slices.ts'
 /** Smaller deviations are not reported. This matches the tolerance for brokers. */
 const TOLERANCE_MAX = 0.1
 
-/**
- * Brokers that cannot reach their fair share, because each partition must be spread over as many racks and hosts as
- * possible.
- */
+/** Brokers that cannot reach their fair share, because partitions must span as many racks and hosts as possible. */
 export interface UnevenSite {
   /** Undefined for brokers without a rack, and for a site that is a single host within a rack. */
   readonly rack: string | undefined
@@ -77,9 +74,8 @@ function site(members: readonly BalanceBroker[]): Site {
 }
 
 /**
- * Returns the minimum and maximum number of a partition's replicas that each site gets. Replicas are assigned
- * round-robin to the sites that still have an unused broker. The replicas of the last round may go to any of those
- * sites.
+ * Calls `count` with the minimum and maximum number of a partition's replicas that each site gets. Replicas are
+ * assigned round-robin to the sites that still have an unused broker. In the last round, any such site may be chosen.
  */
 function spread(
   sites: readonly Site[],

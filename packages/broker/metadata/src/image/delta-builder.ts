@@ -1,4 +1,5 @@
 import type { BrokerId, TopicId } from '@gregor/base'
+import { entryOf } from '../entry-of.ts'
 import type { MetadataDelta, PartitionImage, TopicImage } from '../types.ts'
 
 interface PartitionChange {
@@ -17,8 +18,7 @@ export class DeltaBuilder {
   #aclsChanged = false
 
   partition(before: PartitionImage | undefined, after: PartitionImage): void {
-    let changes = this.#partitions.get(after.topicId)
-    if (changes === undefined) this.#partitions.set(after.topicId, (changes = new Map()))
+    const changes = entryOf(this.#partitions, after.topicId, () => new Map<number, PartitionChange>())
     const earlier = changes.get(after.partition)
     if (earlier === undefined) changes.set(after.partition, { before, after })
     else earlier.after = after

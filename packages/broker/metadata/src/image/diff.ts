@@ -7,14 +7,9 @@ import type {
   TopicImage
 } from '../types.ts'
 import { DeltaBuilder } from './delta-builder.ts'
-import type { ConfigResource } from './image-records.ts'
-
-interface ComparableImage extends MetadataImage {
-  configResources(): Iterable<ConfigResource>
-}
 
 /** Returns the difference between two images. It serves as the delta when a snapshot replaces a node's state. */
-export function diffImages(before: ComparableImage, after: ComparableImage): MetadataDelta {
+export function diffImages(before: MetadataImage, after: MetadataImage): MetadataDelta {
   const delta = new DeltaBuilder()
   if (before.clusterId !== after.clusterId) delta.clusterId()
   for (const topic of before.topics.values()) if (!after.topics.has(topic.id)) delta.removedTopic(topic)
@@ -63,7 +58,7 @@ function sameMember(before: QuorumMember | undefined, after: QuorumMember | unde
   )
 }
 
-function diffConfigs(left: ComparableImage, right: ComparableImage, delta: DeltaBuilder): void {
+function diffConfigs(left: MetadataImage, right: MetadataImage, delta: DeltaBuilder): void {
   for (const { type, name, values } of left.configResources()) {
     const others = right.configOverrides(type, name)
     const same = values.size === others.size && [...values].every(([key, value]) => others.get(key) === value)

@@ -1,11 +1,5 @@
-import type { MetadataRecord, PartitionRecord } from '../records.ts'
+import { configRecord, type MetadataRecord, type PartitionRecord } from '../records.ts'
 import type { MetadataImage, PartitionImage } from '../types.ts'
-
-export interface ConfigResource {
-  readonly type: number
-  readonly name: string
-  readonly values: ReadonlyMap<string, string>
-}
 
 export function partitionRecord(partition: PartitionImage): PartitionRecord {
   const { topic: _, ...state } = partition
@@ -13,7 +7,7 @@ export function partitionRecord(partition: PartitionImage): PartitionRecord {
 }
 
 /** Converts the image to records, which form the content of a snapshot. */
-export function imageRecords(image: MetadataImage, configs: Iterable<ConfigResource>): MetadataRecord[] {
+export function imageRecords(image: MetadataImage): MetadataRecord[] {
   const records: MetadataRecord[] = []
   if (image.clusterId !== undefined) records.push({ type: 'cluster', clusterId: image.clusterId })
   for (const member of image.quorumMembers.values()) records.push({ type: 'quorumMember', member })
@@ -27,10 +21,8 @@ export function imageRecords(image: MetadataImage, configs: Iterable<ConfigResou
       records.push({ type: 'reassignment', topicId, partition, reassignment })
     }
   }
-  for (const { type, name, values } of configs) {
-    for (const [key, value] of values) {
-      records.push({ type: 'config', resourceType: type, resourceName: name, key, value })
-    }
+  for (const { type, name, values } of image.configResources()) {
+    for (const [key, value] of values) records.push(configRecord(type, name, key, value))
   }
   for (const acl of image.acls.values()) records.push({ type: 'acl', acl })
   if (image.nextProducerId > 0) records.push({ type: 'producerIds', nextProducerId: image.nextProducerId })

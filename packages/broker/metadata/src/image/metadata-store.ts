@@ -95,17 +95,12 @@ export class MetadataStore implements MetadataImage {
   *partitionsOf(broker: BrokerId): Generator<PartitionImage> {
     for (const [topicId, partition] of this.#replicas.of(broker)) {
       const image = this.partition(topicId, partition)
-      invariant(image !== undefined, 'the replica index refers to a partition that does not exist', {
-        topicId,
-        partition
-      })
+      invariant(image !== undefined, 'the replica index refers to an unknown partition', { topicId, partition })
       yield image
     }
   }
 
-  /**
-   * Returns an existing topic whose name equals `name` if '.' and '_' count as the same. Kafka rejects such collisions.
-   */
+  /** Returns an existing topic whose name equals `name` when '.' and '_' are treated alike. */
   collidingTopic(name: string): string | undefined {
     return this.#namesByCollisionKey.get(collisionKey(name))
   }
@@ -116,10 +111,8 @@ export class MetadataStore implements MetadataImage {
 
   /** Applies the records of the entry at `index`. The entry must come after all entries applied so far. */
   replay(index: number, records: readonly MetadataRecord[]): MetadataDelta {
-    invariant(index > this.#appliedIndex, 'metadata entries must be applied in order', {
-      index,
-      applied: this.#appliedIndex
-    })
+    const applied = this.#appliedIndex
+    invariant(index > applied, 'metadata entries must be applied in order', { index, applied })
     const delta = new DeltaBuilder()
     for (const record of records) this.#apply(record, delta)
     this.#appliedIndex = index
@@ -128,14 +121,16 @@ export class MetadataStore implements MetadataImage {
 
   /** Replaces the image with a snapshot taken at `index`. Returns the difference from the previous state. */
   restore(index: number, records: readonly MetadataRecord[]): MetadataDelta {
-    const before = this.#detach()
-    this.replay(index, records)
-    return diffImages(before, this)
+    const next = new MetadataStore()
+    next.replay(index, records)
+    const delta = diffImages(this, next)
+    this.#adopt(next)
+    return delta
   }
 
   /** The image as records; replaying them into an empty store builds an equal image. */
   toRecords(): MetadataRecord[] {
-    return imageRecords(this, this.configResources())
+    return imageRecords(this)
   }
 
   /** Returns an independent copy, to which the active controller applies uncommitted records. */
@@ -145,34 +140,20 @@ export class MetadataStore implements MetadataImage {
     return copy
   }
 
-  /** Moves the content to a new store and leaves this one empty. */
-  #detach(): MetadataStore {
-    const old = new MetadataStore()
-    old.#appliedIndex = this.#appliedIndex
-    old.#clusterId = this.#clusterId
-    old.#nextProducerId = this.#nextProducerId
-    old.#brokers = this.#brokers
-    old.#topics = this.#topics
-    old.#topicsByName = this.#topicsByName
-    old.#namesByCollisionKey = this.#namesByCollisionKey
-    old.#configs = this.#configs
-    old.#replicas = this.#replicas
-    old.#reassignments = this.#reassignments
-    old.#quorumMembers = this.#quorumMembers
-    old.#acls = this.#acls
-    this.#appliedIndex = 0
-    this.#clusterId = undefined
-    this.#nextProducerId = 0
-    this.#brokers = new Map()
-    this.#topics = new Map()
-    this.#topicsByName = new Map()
-    this.#namesByCollisionKey = new Map()
-    this.#configs = new Map()
-    this.#replicas = new ReplicaIndex()
-    this.#reassignments = new Reassignments()
-    this.#quorumMembers = new Map()
-    this.#acls = new Map()
-    return old
+  /** Takes over the content of another store, which must not be used afterwards. */
+  #adopt(other: MetadataStore): void {
+    this.#appliedIndex = other.#appliedIndex
+    this.#clusterId = other.#clusterId
+    this.#nextProducerId = other.#nextProducerId
+    this.#brokers = other.#brokers
+    this.#topics = other.#topics
+    this.#topicsByName = other.#topicsByName
+    this.#namesByCollisionKey = other.#namesByCollisionKey
+    this.#configs = other.#configs
+    this.#replicas = other.#replicas
+    this.#reassignments = other.#reassignments
+    this.#quorumMembers = other.#quorumMembers
+    this.#acls = other.#acls
   }
 
   #apply(record: MetadataRecord, delta: DeltaBuilder): void {
@@ -190,13 +171,12 @@ export class MetadataStore implements MetadataImage {
         this.#brokers.delete(record.brokerId)
         return delta.broker(record.brokerId)
       case 'topic': {
-        const topic = { id: record.topicId, name: record.name, partitions: [] }
-        invariant(!this.#topicsByName.has(record.name), 'a new topic has the name of an existing one', {
-          name: record.name
-        })
-        this.#topics.set(record.topicId, topic)
-        this.#topicsByName.set(record.name, topic)
-        this.#namesByCollisionKey.set(collisionKey(record.name), record.name)
+        const { topicId, name } = record
+        const topic = { id: topicId, name, partitions: [] }
+        invariant(!this.#topicsByName.has(name), 'a new topic has the name of an existing one', { name })
+        this.#topics.set(topicId, topic)
+        this.#topicsByName.set(name, topic)
+        this.#namesByCollisionKey.set(collisionKey(name), name)
         return undefined
       }
       case 'removeTopic':
@@ -242,8 +222,7 @@ export class MetadataStore implements MetadataImage {
     invariant(topic !== undefined, 'a partition record refers to a topic that does not exist', { ...record })
     invariant(record.partition <= topic.partitions.length, 'partitions must be created in order', { ...record })
     const before = topic.partitions[record.partition]
-    // Copy field by field. A spread would give each object its own hidden class, which is three times as large as the
-    // object.
+    // Copy field by field. A spread would give each object its own hidden class, three times the object's size.
     const after: PartitionImage = {
       topicId: topic.id,
       topic: topic.name,

@@ -1,4 +1,5 @@
 import type { BrokerId, PartitionIndex, TopicId } from '@gregor/base'
+import { entryOf } from '../entry-of.ts'
 import type { PartitionImage } from '../types.ts'
 
 /** Indexes partitions by broker, so that fencing a broker does not scan all topics. */
@@ -30,11 +31,8 @@ export class ReplicaIndex {
   }
 
   #partitionsOf(broker: BrokerId, topicId: TopicId): Set<PartitionIndex> {
-    let topics = this.#byBroker.get(broker)
-    if (topics === undefined) this.#byBroker.set(broker, (topics = new Map()))
-    let partitions = topics.get(topicId)
-    if (partitions === undefined) topics.set(topicId, (partitions = new Set()))
-    return partitions
+    const topics = entryOf(this.#byBroker, broker, () => new Map<TopicId, Set<PartitionIndex>>())
+    return entryOf(topics, topicId, () => new Set())
   }
 }
 

@@ -1,5 +1,5 @@
 import type { ConfigurationsImage } from '@gregor/config'
-import type { ConfigRecord } from '../records.ts'
+import { type ConfigRecord, configRecord } from '../records.ts'
 
 /** The entity types to which a quota can apply (KIP-546, KIP-612). */
 export type QuotaEntityType = 'user' | 'client-id' | 'ip'
@@ -19,10 +19,7 @@ export interface EntityQuotas {
   readonly limits: ReadonlyMap<string, number>
 }
 
-/**
- * Quotas are stored as configs of a non-Kafka resource type, so that earlier versions preserve them. There is one
- * resource per entity.
- */
+/** Quotas are stored as configs of a non-Kafka resource type (one per entity), so earlier versions preserve them. */
 export const QUOTA_RESOURCE_TYPE = 1_003
 
 /** Returns a canonical string for an entity. */
@@ -33,7 +30,7 @@ export function quotaEntityText(entity: QuotaEntity): string {
 /** Sets a quota, or removes it if `limit` is undefined. */
 export function quotaRecord(entity: QuotaEntity, key: string, limit: number | undefined): ConfigRecord {
   const value = limit === undefined ? undefined : String(limit)
-  return { type: 'config', resourceType: QUOTA_RESOURCE_TYPE, resourceName: quotaEntityText(entity), key, value }
+  return configRecord(QUOTA_RESOURCE_TYPE, quotaEntityText(entity), key, value)
 }
 
 export function quotasOf(image: Pick<ConfigurationsImage, 'configOverrides'>, entity: QuotaEntity): EntityQuotas {

@@ -1,6 +1,6 @@
 import type { TopicId } from '@gregor/base'
 import { recoveryIndex } from '../quorum-recovery.ts'
-import type { ConfigRecord } from '../records.ts'
+import { type ConfigRecord, configRecord } from '../records.ts'
 import type { MetadataImage } from '../types.ts'
 import { originOf, type TopicHistory } from './origins.ts'
 
@@ -10,10 +10,7 @@ type Image = Pick<MetadataImage, 'configOverrides'>
 const RESOURCE_TYPE = 1_018
 const open = 'open'
 
-/**
- * Returns undefined until a term has been recorded. Only a controller with a bucket records its terms, and only in
- * versions that support it.
- */
+/** Returns undefined until a term is recorded. Only controllers that support and have a bucket record terms. */
 export function currentTermOf(image: Image): string | undefined {
   for (const [id, end] of image.configOverrides(RESOURCE_TYPE, '')) if (end === open) return id
   return undefined
@@ -21,13 +18,7 @@ export function currentTermOf(image: Image): string | undefined {
 
 /** Ends the current term and begins another at the given metadata index. */
 export function termRecords(image: Image, id: string, index: number): ConfigRecord[] {
-  const record = (key: string, value: string): ConfigRecord => ({
-    type: 'config',
-    resourceType: RESOURCE_TYPE,
-    resourceName: '',
-    key,
-    value
-  })
+  const record = (key: string, value: string): ConfigRecord => configRecord(RESOURCE_TYPE, '', key, value)
   const current = currentTermOf(image)
   return [...(current === undefined ? [] : [record(current, String(index))]), record(id, open)]
 }

@@ -1,5 +1,5 @@
 import { TopicId } from '@gregor/base'
-import type { ConfigRecord } from '../records.ts'
+import { type ConfigRecord, configRecord } from '../records.ts'
 import type { MetadataImage } from '../types.ts'
 import type { TopicManifest } from './manifest.ts'
 import type { TopicHistory } from './origins.ts'
@@ -38,11 +38,5 @@ export function leftovers(image: Image): Map<TopicId, Leftover> {
 
 /** Passing undefined removes the entry. */
 export function leftoverRecord(topicId: TopicId, leftover: Leftover | undefined): ConfigRecord {
-  return {
-    type: 'config',
-    resourceType: RESOURCE_TYPE,
-    resourceName: '',
-    key: topicId,
-    value: leftover && JSON.stringify(leftover)
-  }
+  return configRecord(RESOURCE_TYPE, '', topicId, leftover && JSON.stringify(leftover))
 }

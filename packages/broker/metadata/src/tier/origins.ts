@@ -1,5 +1,5 @@
 import type { TopicId } from '@gregor/base'
-import type { ConfigRecord } from '../records.ts'
+import { type ConfigRecord, configRecord } from '../records.ts'
 import type { MetadataImage } from '../types.ts'
 
 /**
@@ -57,11 +57,5 @@ export function originOf(image: Pick<MetadataImage, 'configOverrides'>, topicId:
 
 /** Passing undefined removes the entry. */
 export function originRecord(topicId: TopicId, origin: TopicOrigin | undefined): ConfigRecord {
-  return {
-    type: 'config',
-    resourceType: RESOURCE_TYPE,
-    resourceName: topicId,
-    key,
-    value: origin && JSON.stringify(origin)
-  }
+  return configRecord(RESOURCE_TYPE, topicId, key, origin && JSON.stringify(origin))
 }

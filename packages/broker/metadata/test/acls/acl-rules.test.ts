@@ -37,7 +37,7 @@ const may = (acls: readonly Acl[], operation: number, name = 'orders', actor = a
   new AclRules(acls, closed).decide(actor, { operation, resourceType: AclResourceType.topic }, name).allowed
 
 describe('an authorization decision', () => {
-  test('requires an Allow rule, and names the rule that decided', () => {
+  test('requires an Allow rule, and names the deciding rule', () => {
     const rules = new AclRules([acl({}), acl({ permission: deny, resourceName: 'o', patternType: prefixed })], closed)
     const read = { operation: AclOperation.read, resourceType: AclResourceType.topic }
     expect(rules.decide(alice, read, 'orders')).toMatchObject({ allowed: false, rule: { permission: deny } })
@@ -73,7 +73,7 @@ describe('an authorization decision', () => {
     expect(normalHost('FE80::0001')).toBe('fe80::1')
   })
 
-  test('allows super users to do everything, and splits their names at semicolons', () => {
+  test('allows super users to do everything, and splits super.users at semicolons', () => {
     const superUsers = superUsersOf('User:admin; User:CN=tools,O=us;')
     const rules = new AclRules([acl({ principal: 'User:*', permission: deny })], { ...closed, superUsers })
     const read = { operation: AclOperation.read, resourceType: AclResourceType.topic }
@@ -126,8 +126,7 @@ test('matches a naive search of the list after any additions and removals', () =
       const store = new MetadataStore()
       const left: Acl[] = []
       for (const [index, { acl: one, remove, again }] of steps.entries()) {
-        // Usually remove an ACL that exists. In CVE-2024-27309, removing one of several ACLs disabled the remaining
-        // ones.
+        // Usually remove an existing ACL. In CVE-2024-27309, removing one of several ACLs disabled the remaining ACLs.
         const chosen = remove ? (left[again] ?? one) : one
         const record: MetadataRecord = { type: remove ? 'removeAcl' : 'acl', acl: chosen }
         store.replay(index + 1, decodeMetadataBatch(encodeMetadataBatch([record])))

@@ -96,7 +96,7 @@ describe('planMoves', () => {
     )
   })
 
-  test('ignores hosts if all brokers share one host or each has its own', () => {
+  test('ignores hosts if all brokers share one host or each broker has its own host', () => {
     fc.assert(
       fc.property(shapes, (shape) => {
         const cluster = clusterOf({ ...shape, hosts: 0 })
@@ -119,7 +119,7 @@ describe('planMoves', () => {
     return fc.record({ brokers: fc.oneof(few, many), racks: fc.constantFrom(0, 3), seed: fc.nat() })
   }
 
-  test("empties a broker while moving few replicas besides that broker's own", () => {
+  test('empties a broker, and moves few replicas of other brokers', () => {
     fc.assert(
       fc.property(sizesFrom(4), (size) => {
         const { cluster } = settle(evenCluster(size))
@@ -134,7 +134,7 @@ describe('planMoves', () => {
     )
   })
 
-  test('gives a new broker its fair share, and moves little else', () => {
+  test('gives a new broker its fair share, and moves few other replicas', () => {
     fc.assert(
       fc.property(sizesFrom(3), (size) => {
         const { cluster } = settle(evenCluster(size))
@@ -180,7 +180,7 @@ function bytesOf(moves: readonly Move[]): number {
   return moves.reduce((sum, move) => sum + move.partition.bytes, 0)
 }
 
-/** Lets one broker join, leave, die or return. */
+/** Makes one broker join, leave, die or return. */
 function afterEvent(brokers: readonly BalanceBroker[], seed: number): BalanceBroker[] {
   const random = randomFrom(seed)
   if (random() < 0.3)

@@ -937,8 +937,8 @@ function readCallResponse(reader: Reader, end: number): CallResponse {
 export const CallResponse: Codec<CallResponse, CallResponseInput> = codec({ size: sizeCallResponse, write: writeCallResponse, read: readCallResponse })
 
 /**
- * A leader requests an ISR change, or a replica asks to be withdrawn because its log is damaged. Broker epochs keep out
- * a replica that has restarted in the meantime (KIP-903).
+ * A leader requests an ISR change, or a replica asks to be withdrawn because its log is damaged. The broker epochs
+ * prevent a replica that has since restarted from joining the ISR (KIP-903).
  */
 export interface AlterPartitionRequest {
   readonly brokerId: number
@@ -1688,7 +1688,7 @@ function readQuorumStateRequest(reader: Reader, end: number): QuorumStateRequest
 }
 export const QuorumStateRequest: Codec<QuorumStateRequest, QuorumStateRequestInput> = codec({ size: sizeQuorumStateRequest, write: writeQuorumStateRequest, read: readQuorumStateRequest })
 
-/** A controller's copy of the metadata of the migrated Apache Kafka cluster, and where its log ended. */
+/** A controller's copy of the metadata of the migrated Apache Kafka cluster, and the end position of Kafka's log. */
 export interface KafkaMetadata {
   readonly epoch: number
   readonly endOffset: number
@@ -1890,7 +1890,7 @@ export interface QuorumStateResponse {
   readonly kafkaMetadata: KafkaMetadata | undefined
   /** Earlier versions omit this. */
   readonly appliedMetadata: AppliedMetadata | undefined
-  /** As in the request. */
+  /** The same as in QuorumStateRequest, but for this node. */
   readonly recoveryIndex: number
   /** The features that this node supports. Empty in earlier versions, which only report them in their own calls. */
   readonly features: string
@@ -2107,7 +2107,7 @@ function readJoinQuorumRequest(reader: Reader, end: number): JoinQuorumRequest {
 export const JoinQuorumRequest: Codec<JoinQuorumRequest, JoinQuorumRequestInput> = codec({ size: sizeJoinQuorumRequest, write: writeJoinQuorumRequest, read: readJoinQuorumRequest })
 
 export interface JoinQuorumResponse {
-  /** The active controller's term. The new member must not count towards anything in a lower term. */
+  /** The active controller's term. The new member starts in this term, so that it never takes part in an earlier one. */
   readonly term: number
 }
 export interface JoinQuorumResponseInput {
@@ -2565,8 +2565,8 @@ function readPingResponse(reader: Reader, end: number): PingResponse {
 export const PingResponse: Codec<PingResponse, PingResponseInput> = codec({ size: sizePingResponse, write: writePingResponse, read: readPingResponse })
 
 /**
- * Requests from brokers to the active controller. A node that is not the active controller responds with NOT_CONTROLLER
- * (41) and the id of the leader that it knows.
+ * Requests from brokers to the active controller. Any other node responds with NOT_CONTROLLER (41) and the id of the
+ * current leader, if known.
  */
 export const ControllerService = {
   /** A broker registers, and then sends heartbeats. A broken stream is a hint that the broker has died. */

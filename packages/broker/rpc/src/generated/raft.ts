@@ -888,9 +888,9 @@ export const ReadIndexReply: Codec<ReadIndexReply, ReadIndexReplyInput> = codec(
 /**
  * Messages between the controllers' Raft members. Messages may be lost, duplicated and reordered, and a broken stream
  * loses the messages in flight. Each node opens one stream to each other member. Responses may come back on that
- * stream, or on the one that the other member opened. A snapshot has its own stream so that it blocks nothing else. Its
- * chunks are sent in order, the receiver responds with an empty batch once it has all of them, and either side aborts
- * by ending the stream.
+ * stream, or on the stream that the other member opened. A snapshot has its own stream so that it blocks nothing else,
+ * and its chunks are sent in order. The receiver responds with an empty batch once it has all chunks. Either side can
+ * abort the transfer by ending the stream.
  */
 export const RaftService = {
   exchange: {

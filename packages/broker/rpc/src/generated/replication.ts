@@ -10,8 +10,8 @@ export interface FollowerMessage {
   /** Handles of partitions that the follower no longer follows. */
   readonly unfollow: readonly number[]
   /**
-   * The follower's broker epoch, since a leader only counts the incarnation in the metadata. Sent in the first message
-   * and whenever it changes.
+   * The follower's broker epoch. A leader accepts only the incarnation that is registered in the metadata. Sent in the
+   * first message and whenever the epoch changes.
    */
   readonly brokerEpoch: number
   /** The message only shows that the follower is alive. */
@@ -151,11 +151,11 @@ export interface FollowPartition {
   readonly logStartOffset: number
   readonly flushedOffset: number
   /**
-   * The follower also sends an acknowledgement when only its log start offset has moved. Otherwise the leader does not
-   * wait for its log start offset.
+   * The follower also sends an acknowledgement when only its log start offset has moved. If this is false, the leader
+   * does not wait for the follower's log start offset.
    */
   readonly acknowledgesLogStart: boolean
-  /** The follower's log dir has no space for records. In the ISR, it would only block the other replicas. */
+  /** The follower's log dir has no space for records. If the follower stayed in the ISR, it would block writes. */
   readonly lacksRoom: boolean
 }
 export interface FollowPartitionInput {
@@ -290,7 +290,7 @@ export interface Acknowledge {
   readonly logStartOffset: number
   /** As in FollowPartition. */
   readonly lacksRoom: boolean
-  /** Consumers are waiting on the follower, and only get records once it knows that they are committed. */
+  /** Consumers are waiting on the follower, which can serve records only after it learns the high watermark. */
   readonly awaitsHighWatermark: boolean
 }
 export interface AcknowledgeInput {
@@ -374,8 +374,8 @@ export interface LeaderMessage {
   /** The leader's monotonic clock, always above 0. Only sent to followers that echo it. */
   readonly sentMicros: number
   /**
-   * The leader is cut off from the controller and from other replicas. A follower that has lost the controller too has
-   * outdated metadata, and sends its clients elsewhere.
+   * The leader is cut off from the controller and from other replicas. A follower that has also lost contact with the
+   * controller then treats its metadata as outdated, and redirects its clients to other brokers.
    */
   readonly isCutOff: boolean
 }

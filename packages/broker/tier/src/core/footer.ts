@@ -13,10 +13,7 @@ export interface IndexEntry {
 export interface Footer extends Omit<LogPrefix, 'endOffset'> {
   /** Sorted by offset. The first batch always has an entry. */
   readonly index: readonly IndexEntry[]
-  /**
-   * All aborted transactions that have records in this object, even if they end in a later one. This lets a reader work
-   * from a single object.
-   */
+  /** All aborted transactions with records in this object, even those that end later, so reads need one object. */
   readonly aborted: readonly AbortedTransaction[]
 }
 

@@ -39,9 +39,7 @@ export class SegmentSurvey {
   maxTimestampMs = -1
   readonly #fromOffset: number
   #position = 0
-  /**
-   * The batch being scanned. `combinedBytes` is how many bytes of the upload checksum come from the batch's own CRC.
-   */
+  /** The batch being scanned. `combinedBytes` is how many bytes of the upload checksum its own CRC supplies. */
   #batch = { offset: 0, leftBytes: 0, crc: 0, wantedCrc: 0, combinedBytes: 0 }
   #nextOffset: number
 

@@ -25,9 +25,7 @@ const sourcesByName: Readonly<Record<string, (sources: CredentialSources) => Fie
   instance: ofInstance
 }
 
-/**
- * Queries only the configured source. Trying each source in turn would send requests that the operator did not intend.
- */
+/** Queries only the configured source. Trying each in turn would send requests that the operator did not intend. */
 export async function fetchCredentials(sources: CredentialSources): Promise<Credentials> {
   const name = sources.settings['gregor.tier.credentials']
   try {
@@ -80,7 +78,7 @@ async function ofWebIdentity(sources: CredentialSources): Promise<Fields> {
     WebIdentityToken: await readToken(required(sources, 'AWS_WEB_IDENTITY_TOKEN_FILE'))
   })
   const domain = region.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com'
-  const xml = await ask(sources, {
+  const xml = await fetchText(sources, {
     method: 'POST',
     url: new URL(environment['AWS_ENDPOINT_URL_STS'] ?? `https://sts.${region}.${domain}`),
     headers: { 'content-type': 'application/x-www-form-urlencoded' },
@@ -98,19 +96,19 @@ async function ofContainer(sources: CredentialSources): Promise<Fields> {
       : new URL(path, 'http://169.254.170.2')
   const file = environment['AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE']
   const authorization = file === undefined ? environment['AWS_CONTAINER_AUTHORIZATION_TOKEN'] : await readToken(file)
-  return jsonFields(await ask(sources, { method: 'GET', url, headers: authorization ? { authorization } : {} }))
+  return jsonFields(await fetchText(sources, { method: 'GET', url, headers: authorization ? { authorization } : {} }))
 }
 
 /** Uses version 2 of the EC2 instance metadata service. */
 async function ofInstance(sources: CredentialSources): Promise<Fields> {
   const service = sources.environment['AWS_EC2_METADATA_SERVICE_ENDPOINT'] ?? 'http://169.254.169.254'
-  const token = await ask(sources, {
+  const token = await fetchText(sources, {
     method: 'PUT',
     url: new URL('/latest/api/token', service),
     headers: { 'x-aws-ec2-metadata-token-ttl-seconds': '60' }
   })
   const get = (role: string): Promise<string> =>
-    ask(sources, {
+    fetchText(sources, {
       method: 'GET',
       url: new URL(`/latest/meta-data/iam/security-credentials/${role}`, service),
       headers: { 'x-aws-ec2-metadata-token': token }
@@ -118,7 +116,7 @@ async function ofInstance(sources: CredentialSources): Promise<Fields> {
   return jsonFields(await get(await get('')))
 }
 
-async function ask({ send }: CredentialSources, request: Omit<HttpRequest, 'signal'>): Promise<string> {
+async function fetchText({ send }: CredentialSources, request: Omit<HttpRequest, 'signal'>): Promise<string> {
   const { status, body } = await send(request)
   const text = body.toString().trim()
   if (status === 200) return text

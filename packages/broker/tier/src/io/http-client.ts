@@ -46,23 +46,18 @@ export class HttpClient {
   }
 
   /**
-   * Rejects with a BucketError, the abort reason or the body's own error, but only after it has stopped reading the
-   * body.
+   * Rejects with a BucketError, the abort reason or the body's error, but only once it has stopped reading the body.
    */
   async send(request: HttpRequest): Promise<HttpResponse> {
     const { method, url, body, signal } = request
     signal.throwIfAborted()
     const headers = { ...request.headers, ...(body && { 'content-length': String(body.sizeBytes) }) }
-    // A store closes the connection when it rejects a request. If the body is still being sent, the error response is
-    // lost.
-    const asks = (body?.sizeBytes ?? 0) > SMALL_BYTES
+    // A store closes the connection when it rejects a request, and the response is lost if the body is still in flight.
+    const expectsContinue = (body?.sizeBytes ?? 0) > SMALL_BYTES
     const [client, agent] = url.protocol === 'https:' ? [https, this.#secure] : [http, this.#plain]
-    const outgoing = client.request(url, {
-      method,
-      agent,
-      headers: asks ? { ...headers, expect: '100-continue' } : headers
-    })
-    return new Exchange(outgoing, request, this.#timeoutMs).run(asks)
+    const expect = expectsContinue && { expect: '100-continue' }
+    const outgoing = client.request(url, { method, agent, headers: { ...headers, ...expect } })
+    return new Exchange(outgoing, request, this.#timeoutMs).run(expectsContinue)
   }
 
   close(): void {
@@ -99,11 +94,11 @@ class Exchange {
     outgoing.on('error', this.#broken).on('response', (incoming) => this.#receive(incoming))
   }
 
-  async run(asks: boolean): Promise<HttpResponse> {
+  async run(expectsContinue: boolean): Promise<HttpResponse> {
     const { signal } = this.#request
     const abort = (): void => this.#reject(signal.reason)
     signal.addEventListener('abort', abort)
-    const sent = this.#send(asks).catch(this.#reject)
+    const sent = this.#send(expectsContinue).catch(this.#reject)
     let isWhole = false
     try {
       const response = await this.#response
@@ -122,9 +117,9 @@ class Exchange {
 
   readonly #broken = (error: Error): void => this.#reject(connectionError(this.#request.url.origin, error))
 
-  async #send(asks: boolean): Promise<void> {
+  async #send(expectsContinue: boolean): Promise<void> {
     const { body } = this.#request
-    if (asks) await this.#mayContinue()
+    if (expectsContinue) await this.#mayContinue()
     if (this.#isOver) return
     let sentBytes = 0
     this.#waitsForChunk = true

@@ -59,8 +59,7 @@ class S3Client implements S3Bucket {
     checksum.writeUInt32BE(body.crc32c >>> 0)
     const headers = { 'x-amz-checksum-crc32c': checksum.toString('base64'), ...(ifAbsent && { 'if-none-match': '*' }) }
     const response = await this.#call({ action: 's3:PutObject', method: 'PUT', key, headers, body, signal })
-    // Local segments are deleted after a put, so a server that returns 200 for everything must not be mistaken for a
-    // bucket.
+    // Local segments are deleted after a put, so a server that always returns 200 must not pass for a bucket.
     if (response.headers.etag === undefined) throw unexpectedResponse(this.#address, 's3:PutObject', 'no ETag')
   }
 

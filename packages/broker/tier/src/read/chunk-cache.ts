@@ -172,7 +172,7 @@ export class ChunkCache {
     await this.#open.use(path, 'create', (file) => file.write([bytes], 0))
   }
 
-  /** Evicts chunks until the cache fits its limit. If the disk is rejecting writes, evicts all other chunks. */
+  /** Evicts unused chunks until the cache fits its size limit and its limit on chunks that are only in memory. */
   #evictToFit(): void {
     for (const [name, chunk] of this.#chunks) {
       if (this.#bytes <= this.bytesMax && this.#unwritten <= UNWRITTEN_MAX) return
@@ -185,7 +185,7 @@ export class ChunkCache {
     this.#chunks.delete(name)
     this.#bytes -= chunk.sizeBytes
     if (chunk.unwritten !== undefined) this.#unwritten--
-    // The directory is emptied at the next startup anyway.
+    // Errors are ignored, because the directory is emptied at the next startup anyway.
     this.#open
       .forget(chunk.path)
       .then(() => this.#ports.fileSystem.remove(chunk.path))

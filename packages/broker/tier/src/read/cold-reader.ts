@@ -140,27 +140,21 @@ export class ColdReader implements ColdRecords {
 
   #failed(error: Error, from: number): Promise<void> {
     const { services, log, onProblem } = this.#options
-    if (error instanceof DamagedObjectError) this.#damagedOffset = from
-    else this.#damagedOffset = undefined
+    this.#damagedOffset = error instanceof DamagedObjectError ? from : undefined
     services.meters.of(log.identity.topic).fetchErrors.inc()
     onProblem(error)
-    this.#pause ??= this.#rest(error instanceof BucketError && error.fault === 'missing')
+    this.#pause ??= this.#backOff(error instanceof BucketError && error.fault === 'missing')
     return this.#pause
   }
 
-  /**
-   * An object may be missing because another leader deleted it, and its records may be in a different object
-   * (redpanda#15422).
-   */
-  async #rest(listsAgain: boolean): Promise<void> {
+  /** Backs off. If an object was missing, lists again, since another object may have its records (redpanda#15422). */
+  async #backOff(listsAgain: boolean): Promise<void> {
     await new Promise<void>((resolve) => void this.#options.services.ports.scheduler.after(FAILURE_PAUSE_MS, resolve))
     if (listsAgain) await this.#list().catch(() => {})
     this.#pause = undefined
   }
 
-  /**
-   * If the data is damaged, fetches it once more, in case only the cached copy is corrupt or the object was repaired.
-   */
+  /** Fetches damaged data once more, in case only the cached copy is corrupt or the object was repaired. */
   async #readIntact(from: number, options: Parameters<ColdRecords['read']>[1]): Promise<LogRead> {
     const { catalog, services } = this.#options
     try {
@@ -183,12 +177,8 @@ export class ColdReader implements ColdRecords {
     const position = positionBefore(open.footer, from)
     const available = services.chunks.bytesFrom(link.object, position, SEEK_BYTES + options.maxBytes) - SEEK_BYTES
     const maxBytes = Math.min(options.maxBytes, Math.max(READY_BYTES, available))
-    const read = await readObject(open, {
-      ...options,
-      fromOffset: from,
-      upTo: Math.min(options.upTo, link.endOffset),
-      maxBytes
-    })
+    const upTo = Math.min(options.upTo, link.endOffset)
+    const read = await readObject(open, { ...options, fromOffset: from, upTo, maxBytes })
     if (read.records.length === 0 && read.nextOffset >= link.endOffset) {
       // Compaction has left a gap at the end of the object.
       const next = Offset(link.endOffset)
@@ -197,12 +187,8 @@ export class ColdReader implements ColdRecords {
     if (this.#nextOffsets.delete(from)) this.#readAhead(links, position + read.records.length)
     forgetOldest(this.#nextOffsets.add(read.nextOffset))
     if (options.withAborted !== true) return read
-    return {
-      ...read,
-      aborted: open.footer.aborted.filter(
-        ({ firstOffset, lastOffset }) => lastOffset >= from && firstOffset < read.nextOffset
-      )
-    }
+    const aborted = open.footer.aborted.filter((one) => one.lastOffset >= from && one.firstOffset < read.nextOffset)
+    return { ...read, aborted }
   }
 
   #readAhead(links: readonly Link[], position: number): void {
@@ -220,11 +206,8 @@ export class ColdReader implements ColdRecords {
 
   readonly #open = async ({ object }: Link): Promise<OpenObject> => {
     const { footers, chunks } = this.#options.services
-    return {
-      object,
-      footer: await footers.load(object),
-      read: (position, length) => chunks.read(object, position, length)
-    }
+    const footer = await footers.load(object)
+    return { object, footer, read: (position, length) => chunks.read(object, position, length) }
   }
 
   /** Rejects if the lookup takes longer than remote.list.offsets.request.timeout.ms. */
@@ -259,9 +242,7 @@ function forgetOldest(offsets: Set<number> | Map<number, unknown>): void {
 }
 
 export function missingRecords(log: PartitionLog, { chain }: Catalog, offset: number): string {
-  const next = Math.min(
-    chain.find(({ fromOffset }) => fromOffset > offset)?.fromOffset ?? Infinity,
-    log.localStartOffset
-  )
+  const nextLink = chain.find(({ fromOffset }) => fromOffset > offset)
+  const next = Math.min(nextLink?.fromOffset ?? Infinity, log.localStartOffset)
   return `the bucket is missing offsets ${offset} to ${next - 1}. Check its name, its prefix and its lifecycle rules. If the records are lost, use \`gregor topics trim\` to make the log start at ${next}`
 }

@@ -18,11 +18,8 @@ export async function findTimestamp(
     const entry = opened.footer.index.findLast(({ timestampBeforeMs }) => timestampBeforeMs < timestampMs)
     for await (const { records, batch } of batchesIn(opened, link, entry?.baseOffset ?? 0)) {
       if (batch.maxTimestamp < timestampMs) continue
-      const found = firstRecord(
-        records,
-        batch.position,
-        (timestamp, offset) => timestamp >= timestampMs && offset >= link.fromOffset
-      )
+      const matches = (timestamp: number, offset: number) => timestamp >= timestampMs && offset >= link.fromOffset
+      const found = firstRecord(records, batch.position, matches)
       if (found !== undefined) return found
     }
   }
@@ -58,12 +55,8 @@ async function findMaxWithin(link: Link, open: OpenLink): Promise<TimestampedOff
 
 async function* batchesIn(opened: OpenObject, link: Link, offset: number) {
   for (let fromOffset = Math.max(offset, link.fromOffset); fromOffset < link.endOffset;) {
-    const { records, nextOffset } = await readObject(opened, {
-      fromOffset,
-      upTo: link.endOffset,
-      maxBytes: READ_BYTES,
-      minOneBatch: true
-    })
+    const wanted = { fromOffset, upTo: link.endOffset, maxBytes: READ_BYTES, minOneBatch: true }
+    const { records, nextOffset } = await readObject(opened, wanted)
     for (const batch of batchesOf(records)) yield { records, batch }
     fromOffset = Math.max(nextOffset, fromOffset + 1)
   }

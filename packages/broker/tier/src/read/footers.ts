@@ -3,10 +3,7 @@ import type { Bucket } from '../bucket.ts'
 import { decodeFooter, type Footer } from '../core/footer.ts'
 import type { TierObject } from '../core/object-keys.ts'
 
-/**
- * The limit on the total stored size of cached footers. The footer for 1 GiB of records takes 0.4 MB in the bucket and
- * about 1.2 MB in memory.
- */
+/** Total stored size of cached footers. The footer of 1 GiB of records takes 0.4 MB (1.2 MB in memory). */
 const BYTES_MAX = 16 * 1024 * 1024
 /** Limits concurrent requests, because a fetch may span thousands of partitions and each request needs a connection. */
 const FETCHES_MAX = 8

@@ -103,10 +103,7 @@ async function isGap({ object, footer, read }: OpenObject, offset: number, posit
   return true
 }
 
-/**
- * The first batch has already been checked. A batch that follows a gap is included only if the batch after it confirms
- * its offsets.
- */
+/** The first batch has already been checked. A batch after a gap is included only if the next batch confirms it. */
 function wholeBatches(
   bytes: Buffer,
   object: TierObject,

@@ -31,7 +31,9 @@ export class RenewedCredentials {
     return held
   }
 
-  /** Also called when the store has rejected the credentials. */
+  /**
+   * Renews in the background, unless the last renewal is recent. Also called when the store rejects the credentials.
+   */
   renewSoon(): void {
     if (this.#wallMs() - this.#fetchedMs >= RENEW_PAUSE_MS) this.#renew().catch(() => {})
   }

@@ -57,10 +57,8 @@ export function refusalError(address: S3Address, refusal: Refusal): BucketError 
     return error('no-bucket', `${bucket} is in the region ${region}, not in ${address.region}. ${remedy}`)
   }
   if (code === 'RequestTimeTooSkewed') {
-    return error(
-      'forbidden',
-      `the clocks of this host and of ${bucket} differ too much ${detail}. Synchronize the clock, for example with NTP`
-    )
+    const remedy = 'Synchronize the clock, for example with NTP'
+    return error('forbidden', `the clocks of this host and of ${bucket} differ too much ${detail}. ${remedy}`)
   }
   if (badCredentials.test(code)) {
     const remedy = 'Check gregor.tier.access.key.id and its secret, or the role selected by gregor.tier.credentials'
@@ -112,15 +110,10 @@ export function connectionError(origin: string, cause: Error & { readonly code?:
     return new BucketError('forbidden', `the certificate of ${origin} is not trusted (${code}). ${remedy}`, { cause })
   }
   if (code === 'EPROTO' || code.startsWith('HPE_')) {
-    return new BucketError(
-      'no-bucket',
-      `${origin} uses a different protocol (${code}). Check the URL scheme, http or https, and the port`,
-      { cause }
-    )
+    const message = `${origin} uses a different protocol (${code}). Check the URL scheme, http or https, and the port`
+    return new BucketError('no-bucket', message, { cause })
   }
   const what = code === 'ECONNRESET' || code === 'EPIPE' ? 'closed the connection' : 'cannot be reached'
-  return new TransientError(
-    `${origin} ${what} (${code}). Check the network, and that the service is running at this address`,
-    { cause }
-  )
+  const message = `${origin} ${what} (${code}). Check the network, and that the service is running at this address`
+  return new TransientError(message, { cause })
 }

@@ -8,10 +8,7 @@ import type { TopicPorts } from './ports.ts'
 
 const DELETIONS_MAX = 8
 
-/**
- * Deletes the objects of topics that were deleted or had tiering turned off. After a failover, the next controller
- * resumes from the metadata.
- */
+/** Deletes the objects of deleted or no longer tiered topics. After a failover, it resumes from the metadata. */
 export class ObjectDeleter {
   readonly #ports: TopicPorts
   readonly #deletions = new Semaphore(DELETIONS_MAX)

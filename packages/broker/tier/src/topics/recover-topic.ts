@@ -53,16 +53,13 @@ export async function recoverTopic(
   const { fitted, changes } = fit(ports, manifest, surveys)
   const highest = (of: (survey: PartitionSurvey) => number): number =>
     surveys.reduce((most, survey) => Math.max(most, of(survey)), 0)
-  const refusal = await ports.controller.client.changeTier({
+  const lastEpoch = highest((survey) => survey.lastEpoch)
+  const rejection = await ports.controller.client.changeTier({
     kind: 'restore',
     topicId,
     manifest: fitted,
     origin: {
-      epoch:
-        Math.max(
-          kept?.epoch ?? 0,
-          highest(({ lastEpoch }) => lastEpoch)
-        ) + EPOCH_MARGIN,
+      epoch: Math.max(kept?.epoch ?? 0, lastEpoch) + EPOCH_MARGIN,
       partitions: surveys.map(({ startOffset, endOffset, epochs }) => ({ startOffset, endOffset, epochs })),
       history: inherited
     },
@@ -70,7 +67,7 @@ export async function recoverTopic(
     deletedMs: kept?.deletedMs,
     validateOnly: dryRun
   })
-  if (refusal !== undefined) return { ...found, outcome: 'failed', remarks: [`${refusal}.`] }
+  if (rejection !== undefined) return { ...found, outcome: 'failed', remarks: [`${rejection}.`] }
   return { ...found, outcome: 'restored', remarks: [...gaps, ...transactionRemarks(surveys), ...changes] }
 }
 
@@ -80,12 +77,10 @@ function fit(
   surveys: readonly PartitionSurvey[]
 ): { readonly fitted: TopicManifest; readonly changes: readonly string[] } {
   const nowMs = clock.wallMs()
+  const oldestMs = surveys.reduce((ms, { chain }) => Math.min(ms, chain[0]?.object.maxTimestampMs ?? ms), nowMs)
   const { configs, changes } = configsToRestore(manifest, {
     inherited: inheritedRetention(manifest.configs, brokerConfigSources(image, nodeId, config)),
-    oldestAgeMs: surveys.reduce(
-      (most, { chain }) => Math.max(most, nowMs - (chain[0]?.object.maxTimestampMs ?? nowMs)),
-      0
-    )
+    oldestAgeMs: nowMs - oldestMs
   })
   const replicationFactor = Math.min(manifest.replicationFactor, image.brokers.size)
   const fewer = `Its replication factor is ${replicationFactor} instead of ${manifest.replicationFactor}, because the cluster does not have enough brokers.`

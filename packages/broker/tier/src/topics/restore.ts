@@ -8,7 +8,7 @@ import { notedTopics, readNote, readHeartbeat, type ClusterHeartbeat, type Topic
 import type { TopicPorts } from './ports.ts'
 import type { RecoveredTopic, RestoreReport, RestoreRequest } from './recovery-reports.ts'
 
-/** The restore was refused before it changed anything. The message says what to do. */
+/** The restore was rejected before it changed anything. The message says what to do. */
 class RestoreRefusedError extends Error {
   override readonly name = 'RestoreRefusedError'
 }
@@ -37,9 +37,9 @@ export async function restore(ports: TopicPorts, request: RestoreRequest): Promi
   const { bucket, marker } = found
   const wanted = request.topics.length === 0 ? noted : [...new Set(request.topics.map((name) => find(noted, name)))]
   const formerCluster = marker.owner === ports.controller.image.clusterId ? null : marker.owner
-  const sign = formerCluster === null ? undefined : await readHeartbeat(bucket)
+  const heartbeat = formerCluster === null ? undefined : await readHeartbeat(bucket)
   if (formerCluster !== null && !request.dryRun) {
-    if (sign !== undefined && !request.force && (await isAlive(ports, bucket, sign))) {
+    if (heartbeat !== undefined && !request.force && (await isAlive(ports, bucket, heartbeat))) {
       throw new RestoreRefusedError(
         `The cluster ${formerCluster} is still running and uses ${place}. Stop it first. With --force, that cluster loses the bucket and all records that exist only in the bucket.`
       )
@@ -49,7 +49,12 @@ export async function restore(ports: TopicPorts, request: RestoreRequest): Promi
   const topics = request.topics.length === 0 ? damaged : []
   for (const one of wanted) topics.push(await restoreTopic(ports, one, { ...request, bucket }))
   topics.sort((left, right) => (left.name < right.name ? -1 : Number(left.name > right.name)))
-  return { formerCluster, lastSeenMs: sign?.writtenMs ?? null, topics, otherTopics: sign?.otherTopics ?? null }
+  return {
+    formerCluster,
+    lastSeenMs: heartbeat?.writtenMs ?? null,
+    topics,
+    otherTopics: heartbeat?.otherTopics ?? null
+  }
 }
 
 /** Returns the URL of the cluster's prefix. */
@@ -88,12 +93,16 @@ function find(noted: readonly Noted[], name: string): Noted {
   )
 }
 
-async function isAlive({ clock, scheduler }: TopicPorts, bucket: Bucket, sign: ClusterHeartbeat): Promise<boolean> {
-  if (clock.wallMs() - sign.writtenMs > LONG_SILENT_MS) return false
-  const untilMs = clock.monotonicMs() + Math.min(2 * sign.everyMs + FAILOVER_MS, LONG_SILENT_MS)
+async function isAlive(
+  { clock, scheduler }: TopicPorts,
+  bucket: Bucket,
+  heartbeat: ClusterHeartbeat
+): Promise<boolean> {
+  if (clock.wallMs() - heartbeat.writtenMs > LONG_SILENT_MS) return false
+  const untilMs = clock.monotonicMs() + Math.min(2 * heartbeat.everyMs + FAILOVER_MS, LONG_SILENT_MS)
   while (clock.monotonicMs() < untilMs) {
     await new Promise<void>((resolve) => scheduler.after(POLL_INTERVAL_MS, resolve))
-    if ((await readHeartbeat(bucket))?.writtenMs !== sign.writtenMs) return true
+    if ((await readHeartbeat(bucket))?.writtenMs !== heartbeat.writtenMs) return true
   }
   return false
 }
@@ -110,10 +119,9 @@ async function restoreTopic(
   const leftover = leftoverOf(image, topicId)
   if (request.topics.length === 0 && (deletedMs !== undefined || leftover !== undefined)) {
     // Register the topic as deleted. Otherwise its objects would stay in the bucket forever.
-    const refusal = request.dryRun ? undefined : await client.changeTier({ kind: 'keep', topicId, manifest })
-    return refusal === undefined
-      ? { ...topic, outcome: 'deleted' }
-      : { ...topic, outcome: 'failed', remarks: [`${refusal}.`] }
+    const rejection = request.dryRun ? undefined : await client.changeTier({ kind: 'keep', topicId, manifest })
+    if (rejection === undefined) return { ...topic, outcome: 'deleted' }
+    return { ...topic, outcome: 'failed', remarks: [`${rejection}.`] }
   }
   const kept = leftover?.state === 'kept' ? leftover : undefined
   return recoverTopic(ports, { topicId, manifest, kept }, request).catch((error: unknown) => failure(topic, error))

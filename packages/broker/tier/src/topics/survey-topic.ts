@@ -85,15 +85,12 @@ export async function surveyPartition(
   if (all.length === 0) return { ...empty, ...highest }
   const gaps = gapsOf(all)
   const startOffset = (keepsGaps ? undefined : gaps.at(-1)?.endOffset) ?? all[0]!.fromOffset
-  const first = Math.max(
-    0,
-    epochs.findLastIndex((one) => one.startOffset <= startOffset)
-  )
+  const first = epochs.findLastIndex((one) => one.startOffset <= startOffset)
   return {
     ...highest,
     startOffset,
     endOffset: all.at(-1)!.endOffset,
-    epochs: epochs.slice(first).map((one) => [one.epoch, one.startOffset]),
+    epochs: epochs.slice(Math.max(0, first)).map((one) => [one.epoch, one.startOffset]),
     chain: all.filter(({ fromOffset }) => fromOffset >= startOffset),
     gaps,
     transactions: transactionsAtEnd(producers, aborted)

@@ -14,9 +14,7 @@ const SOON_MS = 100
 export class TopicKeeper {
   readonly #ports: TopicPorts
   readonly #everyMs: number
-  /**
-   * Recreated whenever this node becomes the active controller, since another controller may have changed the bucket.
-   */
+  /** Recreated when this node becomes the active controller, since another one may have changed the bucket. */
   #workers: { readonly manifestWriter: ManifestWriter; readonly objectDeleter: ObjectDeleter } | undefined
   /** The jobs in progress. They run independently, so that heartbeats continue during a deletion that takes hours. */
   readonly #running = new Set<string>()

@@ -34,11 +34,8 @@ export async function uploadSegment(ports: TierPorts, upload: Upload): Promise<T
   const { index, startPosition = content.sizeBytes } = survey
   const { endOffset } = content
   const baseOffset = Math.min(fromOffset, index[0]?.baseOffset ?? fromOffset)
-  const footer = encodeFooter({
-    ...content,
-    index,
-    aborted: await log.tier.abortedBetween(Offset(baseOffset), endOffset)
-  })
+  const aborted = await log.tier.abortedBetween(Offset(baseOffset), endOffset)
+  const footer = encodeFooter({ ...content, index, aborted })
   const facts = {
     baseOffset,
     endOffset,
@@ -81,8 +78,7 @@ async function surveySegment(
     }
   } catch (error) {
     if (error instanceof DamagedBatchError) {
-      // Read the batch through the log, so that the log detects the damage and hands the partition to an intact
-      // replica.
+      // Read the batch through the log, which then detects the damage and hands the partition to an intact replica.
       const from = Offset(Math.max(error.offset, log.localStartOffset))
       await log.read(from, { maxBytes: SURVEY_BYTES, upTo: content.endOffset, minOneBatch: true, checkCrc: true })
     }

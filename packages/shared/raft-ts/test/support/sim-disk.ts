@@ -88,7 +88,9 @@ export class SimDisk {
     return index <= this.snapshot.index || this.entries.some((entry) => entry.index === index && entry.term === term)
   }
 
-  /** Whether the entry is on this disk or was on a lost one. In either case, the member was right to acknowledge it. */
+  /**
+   * Whether the entry is on this disk or was on a lost disk. In either case, the member's acknowledgement was valid.
+   */
   held(entry: { readonly index: number; readonly term: number }): boolean {
     return this.holds(entry) || this.lost?.held(entry) === true
   }

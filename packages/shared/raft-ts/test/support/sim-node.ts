@@ -74,7 +74,7 @@ export class SimNode {
     this.start({ keepState: false })
   }
 
-  /** With `keepState`, the state machine is durable on its own. Otherwise it starts from the snapshot. */
+  /** With `keepState`, the state machine survives the restart. Otherwise it starts from the snapshot. */
   start({ keepState }: { readonly keepState: boolean }): void {
     const { snapshot } = this.disk
     if (!keepState || this.state.index < snapshot.index) {

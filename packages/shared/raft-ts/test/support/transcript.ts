@@ -54,7 +54,7 @@ function printBody(message: RaftMessage): string {
     case 'snapshot':
       return `at ${message.snapshot.index}/${message.snapshot.term} ${printConf(message.snapshot.confState)}`
     case 'timeoutNow':
-    // The context is a number drawn at random.
+    // The context is a random number.
     case 'readIndex':
       return ''
     case 'readIndexResponse':

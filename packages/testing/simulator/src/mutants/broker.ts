@@ -62,8 +62,8 @@ export const brokerMutants: readonly Mutant[] = [
   {
     name: 'image-snapshot-on-top',
     in: 'restore',
-    find: 'const before = this.#detach();',
-    replace: 'const before = this.clone();\n        this.#appliedIndex = 0;',
+    find: 'const next = new MetadataStore();',
+    replace: 'const next = this.clone();\n        next.#appliedIndex = 0;',
     breaks: 'A snapshot is merged into the existing metadata instead of replacing it.',
     violates: ['P2', 'R5']
   },

@@ -67,8 +67,8 @@ export const raftElectionMutants: readonly Mutant[] = [
   {
     name: 'raft-obeys-older-terms',
     in: 'step',
-    find: 'if (message.term < core.term) {',
-    replace: 'if (message.term < 0) {',
+    find: 'if (message.term < core.term)',
+    replace: 'if (message.term < 0)',
     breaks: 'Messages from older terms are treated as messages of the current term.',
     bug: 'B3',
     violates: ['R1', 'R3', 'R5']

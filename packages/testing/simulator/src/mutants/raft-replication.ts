@@ -46,7 +46,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
   {
     name: 'raft-append-without-common-prefix',
     in: 'handleAppend',
-    find: 'if (!log.matches({ index: prevIndex, term: prevTerm }))',
+    find: 'if (!log.matches(previous))',
     replace: 'if (prevIndex > log.lastIndex())',
     breaks: "A follower appends after an entry whose term differs from the leader's.",
     violates: ['R3', 'R5'],

@@ -64,8 +64,8 @@ export function deleteAcls(
   { filters }: DeleteAclsRequest
 ): Outcome<DeleteAclsResponseInput> {
   const removed = new Set<Acl>()
-  const filterResults = filters.map((asked): DeleteAclsFilterResultInput => {
-    const filter = aclFilterOf(asked)
+  const filterResults = filters.map((requested): DeleteAclsFilterResultInput => {
+    const filter = aclFilterOf(requested)
     if (!isKnownFilter(filter)) return { ...invalid('The filter has an unknown code'), matchingAcls: [] }
     const matching = [...image.acls.values()].filter((acl) => matchesAcl(filter, acl))
     for (const acl of matching) removed.add(acl)
@@ -74,10 +74,8 @@ export function deleteAcls(
   if (removed.size > REQUEST_RECORDS_MAX) {
     return { records: [], response: { filterResults: filters.map(() => ({ ...tooMany, matchingAcls: [] })) } }
   }
-  return {
-    records: Array.from(removed, (acl): MetadataRecord => ({ type: 'removeAcl', acl })),
-    response: { filterResults }
-  }
+  const records = Array.from(removed, (acl): MetadataRecord => ({ type: 'removeAcl', acl }))
+  return { records, response: { filterResults } }
 }
 
 function problemOf(creation: AclCreation): string | undefined {

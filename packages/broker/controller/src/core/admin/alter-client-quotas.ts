@@ -70,8 +70,8 @@ export function alterClientQuotas(
   })
   if (records.length > REQUEST_RECORDS_MAX) {
     const errorMessage = `A request can change at most ${REQUEST_RECORDS_MAX} quotas`
-    const refused = entries.map(({ entity }) => ({ entity, errorCode: ErrorCode.INVALID_REQUEST, errorMessage }))
-    return { records: [], response: { entries: refused } }
+    const rejected = entries.map(({ entity }) => ({ entity, errorCode: ErrorCode.INVALID_REQUEST, errorMessage }))
+    return { records: [], response: { entries: rejected } }
   }
   return { records: validateOnly ? [] : records, response: { entries: results } }
 }

@@ -12,7 +12,7 @@ import type {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponseInput
 } from '@gregor/protocol/messages/incremental-alter-configs'
-import { type Operation, refusal, type Refusal, REQUEST_RECORDS_MAX } from '../outcome.ts'
+import { errorFields, type Operation, type Refusal, reject, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import { inSlices } from '../slices.ts'
 import type { ControllerState } from '../state.ts'
 import { type Altering, checkingDrains } from '../balance/drain-check.ts'
@@ -66,14 +66,12 @@ function alterAll<Resource extends Altered>(
     items: request.resources,
     begin: (state) => (resource, recordsLeft) => {
       const changed = twice.has(nameOf(resource))
-        ? err(refusal(ErrorCode.INVALID_REQUEST, `Resource ${resource.resourceName} appears twice in the request`))
+        ? reject(ErrorCode.INVALID_REQUEST, `Resource ${resource.resourceName} appears twice in the request`)
         : alterOne(state, resource, wantedOf)
-      const outcome = changed.ok && changed.value.records.length > recordsLeft ? err(tooMany()) : changed
-      const { code, message } = outcome.ok
-        ? { code: ErrorCode.NONE, message: outcome.value.warning ?? null }
-        : outcome.error
+      const outcome = changed.ok && changed.value.records.length > recordsLeft ? tooMany : changed
       const { resourceType, resourceName } = resource
-      responses.push({ errorCode: code, errorMessage: message, resourceType, resourceName })
+      const warning = outcome.ok && { errorMessage: outcome.value.warning ?? null }
+      responses.push({ ...errorFields(outcome), ...warning, resourceType, resourceName })
       return outcome.ok && !request.validateOnly ? outcome.value.records : []
     },
     response: () => ({ responses })
@@ -88,9 +86,7 @@ function alterOne<Resource extends Altered>(
   const kind = kindOf(state, resource)
   if (!kind.ok) return kind
   const [twice] = repeated(resource.configs.map(({ name }) => name))
-  if (twice !== undefined) {
-    return err(refusal(ErrorCode.INVALID_REQUEST, `Config ${twice} is changed twice in the request`))
-  }
+  if (twice !== undefined) return reject(ErrorCode.INVALID_REQUEST, `Config ${twice} is changed twice in the request`)
   const wanted = wantedOf(state, resource, kind.value)
   return wanted.ok ? configChange(state, resource, { kind: kind.value, after: wanted.value }) : wanted
 }
@@ -120,6 +116,4 @@ function replacing(configs: readonly ReplacingConfig[], { keyOf }: ResourceKind)
   return ok(after)
 }
 
-function tooMany(): Refusal {
-  return refusal(ErrorCode.POLICY_VIOLATION, `A request can change at most ${REQUEST_RECORDS_MAX} configs`)
-}
+const tooMany = reject(ErrorCode.POLICY_VIOLATION, `A request can change at most ${REQUEST_RECORDS_MAX} configs`)

@@ -14,7 +14,7 @@ import type {
 } from '@gregor/protocol/messages/alter-partition-reassignments'
 import { raiseFeature } from '../feature-levels.ts'
 import { movePartition, MOVES_LEVEL } from '../move-partition.ts'
-import { type Operation, refusal, type Refusal } from '../outcome.ts'
+import { errorFields, type Operation, type Refusal, reject } from '../outcome.ts'
 import { inSlices } from '../slices.ts'
 import { canLead, type ControllerState } from '../state.ts'
 import { topicRules, type TopicRules } from '../topic-rules.ts'
@@ -31,8 +31,7 @@ type Moved = Result<readonly MetadataRecord[], Refusal>
 
 /**
  * AlterPartitionReassignments (45): starts or cancels reassignments (KIP-455). Each partition succeeds or fails
- * independently. `byHand` marks a request that did not come from the balancer. The balancer leaves the partitions of
- * such a request alone for a while.
+ * independently. `byHand` marks a request from outside the balancer, whose partitions are then pinned for a while.
  */
 export function alterPartitionReassignments(
   request: AlterPartitionReassignmentsRequest,
@@ -53,15 +52,14 @@ export function alterPartitionReassignments(
         const name = `${wanted.topic}-${wanted.partition}`
         // Reject a duplicate partition, because the image does not reflect the first change yet.
         const moved = named.has(name)
-          ? refuse(ErrorCode.INVALID_REQUEST, `The request contains ${name} more than once.`)
+          ? reject(ErrorCode.INVALID_REQUEST, `The request contains ${name} more than once.`)
           : reassign(state, wanted, { rules, mayChangeFactor: allowReplicationFactorChange })
         named.add(name)
-        const { code, message } = moved.ok ? { code: ErrorCode.NONE, message: null } : moved.error
-        wanted.results.push({ partitionIndex: wanted.partition, errorCode: code, errorMessage: message })
+        wanted.results.push({ partitionIndex: wanted.partition, ...errorFields(moved) })
         if (!moved.ok) return []
         if (!byHand || moved.value.length === 0) return moved.value
-        const place = { first: wanted.partition, last: wanted.partition }
-        return [...moved.value, handPlacedRecord(state.image.topicByName(wanted.topic)!.id, place, wallMs)]
+        const range = { first: wanted.partition, last: wanted.partition }
+        return [...moved.value, handPlacedRecord(state.image.topicByName(wanted.topic)!.id, range, wallMs)]
       }
     },
     response: () => ({
@@ -80,36 +78,31 @@ interface Conditions {
 
 function reassign(state: ControllerState, { topic: name, partition: index, replicas }: Wanted, how: Conditions): Moved {
   const topic = state.image.topicByName(name)
-  if (topic === undefined) return refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Unable to find a topic named ${name}.`)
+  if (topic === undefined) return reject(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Unable to find a topic named ${name}.`)
   const partition = topic.partitions[index]
   if (partition === undefined) {
-    return refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Unable to find partition ${name}:${index}.`)
+    return reject(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Unable to find partition ${name}:${index}.`)
   }
   const moving = state.image.reassignment(topic.id, partition.partition)
   const original = moving?.original ?? partition.replicas
   const rules = how.rules(name)
   if (replicas === null) {
     if (moving === undefined) {
-      return refuse(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, 'No partition reassignment is in progress.')
+      return reject(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, 'No partition reassignment is in progress.')
     }
     return move(state, partition, { original, target: original }, rules)
   }
   const target = replicas.map(BrokerId)
   const problem = targetProblem(state, target, partition)
-  if (problem !== undefined) return refuse(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem)
+  if (problem !== undefined) return reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem)
   if (!how.mayChangeFactor && target.length !== original.length) {
     const message = `The replication factor is changed from ${original.length} to ${target.length}`
-    return refuse(ErrorCode.INVALID_REPLICATION_FACTOR, message)
+    return reject(ErrorCode.INVALID_REPLICATION_FACTOR, message)
   }
   return move(state, partition, { original, target }, rules)
 }
 
-const refuse = (code: number, message: string): Moved => err(refusal(code, message))
-
-/**
- * A broker that is down may keep its replica. It may not get a new one, which would block the reassignment
- * indefinitely.
- */
+/** A broker that is down may keep its replica, but a new replica on it would block the reassignment indefinitely. */
 function targetProblem(
   { image }: ControllerState,
   target: readonly BrokerId[],
@@ -141,5 +134,5 @@ function move(state: ControllerState, partition: PartitionImage, reassignment: R
   if (awaited > 0 && !canLead(state, partition.leader)) return ok([...raised, ...records])
   const name = `${partition.topic}-${partition.partition}`
   const message = `Unable to revert partition assignment for ${name} to ${reassignment.target.join(', ')}: only a newly added replica is in sync. Wait until one of the original replicas is in sync`
-  return refuse(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
+  return reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
 }

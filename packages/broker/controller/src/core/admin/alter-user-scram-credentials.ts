@@ -40,10 +40,7 @@ export function alterUserScramCredentials(
   return { records, response: { results } }
 }
 
-/**
- * Adding the first user also creates the cluster secret. Brokers derive their responses to unknown users from that
- * secret.
- */
+/** Creates the cluster secret along with the first user. Brokers derive their responses to unknown users from it. */
 export function scramSecretRecords(
   { image }: Pick<ControllerState, 'image'>,
   { random }: Pick<OperationContext, 'random'>
@@ -51,10 +48,7 @@ export function scramSecretRecords(
   return scramSecret(image) === undefined ? [scramSecretRecord(random.bytes(32))] : []
 }
 
-/**
- * Removing a user's last credential also removes the user's delegation tokens. Otherwise the user could still log in
- * with a token.
- */
+/** Removing a user's last credential also removes the user's delegation tokens, which would still allow a login. */
 function orphanedTokenRecords({ image }: ControllerState, user: string, changes: readonly Change[]): MetadataRecord[] {
   const isRemoved =
     changes.every((change) => !('saltedPassword' in change)) && changes.length === scramMechanismsOf(image, user).length
@@ -77,8 +71,7 @@ function recordsOf(
     const mechanism = scramMechanismOf(change.mechanism)
     if (mechanism === undefined) return refusal(ErrorCode.UNSUPPORTED_SASL_MECHANISM, 'Unknown SCRAM mechanism')
     if (seen.has(mechanism)) {
-      const twice = 'A user credential cannot be altered twice in the same request'
-      return refusal(ErrorCode.DUPLICATE_RESOURCE, twice)
+      return refusal(ErrorCode.DUPLICATE_RESOURCE, 'A user credential cannot be altered twice in the same request')
     }
     seen.add(mechanism)
     if ('saltedPassword' in change) {
@@ -90,8 +83,7 @@ function recordsOf(
       const credential = { salt, iterations, accountId, ...scramKeys(mechanism, saltedPassword) }
       records.push(scramCredentialRecord(name, mechanism, credential))
     } else if (scramCredential(image, name, mechanism) === undefined) {
-      const unknown = 'Attempt to delete a user credential that does not exist'
-      return refusal(ErrorCode.RESOURCE_NOT_FOUND, unknown)
+      return refusal(ErrorCode.RESOURCE_NOT_FOUND, 'Attempt to delete a user credential that does not exist')
     } else records.push(scramCredentialRecord(name, mechanism, undefined))
   }
   return records

@@ -2,7 +2,7 @@ import { err, ok, type Result } from '@gregor/base'
 import type { ConfigKey } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
 import type { AlterableConfig } from '@gregor/protocol/messages/incremental-alter-configs'
-import { refusal, type Refusal } from '../outcome.ts'
+import { refusal, type Refusal, reject } from '../outcome.ts'
 
 /** Kafka's AlterConfigOp codes. */
 const Operation = { set: 0, delete: 1, append: 2, subtract: 3 } as const
@@ -20,7 +20,9 @@ export function changeOf(
       return ok(value)
     case Operation.append:
     case Operation.subtract: {
-      if (key?.type !== 'list') return err(notAList(name))
+      if (key?.type !== 'list') {
+        return reject(ErrorCode.INVALID_CONFIG, `Config ${name} is not a list: APPEND and SUBTRACT work only on lists`)
+      }
       const [now, given] = [members(inForce() ?? ''), members(value)]
       const next =
         configOperation === Operation.append
@@ -29,20 +31,13 @@ export function changeOf(
       return ok(next.join(','))
     }
     default:
-      return err(refusal(ErrorCode.INVALID_REQUEST, `Unknown operation ${configOperation} on config ${name}`))
+      return reject(ErrorCode.INVALID_REQUEST, `Unknown operation ${configOperation} on config ${name}`)
   }
 }
 
 export function valueless(names: readonly string[]): Refusal {
-  return refusal(
-    ErrorCode.INVALID_REQUEST,
-    `These configs need a value: ${names.join(', ')}. Use DELETE to remove a config`
-  )
-}
-
-function notAList(name: string): Refusal {
-  const message = `Config ${name} is not a list: APPEND and SUBTRACT work with lists only`
-  return refusal(ErrorCode.INVALID_CONFIG, message)
+  const message = `These configs need a value: ${names.join(', ')}. Use DELETE to remove a config`
+  return refusal(ErrorCode.INVALID_REQUEST, message)
 }
 
 function members(text: string): string[] {

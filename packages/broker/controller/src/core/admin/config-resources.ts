@@ -19,7 +19,7 @@ import {
 } from '@gregor/config'
 import { topicNameProblem, type MetadataRecord } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
-import { refusal, type Refusal } from '../outcome.ts'
+import { refusal, type Refusal, reject } from '../outcome.ts'
 import type { ControllerState } from '../state.ts'
 import { type Consequences, tierOfDefaults, tierOfTopic } from '../tier/tier-configs.ts'
 import { defaultSources } from '../topic-rules.ts'
@@ -93,7 +93,7 @@ export function kindOf(
 ): Result<ResourceKind, Refusal> {
   const kind = kinds.get(resourceType)
   if (kind === undefined) {
-    return err(refusal(ErrorCode.INVALID_REQUEST, `Configs of resource type ${resourceType} cannot be changed`))
+    return reject(ErrorCode.INVALID_REQUEST, `Configs of resource type ${resourceType} cannot be changed`)
   }
   const problem = kind.problem(state, resourceName)
   return problem === undefined ? ok(kind) : err(problem)
@@ -131,16 +131,15 @@ export function configChange(
   const { resourceType, resourceName } = resource
   const before = state.image.configOverrides(resourceType, resourceName)
   const changed = new Map([...after].filter(([key, value]) => before.get(key) !== value))
-  // Broker configs are validated individually. Those of other resources must also be mutually consistent.
+  // Broker configs are validated individually. Other resources' configs must also be mutually consistent.
   const checked = kind.check(state, resourceType === ConfigResourceType.broker ? changed : after)
-  if (!checked.ok) return err(refusal(ErrorCode[checked.error.code], checked.error.message))
+  if (!checked.ok) return reject(ErrorCode[checked.error.code], checked.error.message)
   const own = resourceType === ConfigResourceType.broker && resourceName !== ''
   if (own && changed.has('min.insync.replicas')) return err(ownMinIsr())
   const isForOne = (key: ConfigKey | undefined): boolean =>
     key?.dynamicForListener === true || key?.whileRunning === true
   const forOne = own ? undefined : [...changed.keys()].find((name) => isForOne(kind.keyOf(name)))
-  if (forOne !== undefined)
-    return err(refusal(ErrorCode.INVALID_REQUEST, `${forOne} can only be set for one broker at a time`))
+  if (forOne) return reject(ErrorCode.INVALID_REQUEST, `${forOne} can only be set for one broker at a time`)
   const { values, withoutEffect } = checked.value
   const consequences = kind.consequences?.(state, resourceName, new Map([...after, ...values])) ?? ok([])
   if (!consequences.ok) return consequences

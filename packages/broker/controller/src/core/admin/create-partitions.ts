@@ -7,7 +7,7 @@ import type {
   CreatePartitionsTopic,
   CreatePartitionsTopicResultInput
 } from '@gregor/protocol/messages/create-partitions'
-import { type Operation, refusal, type Refusal, REQUEST_RECORDS_MAX } from '../outcome.ts'
+import { errorFields, type Operation, refusal, type Refusal, reject, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import { inSlices } from '../slices.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
 import { repeated } from './create-topics.ts'
@@ -22,10 +22,9 @@ export function createPartitions(request: CreatePartitionsRequest): Operation<Cr
     items: request.topics,
     begin: (state, context) => (requested, recordsLeft) => {
       const grown = twice.has(requested.name)
-        ? err(refusal(ErrorCode.INVALID_REQUEST, `Topic ${requested.name} appears twice in the request`))
+        ? reject(ErrorCode.INVALID_REQUEST, `Topic ${requested.name} appears twice in the request`)
         : grow(state, requested, { ...context, recordsLeft })
-      const { code, message } = grown.ok ? { code: ErrorCode.NONE, message: null } : grown.error
-      results.push({ name: requested.name, errorCode: code, errorMessage: message })
+      results.push({ name: requested.name, ...errorFields(grown) })
       return grown.ok && !request.validateOnly ? grown.value : []
     },
     response: () => ({ results })
@@ -42,17 +41,18 @@ function grow(
   context: GrowContext
 ): Result<readonly MetadataRecord[], Refusal> {
   const topic = state.image.topicByName(requested.name)
-  if (topic === undefined) {
-    return err(refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${requested.name} does not exist`))
-  }
+  if (topic === undefined) return reject(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${requested.name} does not exist`)
   const problem = countProblem(topic, requested, context)
   if (problem !== undefined) return err(problem)
+  const first = topic.partitions.length
+  const added = { partitionCount: requested.count - first, replicationFactor: factorOf(state, topic) }
   const replicas =
-    requested.assignments === null ? automatic(state, topic, requested, context) : manual(state, topic, requested)
+    requested.assignments === null
+      ? assignReplicas(state, context, { ...added, firstPartition: first })
+      : manual(state, requested, added)
   if (!replicas.ok) return replicas
   const exceeded = context.allowance?.take({ partitions: replicas.value.length, nowMs: context.nowMs })
   if (exceeded !== undefined) return err(exceeded)
-  const first = topic.partitions.length
   const created = replicas.value.map((members, index) =>
     newPartition(state, { topicId: topic.id, partition: first + index, replicas: members })
   )
@@ -79,40 +79,22 @@ function factorOf({ image }: ControllerState, { id, partitions }: TopicImage): n
   return (image.reassignment(id, partition)?.original ?? replicas).length
 }
 
-function automatic(
-  state: ControllerState,
-  topic: TopicImage,
-  requested: CreatePartitionsTopic,
-  context: GrowContext
-): Result<readonly Replicas[], Refusal> {
-  const firstPartition = topic.partitions.length
-  const replicationFactor = factorOf(state, topic)
-  return assignReplicas(state, context, {
-    partitionCount: requested.count - firstPartition,
-    replicationFactor,
-    firstPartition
-  })
-}
-
 function manual(
   state: ControllerState,
-  topic: TopicImage,
-  requested: CreatePartitionsTopic
+  { name, assignments }: CreatePartitionsTopic,
+  { partitionCount, replicationFactor }: { readonly partitionCount: number; readonly replicationFactor: number }
 ): Result<readonly Replicas[], Refusal> {
-  const assignments = requested.assignments ?? []
-  const more = requested.count - topic.partitions.length
-  const replicationFactor = factorOf(state, topic)
-  if (assignments.length !== more) {
-    const message = `The request adds ${more} partition(s), but has ${assignments.length} assignment(s)`
-    return err(refusal(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message))
+  if (assignments?.length !== partitionCount) {
+    const message = `The request adds ${partitionCount} partition(s), but has ${assignments?.length} assignment(s)`
+    return reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
   }
   const replicas: Replicas[] = []
   for (const { brokerIds } of assignments) {
     const checked = manualReplicas(state, brokerIds)
     if (!checked.ok) return checked
     if (checked.value.length !== replicationFactor) {
-      const message = `Topic ${topic.name} has a replication factor of ${replicationFactor}, but an assignment has ${brokerIds.length} replicas`
-      return err(refusal(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message))
+      const message = `Topic ${name} has a replication factor of ${replicationFactor}, but an assignment has ${brokerIds.length} replicas`
+      return reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
     }
     replicas.push(checked.value)
   }

@@ -24,7 +24,7 @@ import type {
   CreateTopicsRequest,
   CreateTopicsResponseInput
 } from '@gregor/protocol/messages/create-topics'
-import { type Operation, refusal, type Refusal, REQUEST_RECORDS_MAX } from '../outcome.ts'
+import { type Operation, refusal, type Refusal, reject, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import { inSlices } from '../slices.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
 import { tierOfTopic } from '../tier/tier-configs.ts'
@@ -40,7 +40,7 @@ import { assignReplicas, manualReplicas, type Replicas } from './replica-assignm
  */
 export function createTopics(request: CreateTopicsRequest, requestId?: string): Operation<CreateTopicsResponseInput> {
   const twice = repeated(request.topics.map((topic) => topic.name))
-  const refusedTwice = new Set<string>()
+  const reportedTwice = new Set<string>()
   const taken = new Map<string, string>()
   const topics: CreatableTopicResultInput[] = []
   return inSlices({
@@ -48,11 +48,11 @@ export function createTopics(request: CreateTopicsRequest, requestId?: string): 
     begin: (state, context) => {
       const configsInForce = effectiveConfigs(state)
       return (topic, recordsLeft) => {
-        if (refusedTwice.has(topic.name)) return []
-        if (twice.has(topic.name)) refusedTwice.add(topic.name)
+        if (reportedTwice.has(topic.name)) return []
+        if (twice.has(topic.name)) reportedTwice.add(topic.name)
         const ownId = requestId === undefined ? undefined : TopicId(uuidAt(topics.length, requestId))
         const outcome = twice.has(topic.name)
-          ? err(refusal(ErrorCode.INVALID_REQUEST, `Topic ${topic.name} appears twice in the request`))
+          ? reject(ErrorCode.INVALID_REQUEST, `Topic ${topic.name} appears twice in the request`)
           : createTopic(state, topic, { ...context, recordsLeft, taken, ownId, configsInForce })
         if (!taken.has(collisionKey(topic.name))) taken.set(collisionKey(topic.name), topic.name)
         topics.push(outcome.ok ? outcome.value.result : failure(topic, outcome.error))
@@ -99,21 +99,13 @@ function createTopic(state: ControllerState, topic: CreatableTopic, context: Top
     ...configRecords(name, values),
     ...(isManual ? [handPlacedRecord(topicId, { first: 0, last: assignment.value.length - 1 }, context.wallMs)] : [])
   ]
-  if (records.length > context.recordsLeft) return err(tooMany())
+  if (records.length > context.recordsLeft) return tooMany
   // Internal topics are exempt from the quota, since a client's first coordinator request creates them implicitly.
   const partitions = isInternalTopic(name) ? 0 : assignment.value.length
   const exceeded = context.allowance?.take({ partitions, nowMs: context.nowMs })
   if (exceeded !== undefined) return err(exceeded)
-  return ok({
-    records,
-    result: success(context, {
-      name,
-      topicId,
-      assignment: assignment.value,
-      configs: values,
-      warning: effectWarning(withoutEffect)
-    })
-  })
+  const created = { name, topicId, assignment: assignment.value, configs: values }
+  return ok({ records, result: success(context, { ...created, warning: effectWarning(withoutEffect) }) })
 }
 
 /** Returns the result for a topic that an earlier attempt of this request created. */
@@ -151,11 +143,11 @@ function topicConfigs(topic: CreatableTopic): Result<CheckedConfigs, Refusal> {
   for (const { name, value } of topic.configs) {
     if (value !== null) configs.set(name, value)
     else if (allTopicKeys.get(name)?.unsupported === undefined) {
-      return err(refusal(ErrorCode.INVALID_CONFIG, `Topic config ${name} needs a value: omit it to use the default`))
+      return reject(ErrorCode.INVALID_CONFIG, `Topic config ${name} needs a value: omit it to use the default`)
     }
   }
   const checked = checkTopicConfigs(configs)
-  return checked.ok ? checked : err(refusal(ErrorCode[checked.error.code], checked.error.message))
+  return checked.ok ? checked : reject(ErrorCode[checked.error.code], checked.error.message)
 }
 
 export function configRecords(topic: string, configs: ReadonlyMap<string, string>): ConfigRecord[] {
@@ -179,13 +171,13 @@ function automatic(
     topic.replicationFactor === -1 ? values['default.replication.factor'] : topic.replicationFactor
   if (partitionCount < 1) {
     const message = `The number of partitions must be at least 1, or -1 for the cluster default, but is ${partitionCount}`
-    return err(refusal(ErrorCode.INVALID_PARTITIONS, message))
+    return reject(ErrorCode.INVALID_PARTITIONS, message)
   }
   if (replicationFactor < 1) {
     const message = `The replication factor must be at least 1, or -1 for the cluster default, but is ${replicationFactor}`
-    return err(refusal(ErrorCode.INVALID_REPLICATION_FACTOR, message))
+    return reject(ErrorCode.INVALID_REPLICATION_FACTOR, message)
   }
-  if (partitionCount > context.recordsLeft) return err(tooMany())
+  if (partitionCount > context.recordsLeft) return tooMany
   return assignReplicas(state, context, { partitionCount, replicationFactor })
 }
 
@@ -193,19 +185,19 @@ function manual(state: ControllerState, topic: CreatableTopic): Result<readonly 
   const { assignments, numPartitions, replicationFactor } = topic
   if (numPartitions !== -1 || replicationFactor !== -1) {
     const message = 'With a manual partition assignment, partitions and replication factor must both be -1'
-    return err(refusal(ErrorCode.INVALID_REQUEST, message))
+    return reject(ErrorCode.INVALID_REQUEST, message)
   }
   const replicas: Replicas[] = []
   for (const { partitionIndex, brokerIds } of [...assignments].sort((a, b) => a.partitionIndex - b.partitionIndex)) {
     if (partitionIndex !== replicas.length) {
       const message = `The manual partition assignment must list partitions 0 to ${assignments.length - 1} exactly once each`
-      return err(refusal(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message))
+      return reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
     }
     const checked = manualReplicas(state, brokerIds)
     if (!checked.ok) return checked
     if (checked.value.length !== (replicas[0] ?? checked.value).length) {
       const message = 'All partitions of the manual partition assignment must have the same number of replicas'
-      return err(refusal(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message))
+      return reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
     }
     replicas.push(checked.value)
   }
@@ -252,12 +244,10 @@ function failure({ name }: CreatableTopic, { code, message }: Refusal): Creatabl
   return { name, topicId: ZERO_TOPIC_ID, errorCode: code, errorMessage: message, configs: [] }
 }
 
-function tooMany(): Refusal {
-  return refusal(
-    ErrorCode.POLICY_VIOLATION,
-    `A request can create at most ${REQUEST_RECORDS_MAX} partitions and configs`
-  )
-}
+const tooMany = reject(
+  ErrorCode.POLICY_VIOLATION,
+  `A request can create at most ${REQUEST_RECORDS_MAX} partitions and configs`
+)
 
 export function repeated(names: readonly string[]): ReadonlySet<string> {
   const seen = new Set<string>()

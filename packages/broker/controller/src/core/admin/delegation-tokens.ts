@@ -43,14 +43,14 @@ export function createDelegationToken(
       ...partsOf(owner, 'principal'),
       ...(version >= REQUESTER_VERSION && partsOf(requester, 'tokenRequesterPrincipal'))
     }
-    const refuse = (errorCode: number): Outcome<CreateDelegationTokenResponseInput> => ({
+    const fail = (errorCode: number): Outcome<CreateDelegationTokenResponseInput> => ({
       records: [],
       response: { ...principals, ...nothing, errorCode }
     })
     const secret = values['delegation.token.secret.key']
-    if (secret === undefined) return refuse(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED)
+    if (secret === undefined) return fail(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED)
     const types = [...renewers.map(({ principalType }) => principalType), ...(forOther ? [ownerPrincipalType] : [])]
-    if (types.some((type) => type !== 'User')) return refuse(ErrorCode.INVALID_PRINCIPAL_TYPE)
+    if (types.some((type) => type !== 'User')) return fail(ErrorCode.INVALID_PRINCIPAL_TYPE)
     const lifetimeMsMax = values['delegation.token.max.lifetime.ms']
     const maxMs = nowMs + (maxLifetimeMs > 0 ? Math.min(maxLifetimeMs, lifetimeMsMax) : lifetimeMsMax)
     const token: DelegationToken = {
@@ -83,7 +83,7 @@ export function renewDelegationToken(
 ): Operation<RenewDelegationTokenResponseInput> {
   return (state, { wallMs: nowMs }) => {
     const token = usableToken(state, { hmac, principal, nowMs })
-    if (typeof token === 'number') return refusedTime(token)
+    if (typeof token === 'number') return expiryError(token)
     const usualMs = state.config.values['delegation.token.expiry.time.ms']
     return expireAt(token, nowMs + (renewPeriodMs > 0 ? Math.min(renewPeriodMs, usualMs) : usualMs))
   }
@@ -96,7 +96,7 @@ export function expireDelegationToken(
 ): Operation<ExpireDelegationTokenResponseInput> {
   return (state, { wallMs: nowMs }) => {
     const token = usableToken(state, { hmac, principal, nowMs })
-    if (typeof token === 'number') return refusedTime(token)
+    if (typeof token === 'number') return expiryError(token)
     if (expiryTimePeriodMs >= 0) return expireAt(token, nowMs + expiryTimePeriodMs)
     return { records: [removeTokenRecord(token.id)], response: { errorCode: ErrorCode.NONE, expiryTimestampMs: nowMs } }
   }
@@ -117,7 +117,7 @@ function usableToken(
 
 type ExpiryResponse = RenewDelegationTokenResponseInput & ExpireDelegationTokenResponseInput
 
-const refusedTime = (errorCode: number): Outcome<ExpiryResponse> => ({
+const expiryError = (errorCode: number): Outcome<ExpiryResponse> => ({
   records: [],
   response: { errorCode, expiryTimestampMs: 0 }
 })

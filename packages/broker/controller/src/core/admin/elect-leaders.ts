@@ -1,4 +1,3 @@
-import type { BrokerId } from '@gregor/base'
 import type { PartitionImage, PartitionRecord } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type {
@@ -50,8 +49,8 @@ export function electLeaders(request: ElectLeadersRequest): Operation<ElectLeade
         return (wanted, recordsLeft) => {
           const { result, record } = electOne(state, wanted, { unclean, rules, recordsLeft })
           // A request for all partitions only returns results for partitions that needed an election.
-          const told = topicPartitions !== null || result.errorCode !== ErrorCode.ELECTION_NOT_NEEDED
-          if (told) wanted.results.push(result)
+          const isReported = topicPartitions !== null || result.errorCode !== ErrorCode.ELECTION_NOT_NEEDED
+          if (isReported) wanted.results.push(result)
           return record === undefined ? [] : [record]
         }
       },
@@ -98,11 +97,10 @@ function elect(state: ControllerState, partition: PartitionImage, election: Elec
   if (recordsLeft < 1) {
     return refusal(ErrorCode.POLICY_VIOLATION, `A request can elect at most ${REQUEST_RECORDS_MAX} leaders`)
   }
-  const mayLead = (broker: BrokerId): boolean => canLead(state, broker)
-  const usual = partitionRules(state.image, partition, rules(partition.topic), mayLead)
+  const usual = partitionRules(state, partition, rules(partition.topic))
   const record = changePartition(partition, { preferred: true }, unclean ? { ...usual, unclean } : usual)
   const leader = record?.leader ?? partition.leader
-  const elected = unclean ? mayLead(leader) : leader === partition.replicas[0]
+  const elected = unclean ? canLead(state, leader) : leader === partition.replicas[0]
   if (elected && record !== undefined) return record
   return unclean
     ? refusal(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, 'No replica of the partition is up')

@@ -1,8 +1,8 @@
-import { BrokerId, err, NO_BROKER, ok, type Result } from '@gregor/base'
+import { BrokerId, ok, type Result } from '@gregor/base'
 import { type BrokerRegistration, hostOf, placeReplicas } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { isDraining } from '../draining.ts'
-import { refusal, type Refusal } from '../outcome.ts'
+import { type Refusal, reject } from '../outcome.ts'
 import { canLead, type ControllerState, type OperationContext } from '../state.ts'
 
 /** The replicas of one partition, preferred leader first. */
@@ -24,7 +24,7 @@ export function assignReplicas(
   const up = all.filter((broker) => canLead(state, broker.id))
   const down = all.filter((broker) => !up.includes(broker))
   const problem = factorProblem(replicationFactor, { registered, all, up })
-  if (problem !== undefined) return err(refusal(ErrorCode.INVALID_REPLICATION_FACTOR, problem))
+  if (problem !== undefined) return reject(ErrorCode.INVALID_REPLICATION_FACTOR, problem)
   const onUp = Math.min(replicationFactor, up.length)
   const start = context.random.int(up.length)
   const placed = placeReplicas({ brokers: up, partitionCount, replicationFactor: onUp, start, firstPartition })
@@ -52,29 +52,19 @@ function factorProblem(
 /** Checks the replicas that a client has chosen for one partition. */
 export function manualReplicas(state: ControllerState, ids: readonly number[]): Result<Replicas, Refusal> {
   const replicas = ids.map((id) => BrokerId(id))
-  const refuse = (message: string): Result<Replicas, Refusal> =>
-    err(refusal(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message))
-  if (replicas.length === 0) return refuse('The manual partition assignment includes an empty replica list')
+  const invalid = (message: string) => reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
+  if (replicas.length === 0) return invalid('The manual partition assignment includes an empty replica list')
   if (new Set(replicas).size < replicas.length) {
-    return refuse(`The manual partition assignment ${ids.join(',')} lists a broker twice`)
+    return invalid(`The manual partition assignment ${ids.join(',')} lists a broker twice`)
   }
   const unregistered = replicas.find((broker) => !state.image.brokers.has(broker))
   if (unregistered !== undefined) {
-    return refuse(`The manual partition assignment includes broker ${unregistered}, but no such broker is registered`)
+    return invalid(`The manual partition assignment includes broker ${unregistered}, but no such broker is registered`)
   }
   if (!replicas.some((broker) => canLead(state, broker))) {
-    return refuse(
+    return invalid(
       `All brokers of the manual partition assignment ${ids.join(',')} are down, so the partition would have no leader`
     )
   }
   return ok(replicas)
-}
-
-/** Returns the ISR and leader of a new, empty partition. */
-export function initialMembers(
-  state: ControllerState,
-  replicas: Replicas
-): { readonly isr: Replicas; readonly leader: BrokerId } {
-  const isr = replicas.filter((broker) => canLead(state, broker))
-  return { isr, leader: isr[0] ?? NO_BROKER }
 }

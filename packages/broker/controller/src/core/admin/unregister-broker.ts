@@ -20,21 +20,21 @@ export function unregisterBroker(
 ): Outcome<UnregisterBrokerResponseInput> {
   const broker = state.image.brokers.get(BrokerId(brokerId))
   if (broker === undefined) {
-    return refuse(ErrorCode.BROKER_ID_NOT_REGISTERED, `Broker ID ${brokerId} is not currently registered`)
+    return failure(ErrorCode.BROKER_ID_NOT_REGISTERED, `Broker ID ${brokerId} is not currently registered`)
   }
   const [first, ...others] = state.image.partitionsOf(broker.id)
   if (first !== undefined) {
     const count = others.length + 1
     const replicas = `${count} ${count === 1 ? 'replica' : 'replicas'}`
     const advice = `Move them to other brokers first: gregor brokers drain ${brokerId}`
-    return refuse(
+    return failure(
       ErrorCode.INVALID_REQUEST,
       `Broker ${brokerId} still has ${replicas}, for example of ${first.topic}-${first.partition}. ${advice}`
     )
   }
   if (!broker.fenced) {
     const why = 'a running broker would register again immediately. Stop it first'
-    return refuse(ErrorCode.INVALID_REQUEST, `Broker ${brokerId} is running, and ${why}`)
+    return failure(ErrorCode.INVALID_REQUEST, `Broker ${brokerId} is running, and ${why}`)
   }
   const forget: MetadataRecord = { type: 'unregisterBroker', brokerId: broker.id, brokerEpoch: broker.epoch }
   const records = [...openVacancy(state.image, broker.id), forget]
@@ -45,6 +45,6 @@ export function unregisterBroker(
   }
 }
 
-function refuse(errorCode: number, errorMessage: string): Outcome<UnregisterBrokerResponseInput> {
+function failure(errorCode: number, errorMessage: string): Outcome<UnregisterBrokerResponseInput> {
   return { records: [], response: { errorCode, errorMessage } }
 }

@@ -83,14 +83,8 @@ function* partitionsOf({ image }: ControllerState, { loads, wallMs }: BalanceKno
     for (const { partition, replicas } of partitions) {
       const moving = image.reassignment(topicId, partition)
       const pinned = moving !== undefined ? 'moving' : isByHand(partition) ? 'by hand' : undefined
-      yield {
-        topicId,
-        topic,
-        partition,
-        replicas: moving?.target ?? replicas,
-        pinned,
-        ...loads.partition(topic, partition)
-      }
+      const load = loads.partition(topic, partition)
+      yield { topicId, topic, partition, replicas: moving?.target ?? replicas, pinned, ...load }
     }
   }
 }

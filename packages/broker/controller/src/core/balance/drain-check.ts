@@ -44,14 +44,7 @@ function* checkAll(
   { nowMs, wallMs }: OperationContext,
   { names, refused }: { readonly names: readonly string[]; readonly refused: Map<string, Refusal> }
 ): InSlices<void> {
-  const { loads } = state
-  const cluster = balanceCluster(state, {
-    loads,
-    nowMs,
-    replaceAfterMs: -1,
-    activeSinceMs: nowMs,
-    wallMs
-  })
+  const cluster = balanceCluster(state, { loads: state.loads, nowMs, replaceAfterMs: -1, activeSinceMs: nowMs, wallMs })
   // Brokers that are drained together cannot take each other's replicas.
   const brokers = Array.from(cluster.brokers, (broker) =>
     names.includes(String(broker.id)) ? ({ ...broker, state: 'leaving' } as const) : broker

@@ -44,13 +44,13 @@ function* underMinIsr({ image, config }: ControllerState): InSlices<string | und
   return undefined
 }
 
-/** Returns a reason to block all moves if any node runs a version that is too old to complete a move. */
+/** Returns why all moves are blocked, if any node runs a version that is too old to complete a move. */
 export function movesBlocker(state: ControllerState): string | undefined {
   const raised = raiseFeature(state, gregorVersion, MOVES_LEVEL)
   return 'code' in raised ? raised.message : undefined
 }
 
-/** A broker that has been down for this long gets no new replicas. */
+/** A move to a broker that has been down for this long is canceled. */
 const DOWN_TIMEOUT_MS = 60_000
 
 /** Returns the partitions that are waiting for a new replica on a broker that is down or now leaving. */

@@ -28,8 +28,8 @@ interface PartitionLoad {
 }
 
 /**
- * Tracks the size and write rate of partitions, based on periodic reports from brokers. A log that shrinks has lost old
- * segments, which says nothing about its write rate.
+ * Tracks partition sizes and write rates, based on periodic reports from brokers. A report in which a log has shrunk is
+ * ignored for the write rate, because old segments were deleted.
  */
 export class ReplicaLoads {
   readonly #topics = new Map<string, PartitionLoad[]>()

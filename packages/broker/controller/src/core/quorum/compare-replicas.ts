@@ -5,7 +5,7 @@ import type { ReportedLogEnds } from '../broker-sessions.ts'
 import { changePartition } from '../partition-change.ts'
 import type { ControllerState } from '../state.ts'
 
-/** How long to wait for a broker after the first report, by the state in which the recovery found that broker. */
+/** How long to wait for a broker after the first report, depending on that broker's state during the recovery. */
 const waitMs = { surviving: 120_000, unknown: 10_000, empty: 0, checked: 0 }
 
 /**

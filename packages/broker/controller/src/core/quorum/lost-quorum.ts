@@ -10,8 +10,8 @@ export const recoveryAdvice =
 export const TERMS_SKIPPED_BY_RECOVERY = 1_000_000
 
 /**
- * Whether a member has learned the term of a recovered quorum, but still has a log from before the recovery. Two such members could
- * otherwise elect each other in a higher term, and depose the recovered voter.
+ * Whether a member has learned the term of a recovered quorum, but still has a log from before the recovery. Such
+ * members must not vote: two of them could elect a leader in a higher term, and depose the recovered voter.
  */
 export function predatesRecovery(term: number, appliedTerm: number): boolean {
   return term - appliedTerm > TERMS_SKIPPED_BY_RECOVERY / 2
@@ -30,10 +30,7 @@ export function hasLostLog(image: Image, state: QuorumState): boolean {
   return !hasLog(state) || (state.applied !== undefined && state.applied.index < image.appliedIndex)
 }
 
-/**
- * Returns why the quorum could not elect a leader even if all voters were running. Returns undefined if the responses
- * show no such reason.
- */
+/** Returns why the quorum could not elect a leader even if all voters were running, if the responses show that. */
 export function whyQuorumIsLost(
   image: Image,
   voters: readonly BrokerId[],

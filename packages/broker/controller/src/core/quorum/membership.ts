@@ -48,10 +48,8 @@ export function nextJoinStep(view: QuorumView, joiner: JoiningNode): MembershipS
   const { leaderId, conf, members, vacancies = [] } = view
   const { nodeId, directoryId } = joiner
   if (nodeId === leaderId || directoryId === '') {
-    return refused(
-      ErrorCode.INVALID_REQUEST,
-      `Node ${nodeId} cannot join the quorum: it is already the leader, or it has no directory id`
-    )
+    const message = `Node ${nodeId} cannot join the quorum: it is already the leader, or it has no directory id`
+    return refused(ErrorCode.INVALID_REQUEST, message)
   }
   const member = members.get(nodeId)
   if (member?.directoryId !== directoryId && isVoter(conf, nodeId)) return change('remove', nodeId)
@@ -111,8 +109,8 @@ export function nextRemoveVoterStep(
 }
 
 /**
- * Returns the reason for rejecting a removal up front. Either there is no such voter, or too many other voters are
- * dead. The remaining voters could then commit nothing, not even the addition of a new voter.
+ * Rejects a removal up front if there is no such voter, or if too many other voters are dead. In the latter case the
+ * remaining voters could commit nothing, not even the addition of a new voter.
  */
 export function removalProblem(
   { conf, members }: QuorumView,

@@ -26,10 +26,7 @@ export function vacancies(image: Image): BrokerId[] {
   return ids.filter((id) => !isVoter(image, id))
 }
 
-/**
- * Opens a vacancy for an unregistered voter. An even voter count means that the voter was already replaced, so no
- * vacancy is opened.
- */
+/** Opens a vacancy for an unregistered voter, unless an even voter count shows that it was already replaced. */
 export function openVacancy(image: Image, nodeId: BrokerId): ConfigRecord[] {
   if (!isVoter(image, nodeId)) return []
   const voters = [...image.quorumMembers.values()].filter(({ voter }) => voter)

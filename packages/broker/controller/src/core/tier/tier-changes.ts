@@ -21,12 +21,12 @@ import { configRecords, nameProblem } from '../admin/create-topics.ts'
 import { newPartition } from '../admin/new-partition.ts'
 import { assignReplicas } from '../admin/replica-assignment.ts'
 import { raiseFeature } from '../feature-levels.ts'
-import { type Operation, refusal, type Refusal } from '../outcome.ts'
+import { type Operation, type Refusal, reject } from '../outcome.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
 import { defaultSources } from '../topic-rules.ts'
 import { type Consequences, TIER_LEVEL, tierOfTopic, unawarePartition } from './tier-configs.ts'
 
-const refused = (message: string): Consequences => err(refusal(ErrorCode.INVALID_REQUEST, message))
+const invalid = (message: string): Consequences => reject(ErrorCode.INVALID_REQUEST, message)
 
 /** Returns the records that precede the removal of a topic, so that its objects are not orphaned in the bucket. */
 export function beforeRemoval({ image, config }: ControllerState, topic: TopicImage, wallMs: number): MetadataRecord[] {
@@ -79,7 +79,7 @@ function empty({ image, config }: ControllerState, topicId: TopicId, { wallMs }:
   const leftover = leftoverOf(image, topicId)
   const keptMs = brokerValues(image, config.values['node.id'] as BrokerId, config)['gregor.tier.undelete.ms']
   if (leftover === undefined || (leftover.state === 'kept' && keptMs > 0 && wallMs < leftover.deletedMs + keptMs)) {
-    return refused(`The objects of the topic with id ${topicId} must be kept`)
+    return invalid(`The objects of the topic with id ${topicId} must be kept`)
   }
   return ok(leftover.state === 'emptying' ? [] : [leftoverRecord(topicId, { state: 'emptying' })])
 }
@@ -99,17 +99,17 @@ function restore(
   const { name, replicationFactor } = manifest
   if (image.topics.has(topicId)) return ok([])
   const leftover = leftoverOf(image, topicId)
-  if (leftover !== undefined && leftover.state !== 'kept') return refused("The topic's objects are being deleted")
-  if (leftover?.deletedMs !== deletedMs) return refused('The deleted topic has changed in the meantime: try again')
+  if (leftover !== undefined && leftover.state !== 'kept') return invalid("The topic's objects are being deleted")
+  if (leftover?.deletedMs !== deletedMs) return invalid('The deleted topic has changed in the meantime: try again')
   if (image.topicByName(name) !== undefined) {
-    return refused(
+    return invalid(
       `Another topic has the name ${name}, possibly auto-created by a client. Stop the clients, delete that topic, and try again`
     )
   }
   const problem = nameProblem(state, name, new Map())
   if (problem !== undefined) return err(problem)
   const configs = checkTopicConfigs(new Map(Object.entries(manifest.configs)))
-  if (!configs.ok) return refused(configs.error.message)
+  if (!configs.ok) return invalid(configs.error.message)
   const tier = tierOfTopic(state, name, configs.value.values)
   if (!tier.ok) return tier
   const assignment = assignReplicas(state, context, { partitionCount: origin.partitions.length, replicationFactor })

@@ -19,7 +19,7 @@ import {
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { raiseFeature } from '../feature-levels.ts'
-import { refusal, type Refusal } from '../outcome.ts'
+import { type Refusal, reject } from '../outcome.ts'
 import type { ControllerState } from '../state.ts'
 
 type Configs = ReadonlyMap<string, string>
@@ -32,12 +32,9 @@ export type Consequences = Result<readonly MetadataRecord[], Refusal>
  */
 export const TIER_LEVEL = 3
 
-const invalid = (message: string): Consequences => err(refusal(ErrorCode.INVALID_CONFIG, message))
+const invalid = (message: string): Consequences => reject(ErrorCode.INVALID_CONFIG, message)
 
-/**
- * Checks a new or existing topic's validated configs against the tiered storage rules. Returns the additional records
- * that the configs require, or a rejection.
- */
+/** Checks a topic's configs against the tiered storage rules, and returns the additional records that they need. */
 export function tierOfTopic(state: ControllerState, name: string, configs: Configs): Consequences {
   const { image } = state
   const topicId = image.topicByName(name)?.id
@@ -70,10 +67,7 @@ export function tierOfTopic(state: ControllerState, name: string, configs: Confi
   return ok(leftover ? [...raised, leftoverRecord(topicId, undefined)] : raised)
 }
 
-/**
- * Finds a partition whose replicas may all be unaware that tiering was disabled. They would look for the partition's
- * objects forever.
- */
+/** Finds a partition whose replicas may all be unaware that tiering was disabled, and would look for its objects. */
 export function unawarePartition({ image }: ControllerState, topicId: TopicId): number | undefined {
   return image.topics.get(topicId)?.partitions.find(({ leader }) => leader === NO_BROKER)?.partition
 }
@@ -99,9 +93,7 @@ function nodeWithoutBucket({ image, memberFeatures }: ControllerState): BrokerId
   return broker?.id ?? controllers.find((id) => lacksBucket(memberFeatures.get(id)))
 }
 
-/**
- * Checks new configs that tiered topics may inherit. They apply to one broker, or to all brokers if `broker` is empty.
- */
+/** Checks new defaults that tiered topics may inherit. An empty `broker` stands for all brokers. */
 export function tierOfDefaults(state: ControllerState, broker: string, configs: Configs): Consequences {
   const { image, config } = state
   const tiered = tieredNames(state)

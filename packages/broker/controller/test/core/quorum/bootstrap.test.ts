@@ -66,7 +66,7 @@ describe('a directory without a metadata log', () => {
     })
   })
 
-  test('queries again if a node reports a different directory the second time, since its earlier directory may have joined a quorum', () => {
+  test('queries again if a node reports a different directory in the second round', () => {
     const responses = said([1, empty('a')], [2, empty('new')])
     expect(decideBootstrap(self, responses, directories('1a 2b 3c'))).toEqual({
       type: 'confirm',
@@ -83,7 +83,7 @@ describe('a directory without a metadata log', () => {
     expect(decideBootstrap(self, said([1, knows(firstVoters)]))).toEqual({ type: 'late', firstVoters: [] })
   })
 
-  test('joins if the quorum knows another directory of this node, as a voter or otherwise', () => {
+  test('joins if the quorum knows this node by another directory, whether or not as a voter', () => {
     const join = { type: 'join' }
     expect(decideBootstrap(self, said([1, knows([member(1, 'a'), member(3, 'old')])], [2, empty('b')]))).toEqual(join)
     expect(decideBootstrap(self, said([1, knows([], [member(1, 'a'), member(3, 'old')])]))).toEqual(join)
@@ -98,11 +98,11 @@ describe('a directory without a metadata log', () => {
     })
   })
 
-  test('ignores a member that knows nothing about the quorum itself', () => {
+  test('ignores a node that has no information about the quorum', () => {
     expect(decideBootstrap(self, said([1, knows([])], [2, empty('b')]))).toEqual({ type: 'wait', missing: [1] })
   })
 
-  test('waits for a quorum to join if its node is not a voter', () => {
+  test('waits for an existing quorum if its node is not a voter', () => {
     const outsider = { ...self, nodeId: id(4), directoryId: 'd' }
     expect(decideBootstrap(outsider, said([1, empty('a')], [2, empty('b')], [3, empty('c')]))).toMatchObject({
       type: 'wait'

@@ -71,7 +71,7 @@ const joiner = (nodeId: number, directoryId: string, caughtUp = false) => {
 }
 
 describe('a joining node', () => {
-  test('loses its old vote first if it is a voter with a lost disk, and regains it once it has caught up', () => {
+  test('first loses its old vote if it is a voter that lost its disk, and votes again once it has caught up', () => {
     const world = three()
     expect(steps(world, (now) => nextJoinStep(now, joiner(3, 'new')))).toEqual([
       'remove 3',
@@ -123,14 +123,14 @@ describe('a joining node', () => {
 describe('an operator', () => {
   const key = (nodeId: number, directoryId: string) => ({ nodeId: id(nodeId), directoryId })
 
-  test('can add a member as a voter, and the member starts voting once it asks to be promoted', () => {
+  test('can make a member a voter, which takes effect once the member requests its promotion', () => {
     const world = { ...three(), learners: [4], members: [...three().members, member(4, 'd', false)] }
     expect(steps(world, (now) => nextAddVoterStep(now, key(4, 'd')))).toEqual(['record 4 d voter'])
     expect(steps(world, (now) => nextJoinStep(now, joiner(4, 'd', true)))).toEqual(['addVoter 4'])
     expect(steps(world, (now) => nextAddVoterStep(now, key(4, 'd')))).toEqual([`refused ${ErrorCode.DUPLICATE_VOTER}`])
   })
 
-  test('cannot add an unknown node or a different directory', () => {
+  test('cannot add a node that is unknown or has a different directory', () => {
     const world = { ...three(), learners: [4], members: [...three().members, member(4, 'd', false)] }
     const add = (nodeId: number, directoryId: string) =>
       steps(world, (now) => nextAddVoterStep(now, key(nodeId, directoryId)))
