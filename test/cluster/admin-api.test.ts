@@ -180,9 +180,15 @@ describe('operations', () => {
     ['topics alter', { topic }, 'nothing to change'],
     ['acls check', { ...acl, host: 'myhost' }, 'matches no client'],
     ['groups reset-offsets', { group, target: 'earliest' }, '"target" must be an object.'],
+    ['queue setup', { topics: ['a', 'b'] }, 'a queue with several topics needs a group name'],
+    ['queue setup', { topics: ['a'], priority: ['b'] }, '"priority" contains b'],
+    ['queue setup', { topics: ['a'], backoffMs: 2000, backoffMaxMs: 1000 }, 'raise "backoffMaxMs"'],
+    ['queue setup', { topics: ['a'], deadLetters: 'b' }, '"deadLetters" must start with dlq.'],
     ['configs describe', { kind: 'user', name: 'a' }, '"kind" must be one of topic, broker, group.']
   ])('%s rejects %j with 400', async (name, input, message) => {
-    expect(await call(name, input)).toMatchObject({ status: 400, json: { message: expect.stringContaining(message) } })
+    const reply = await call(name, input)
+    expect(reply).toMatchObject({ status: 400, json: { message: expect.stringContaining(message) } })
+    expect(reply.text).not.toMatch(/--[a-z]/)
   })
 
   test('topics are created, changed and deleted, and the audit log records their previous settings', async () => {
@@ -211,11 +217,13 @@ describe('operations', () => {
     await run('topics delete', halves)
   })
 
-  test('a request that conflicts with the cluster state gets 409, and a request for an unknown topic gets 404', async () => {
+  test('a request that conflicts with the cluster state gets 409, and one for an unknown topic or broker gets 404', async () => {
     await run('reassignments cancel', {}, 409)
     await run('quorum add-voter', {}, 409)
     await run('brokers remove', {}, 409)
     await run('tier describe', { topic: 'unknown' }, 404)
+    await run('configs describe', { name: '9' }, 404)
+    await run('configs set', { kind: 'broker', name: '9' }, 404)
   })
 
   test('configs are set and described', async () => {
@@ -302,6 +310,8 @@ describe('operations', () => {
     await until('broker 3 is fenced', async () =>
       (await call('brokers remove preview', { id: 3 })).text.includes('"up":false')
     )
+    // A broker that is down still exists.
+    await run('configs describe', { name: '3' }, 503)
     for (const name of ['brokers remove preview', 'brokers remove accept-loss']) await run(name)
     await until('broker 3 is removed', async () => (await call('brokers remove', { id: 3 })).status === 200)
     called.add('brokers remove')

@@ -45,10 +45,7 @@ export interface Origin {
   readonly voters: readonly string[]
 }
 
-/**
- * Markers are first written without `origin`. It is added to the metadata directory's marker last, once everything else
- * is durable.
- */
+/** `origin` is absent at first. The metadata directory's marker gets it last, once everything else is durable. */
 export interface Marker {
   readonly origin?: Origin
   readonly borrowed?: readonly BorrowedSegment[]

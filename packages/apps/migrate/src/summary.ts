@@ -10,10 +10,7 @@ import { type DirPlan, totalOf } from './plan/plan-files.ts'
 /** 'checked' is the outcome of a dry run. 'already built' and 'in use' mean that a repeated run changed nothing. */
 export type Outcome = 'built' | 'checked' | 'already built' | 'in use'
 
-interface Total {
-  readonly files: number
-  readonly bytes: number
-}
+type Total = ReturnType<typeof totalOf>
 
 export interface Plan {
   readonly clusterId: string

@@ -427,7 +427,7 @@ describe('a repeated migration', () => {
     expect(await directoryChecksums(host.folder)).toEqual(before)
   })
 
-  test('redoes an interrupted build, which Gregor refuses to start from', async () => {
+  test('repeats an interrupted build, and Gregor does not start until the build is complete', async () => {
     await again(() =>
       Promise.all([writeFile(host.path('data-gregor', 'from-kafka.json'), '{}'), rm(inLog(2, '.log', 'data-gregor'))])
     )

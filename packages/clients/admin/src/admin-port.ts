@@ -15,7 +15,7 @@ type Target =
 
 type Call = Target & Omit<AdminRequest, 'needsLogin'>
 
-/** The node belongs to another cluster. */
+/** The HTTP status with which a node of another cluster rejects a request. */
 const MISDIRECTED = 421
 
 /** Calls a JSON route on the target's admin port. Resolves with the body and the id of the node that responded. */
@@ -46,7 +46,7 @@ export async function callAdminPort<Body>(session: Session, call: Call): Promise
   if (rejection !== undefined) throw rejection
   failure ??= 'the admin port is unknown, because admin.port is not set or the user may not read broker configs'
   const advice = needsLogin
-    ? 'Run this on the host of a broker, or name an admin server with --admin'
+    ? 'Run this on the host of a broker, or specify an admin server with --admin'
     : 'Check admin.listener and admin.port'
   throw new KafkaError(session.nodeId === undefined ? `${failure}. ${advice}` : failure)
 }
@@ -83,7 +83,7 @@ async function controllerServer(
   const member = members.find(({ id }) => id === leader)
   const host = broker?.host ?? member?.host
   if (leader < 0 || host == null) throw new KafkaError('there is no active controller; `gregor quorum` shows why')
-  // A dedicated controller reports its port only if admin.port is set. Nodes on separate hosts usually use the same port.
+  // A dedicated controller reports its port only if admin.port is set. Otherwise assume that it uses a broker's port.
   const port = member?.adminPort ?? (await portOf(broker?.id ?? brokers.find(({ fenced }) => !fenced)?.id ?? leader))
   return port === undefined ? [] : [{ id: leader, host, port }]
 }

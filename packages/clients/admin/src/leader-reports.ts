@@ -10,7 +10,7 @@ export interface LeaderReports<Report> {
 }
 
 /** Reports a failure in `missing` instead of throwing, because the reports are optional for callers. */
-export async function askLeaders<Reports extends LeaderReports<unknown>>(
+export async function queryLeaders<Reports extends LeaderReports<unknown>>(
   session: Session,
   url: string
 ): Promise<Reports | LeaderReports<never>> {

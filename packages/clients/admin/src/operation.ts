@@ -5,8 +5,8 @@ import type { Session } from './session.ts'
 export interface Permission {
   readonly cluster?: OneOrMore<'Describe' | 'DescribeConfigs' | 'Alter' | 'AlterConfigs' | 'Create'>
   /**
-   * The HTTP route checks this permission on the resource named by the input field with the same name. Brokers check
-   * any other resources, because an operation sends its requests on behalf of the caller.
+   * If the input has a field named `topic`, `group` or `transactionalId`, the HTTP route checks the permission on that
+   * resource. Brokers check all other resources, because an operation sends its requests on behalf of the caller.
    */
   readonly topic?: OneOrMore<
     'Describe' | 'DescribeConfigs' | 'Alter' | 'AlterConfigs' | 'Create' | 'Delete' | 'Read' | 'Write'
@@ -19,22 +19,18 @@ export interface Permission {
 
 type OneOrMore<Item> = Item | readonly Item[]
 
-/**
- * The definition of an operation. Its command, its route under `/admin/v1` and its reference entry are derived from it.
- */
+/** An operation, from which its command, its route under `/admin/v1` and its reference entry are derived. */
 export interface Operation<Input = never, Result = unknown> {
   /** The command name, such as `topics create`. The command is generated unless there is a hand-written one. */
   readonly name: string
   /** One sentence that starts with a verb, such as "Creates a topic." */
   readonly summary: string
   /**
-   * The method and the path below `/admin/v1`. Each `{name}` in the path is an input field. The other fields are query parameters
-   * for GET and DELETE, and the JSON body for the other methods.
+   * The method and the path below `/admin/v1`. Each `{name}` in the path is an input field. The other fields are query
+   * parameters for GET and DELETE, and the JSON body for the other methods.
    */
   readonly route: `${'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'} /${string}`
-  /**
-   * Marks an operation that changes nothing even though its method is not GET. Read-only mode allows such operations.
-   */
+  /** Marks an operation that changes nothing although its method is not GET, so that read-only mode allows it. */
   readonly isReadOnly?: true
   /** Set this if the operation needs a broker's own state, which no Kafka request returns. */
   readonly runsOn?: 'leaders' | 'coordinator' | 'controller' | 'any broker'

@@ -1,9 +1,8 @@
 /**
  * Builders for the inputs and results of operations. Import them as `import * as s from '../schema.ts'`.
  *
- * A schema is a plain JSON Schema that also carries a static type, so the OpenAPI file and the command flags are
- * derived from it directly. Only a few keywords are needed, and a validation library would add its load time to every
- * command.
+ * A schema is a plain JSON Schema with a static type, from which the OpenAPI file and the command flags are derived.
+ * Only a few keywords are needed, and a validation library would add its load time to every command.
  */
 
 export type JsonType = 'string' | 'integer' | 'number' | 'boolean' | 'array' | 'object' | 'null'
@@ -56,10 +55,7 @@ export const boolean = (description?: string): Schema<boolean> => ({ type: 'bool
 
 export const number = (description?: string): Schema<number> => ({ type: 'number', ...described(description) })
 
-export function integer(
-  description?: string,
-  { min, max }: { readonly min?: number; readonly max?: number } = {}
-): Schema<number> {
+export function integer(description?: string, { min, max }: { min?: number; max?: number } = {}): Schema<number> {
   return {
     type: 'integer',
     ...described(description),
@@ -82,7 +78,7 @@ export function oneOf<const Choice extends string>(choices: readonly Choice[], d
 export function array<Item>(
   items: Schema<Item>,
   description?: string,
-  { min }: { readonly min?: number } = {}
+  { min }: { min?: number } = {}
 ): Schema<readonly Item[]> {
   return { type: 'array', ...described(description), items, ...(min !== undefined && { minItems: min }) }
 }

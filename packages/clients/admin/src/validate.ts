@@ -12,18 +12,17 @@ export interface Leniency {
 const STRING_BYTES_MAX = 32_767
 
 /**
- * Returns `value` as the type of `schema`, or throws an InvalidInputError that names the invalid field. An optional field that is null
- * is treated as absent. `path` is the name of `value` in messages, and is empty for the whole input.
+ * Returns `value` as the type of `schema`, or throws an InvalidInputError that names the invalid field. An optional
+ * field that is null is treated as absent. `path` is the name of `value` in messages, and is empty for the whole input.
  */
 export function validate<Value>(schema: Schema<Value>, value: unknown, leniency: Leniency = {}, path = ''): Value {
   const invalid = (expected = expectation(schema)): InvalidInputError =>
     new InvalidInputError(`${path === '' ? 'The input' : `"${path}"`} must be ${expected}.`)
   const { anyOf, items, minItems = 0, maxLength = STRING_BYTES_MAX } = schema
-  const given = leniency.allowsQuotedNumbers === true ? unquoted(schema, value) : value
+  const valueFor = (target: Schema) => (leniency.allowsQuotedNumbers === true ? unquoted(target, value) : value)
+  const given = valueFor(schema)
   if (anyOf !== undefined) {
-    const choices = anyOf.filter((each) =>
-      fits(each, leniency.allowsQuotedNumbers === true ? unquoted(each, value) : value)
-    )
+    const choices = anyOf.filter((each) => fits(each, valueFor(each)))
     if (choices.length === 0) throw invalid()
     return validate(chosen(choices, value, path), value, leniency, path) as Value
   }
@@ -62,12 +61,7 @@ function validFields(schema: Schema, object: object, leniency: Leniency, path: s
 function chosen(choices: readonly Schema[], value: unknown, path: string): Schema {
   if (choices.length === 1 || choices[0]!.type !== 'object') return choices[0]!
   const kindsOf = ({ properties }: Schema): readonly string[] => properties?.['kind']?.enum ?? []
-  const kind = validate(
-    oneOf(choices.flatMap(kindsOf)),
-    (value as { readonly kind?: unknown }).kind,
-    {},
-    `${path}.kind`
-  )
+  const kind = validate(oneOf(choices.flatMap(kindsOf)), (value as { kind?: unknown }).kind, {}, `${path}.kind`)
   return choices.find((choice) => kindsOf(choice).includes(kind))!
 }
 
@@ -99,6 +93,8 @@ function unquoted({ type }: Schema, value: unknown): unknown {
   return (type === 'integer' || type === 'number') && /^[-+]?\d+(?:\.\d+)?$/.test(value) ? Number(value) : value
 }
 
+const typeNames = { number: 'a number', boolean: 'true or false', array: 'a list', object: 'an object', null: 'null' }
+
 /** Describes the valid values, such as "a whole number from 1 to 10". */
 export function expectation(schema: Schema): string {
   const { minimum, maximum } = schema
@@ -112,8 +108,6 @@ export function expectation(schema: Schema): string {
     case undefined:
       return [...new Set(schema.anyOf?.map(expectation))].join(' or ') || 'any value'
     default:
-      return { number: 'a number', boolean: 'true or false', array: 'a list', object: 'an object', null: 'null' }[
-        schema.type
-      ]
+      return typeNames[schema.type]
   }
 }

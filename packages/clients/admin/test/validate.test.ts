@@ -50,7 +50,7 @@ test.each([
   expect(() => validate(schema, input)).toThrow(new InvalidInputError(message))
 })
 
-test('accepts quoted numbers and unknown fields only when asked to', () => {
+test('accepts quoted numbers and unknown fields only if the options allow them', () => {
   const input = { name: '7', count: '2', before: '5', dryRun: false, other: 1 }
   expect(validate(schema, input, { allowsQuotedNumbers: true, ignoresUnknown: true })).toStrictEqual({
     name: '7',

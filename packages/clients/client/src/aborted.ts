@@ -1,4 +1,5 @@
 import {
+  type BatchHeader,
   ControlRecordType,
   controlRecordTypeOf,
   isControl,
@@ -13,11 +14,7 @@ export interface AbortedTransaction {
   readonly firstOffset: number
 }
 
-interface Batch {
-  readonly position: number
-  readonly attributes: number
-  readonly lastOffset: number
-}
+type Batch = Pick<BatchHeader, 'position' | 'attributes' | 'lastOffset'>
 
 /** An upper bound for the size of a transaction marker. */
 const MARKER_BYTES_MAX = 1 << 20

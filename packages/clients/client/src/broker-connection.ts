@@ -50,7 +50,7 @@ function decoded<Message>(address: Address, decode: () => { readonly message: Me
 export class BrokerConnection implements Connection {
   readonly #wire: Wire
   readonly address: Address
-  readonly served: ReadonlyMap<number, { readonly min: number; readonly max: number }>
+  readonly served: Connection['served']
   readonly features: Readonly<Record<string, number>>
 
   constructor(wire: Wire, address: Address, versions: ApiVersionsResponse) {
@@ -68,11 +68,7 @@ export class BrokerConnection implements Connection {
     return this.#wire.open
   }
 
-  async request<Request, RequestInput, Response, ResponseInput>(
-    api: Api<Request, RequestInput, Response, ResponseInput>,
-    message: RequestInput,
-    options: VersionRange & { readonly extraMs?: number } = {}
-  ): Promise<Response> {
+  readonly request: Connection['request'] = async (api, message, options = {}) => {
     const { clientId } = this.#wire
     const version = this.#versionOf(api, options)
     const frame = await this.#wire.exchange(
@@ -82,11 +78,7 @@ export class BrokerConnection implements Connection {
     return decoded(this.address, () => decodeResponse(api, frame, version))
   }
 
-  async send<Request, RequestInput, Response, ResponseInput>(
-    api: Api<Request, RequestInput, Response, ResponseInput>,
-    message: RequestInput,
-    options: VersionRange = {}
-  ): Promise<void> {
+  readonly send: Connection['send'] = async (api, message, options = {}) => {
     const { clientId } = this.#wire
     const version = this.#versionOf(api, options)
     await this.#wire.send((correlationId) => encodeRequest(api, { correlationId, clientId, version, message }))
@@ -97,7 +89,7 @@ export class BrokerConnection implements Connection {
   }
 
   #versionOf(
-    api: { readonly key: number; readonly name: string; readonly versions: { min: number; max: number } },
+    api: Pick<Api<unknown, unknown, unknown, unknown>, 'key' | 'name' | 'versions'>,
     range: VersionRange
   ): number {
     const served = this.served.get(api.key)
@@ -106,11 +98,7 @@ export class BrokerConnection implements Connection {
     if (served !== undefined && version >= least) return version
     const needed = `${api.name} ${least} to ${Math.min(api.versions.max, range.max ?? Infinity)}`
     const has = served === undefined ? 'does not support it' : `supports versions ${served.min} to ${served.max}`
-    throw new KafkaError(
-      `this request requires ${needed}, but ${addressText(this.address)} ${has}; use a newer broker`,
-      {
-        retriable: false
-      }
-    )
+    const message = `this request requires ${needed}, but ${addressText(this.address)} ${has}; use a newer broker`
+    throw new KafkaError(message, { retriable: false })
   }
 }

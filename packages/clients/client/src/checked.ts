@@ -13,25 +13,23 @@ export function checked(code: number, what: string, message?: string | null): vo
   throw new KafkaError(`${what}: ${responseText(code, message)}`, { code })
 }
 
-/** Returns undefined if the user is not authorized for the request. */
-export async function ifAllowed<Result>(pending: Promise<Result>): Promise<Result | undefined> {
-  try {
-    return await pending
-  } catch (error) {
-    if (error instanceof KafkaError && authorizationErrors.has(error.code)) return undefined
+/** Returns undefined if the request fails with a KafkaError. `isTolerated` limits this to some errors. */
+export async function unlessFailed<Result>(
+  pending: Promise<Result>,
+  isTolerated: (error: KafkaError) => boolean = () => true
+): Promise<Result | undefined> {
+  return pending.catch((error: unknown) => {
+    if (error instanceof KafkaError && isTolerated(error)) return undefined
     throw error
-  }
+  })
 }
 
-/** Returns undefined if the request fails with a KafkaError, for callers that can do without the result. */
-export async function unlessFailed<Result>(pending: Promise<Result>): Promise<Result | undefined> {
-  try {
-    return await pending
-  } catch (error) {
-    if (error instanceof KafkaError) return undefined
-    throw error
-  }
-}
+export const unlessCode = <Result>(code: number, pending: Promise<Result>): Promise<Result | undefined> =>
+  unlessFailed(pending, (error) => error.code === code)
+
+/** Returns undefined if the user is not authorized for the request. */
+export const ifAllowed = <Result>(pending: Promise<Result>): Promise<Result | undefined> =>
+  unlessFailed(pending, ({ code }) => authorizationErrors.has(code))
 
 const authorizationErrors: ReadonlySet<number | undefined> = new Set([
   ErrorCode.GROUP_AUTHORIZATION_FAILED,

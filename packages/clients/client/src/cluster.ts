@@ -113,17 +113,9 @@ export class Cluster {
 
   /** Requests metadata for the given topics, or for all topics if null. Topic errors are returned, not thrown. */
   async metadata(topics: readonly string[] | null): Promise<MetadataResponse> {
-    const metadata = await this.request(
-      MetadataApi,
-      {
-        topics: topics?.map((name) => ({ topicId: ZERO_TOPIC_ID, name })) ?? null,
-        allowAutoTopicCreation: false
-      },
-      { min: 4 }
-    )
-    this.#brokers = new Map(
-      metadata.brokers.map(({ nodeId, host, port, rack }) => [nodeId, { id: nodeId, host, port, rack }])
-    )
+    const named = topics?.map((name) => ({ topicId: ZERO_TOPIC_ID, name })) ?? null
+    const metadata = await this.request(MetadataApi, { topics: named, allowAutoTopicCreation: false }, { min: 4 })
+    this.#brokers = new Map(metadata.brokers.map(({ nodeId: id, host, port, rack }) => [id, { id, host, port, rack }]))
     return metadata
   }
 
@@ -156,10 +148,7 @@ export class Cluster {
     return this.at(await this.coordinatorOf(group, pause))
   }
 
-  async coordinatorOf(
-    group: string,
-    pause: (delayMs: number) => Promise<void>
-  ): Promise<Pick<BrokerEndpoint, 'id' | 'host' | 'port'>> {
+  async coordinatorOf(group: string, pause: (delayMs: number) => Promise<void>): Promise<Omit<BrokerEndpoint, 'rack'>> {
     for (let attemptsLeft = 20; ; attemptsLeft--) {
       try {
         return await this.#findCoordinator('group', group)
@@ -186,12 +175,8 @@ export class Cluster {
   close(): void {
     this.#isClosed = true
     for (const connection of this.#separate) connection.close()
-    for (const connecting of this.#connections.values()) {
-      void connecting.then(
-        (connection) => connection.close(),
-        () => {}
-      )
-    }
+    for (const connecting of this.#connections.values())
+      connecting.then((connection) => connection.close()).catch(() => {})
   }
 }
 

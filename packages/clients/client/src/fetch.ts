@@ -45,39 +45,22 @@ export async function fetchRecords(
 ): Promise<FetchedPartition[]> {
   await prepareZstd()
   const { waitMs, bytesMax } = options
-  const { responses } = await connection.request(
-    FetchApi,
-    {
-      maxWaitMs: waitMs,
-      minBytes: 1,
-      maxBytes: bytesMax,
-      isolationLevel: options.readCommitted === true ? 1 : 0,
-      topics: byTopic(positions).map(({ name: topic, items }) => ({
-        topic,
-        topicId: ZERO_TOPIC_ID,
-        partitions: items.map(({ partition, offset }) => ({
-          partition,
-          fetchOffset: offset,
-          partitionMaxBytes: bytesMax
-        }))
-      }))
-    },
-    { max: FETCH_BY_NAME_MAX, extraMs: waitMs }
-  )
+  const topics = byTopic(positions).map(({ name: topic, items }) => ({
+    topic,
+    topicId: ZERO_TOPIC_ID,
+    partitions: items.map(({ partition, offset }) => ({ partition, fetchOffset: offset, partitionMaxBytes: bytesMax }))
+  }))
+  const isolationLevel = options.readCommitted === true ? 1 : 0
+  const request = { maxWaitMs: waitMs, minBytes: 1, maxBytes: bytesMax, isolationLevel, topics }
+  const { responses } = await connection.request(FetchApi, request, { max: FETCH_BY_NAME_MAX, extraMs: waitMs })
   const offsets = new Map(positions.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]))
   return responses.flatMap(({ topic, partitions }) =>
     partitions.map((response) => {
       const partition = response.partitionIndex
       const from = offsets.get(`${topic}-${partition}`) ?? 0
       const { errorCode, highWatermark, logStartOffset, records, abortedTransactions } = response
-      return {
-        topic,
-        partition,
-        errorCode,
-        highWatermark,
-        logStartOffset,
-        ...selectBatches(records ?? Buffer.alloc(0), from, abortedTransactions ?? [])
-      }
+      const selected = selectBatches(records ?? Buffer.alloc(0), from, abortedTransactions ?? [])
+      return { topic, partition, errorCode, highWatermark, logStartOffset, ...selected }
     })
   )
 }

@@ -1,3 +1,4 @@
+import { groupBy } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type { MetadataResponse } from '@gregor/protocol/messages/metadata'
 import { KafkaError } from './errors.ts'
@@ -25,14 +26,8 @@ export function byLeader<Item extends TopicPartition>(
   items: readonly Item[],
   leaders: ReadonlyMap<string, number>
 ): ReadonlyMap<number, Item[]> {
-  const groups = new Map<number, Item[]>()
-  for (const item of items) {
-    const leader = leaders.get(partitionText(item))
-    if (leader === undefined) continue
-    const known = groups.get(leader)
-    if (known === undefined) groups.set(leader, [item])
-    else known.push(item)
-  }
+  const groups = groupBy(items, (item) => leaders.get(partitionText(item)) ?? -1)
+  groups.delete(-1)
   return groups
 }
 

@@ -23,9 +23,8 @@ export interface OffsetResponse {
 }
 
 /**
- * Looks up the offset for a timestamp or a `logPlace` in each partition, keyed by `partitionText`. Partitions without a
- * leader are omitted, and partition errors are returned rather than thrown. With `readCommitted`, the latest offset is
- * the last stable offset.
+ * Looks up the offset for a timestamp or a `logPlace`, keyed by `partitionText`. Omits partitions without a leader, and
+ * returns partition errors instead of throwing. With `readCommitted`, the latest offset is the last stable offset.
  */
 export async function listOffsets(
   cluster: Cluster,
@@ -95,12 +94,12 @@ export async function offsetsAt(
 }
 
 /** Returns the end offset of each partition, or the last stable offset with `readCommitted`. */
-export async function endOffsets(
+export function endOffsets(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
   isolation: Isolation = {}
 ): Promise<FetchPosition[]> {
-  return requireOffsets(partitions, await listOffsets(cluster, partitions, logPlace.latest, isolation))
+  return offsetsAt(cluster, partitions, logPlace.latest, isolation)
 }
 
 /** Returns the offsets in the order of `partitions`. Throws a KafkaError if a partition has no leader or an error. */

@@ -1,4 +1,7 @@
 import { groupBy } from '@gregor/base'
+import { ErrorCode } from '@gregor/protocol'
+import type { MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
+import { KafkaError } from './errors.ts'
 
 export interface TopicPartition {
   readonly topic: string
@@ -15,17 +18,31 @@ export const partitionText = ({ topic, partition }: TopicPartition): string => `
 export const byPlace = (a: TopicPartition, b: TopicPartition): number =>
   a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1
 
-export function byTopic<Item extends TopicPartition>(
-  items: readonly Item[]
-): { readonly name: string; readonly items: Item[] }[] {
+export const unknownPartition = ({ topic, partition }: TopicPartition, count: number): KafkaError =>
+  new KafkaError(`topic ${topic} has no partition ${partition}; valid partitions are 0 to ${count - 1}`, {
+    code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+  })
+
+/** Returns all partitions of a topic in order, or just the partition `only`. Throws if that one does not exist. */
+export function selectPartitions(
+  topic: string,
+  { partitions }: MetadataResponseTopic,
+  only?: number
+): TopicPartition[] {
+  if (only === undefined) return partitions.map((_, partition) => ({ topic, partition }))
+  if (only >= partitions.length) throw unknownPartition({ topic, partition: only }, partitions.length)
+  return [{ topic, partition: only }]
+}
+
+export function byTopic<Item extends TopicPartition>(items: readonly Item[]): { name: string; items: Item[] }[] {
   const topics = groupBy(items, ({ topic }) => topic)
   return Array.from(topics, ([name, all]) => ({ name, items: all }))
 }
 
-export function without<Partition extends TopicPartition>(
-  places: readonly Partition[],
+export function without<Item extends TopicPartition>(
+  places: readonly Item[],
   others: readonly TopicPartition[]
-): Partition[] {
+): Item[] {
   const names = new Set(others.map(partitionText))
   return places.filter((place) => !names.has(partitionText(place)))
 }

@@ -82,7 +82,7 @@ function entryFor(principal: string, operation: string, options: AclOptions): Ac
     .map(([resource, name]) => ({ resource: resource as AclInput['resource'], name }))
   if (options.cluster === true) resources.push({ resource: 'cluster', name: undefined })
   if (resources.length !== 1)
-    throw new InvalidInputError('name one resource: --topic, --group, --transactional-id or --cluster')
+    throw new InvalidInputError('specify exactly one resource: --topic, --group, --transactional-id or --cluster')
   return entryOf(aclOf({ ...resources[0]!, principal, operation, host, prefixed, deny }))
 }
 

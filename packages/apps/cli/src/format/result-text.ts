@@ -15,13 +15,8 @@ function linesOf(value: unknown, path: string): string[] {
     return [printable(`${path}: ${cellOf(value) ?? '-'}`)]
   const columns = [...new Set(value.flatMap((row) => Object.keys(row)))]
   const rows = value.map((row) => columns.map((column) => cellOf(row[column])))
-  return [
-    `${path}:`,
-    table(
-      columns.map((column) => column.replaceAll(/(?=[A-Z])/g, ' ')),
-      rows
-    )
-  ]
+  const heads = columns.map((column) => column.replaceAll(/(?=[A-Z])/g, ' '))
+  return [`${path}:`, table(heads, rows)]
 }
 
 function cellOf(value: unknown): Cell {

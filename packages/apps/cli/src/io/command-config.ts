@@ -1,17 +1,10 @@
 import { readFile } from 'node:fs/promises'
 import { asError } from '@gregor/base'
-import { ClientTls, InvalidInputError, type SaslLogin, saslLogin } from '@gregor/client'
+import { ClientTls, type DialOptions, InvalidInputError, saslLogin } from '@gregor/client'
 import { type BrokerConfigValues, parseBrokerConfig, parseProperties, securityProtocols } from '@gregor/config'
 import { loadCertificates, StoreError, tlsParameters } from '@gregor/tls'
 
-export interface ClientSecurity {
-  /** Undefined for plaintext. */
-  readonly tls?: ClientTls | undefined
-  /** Undefined to skip SASL authentication. */
-  readonly sasl?: SaslLogin | undefined
-}
-
-const isSecurityProtocol = (text: string): boolean => securityProtocols.some((protocol) => protocol === text)
+export type ClientSecurity = Pick<DialOptions, 'tls' | 'sasl'>
 
 const hostKey = 'ssl.endpoint.identification.algorithm'
 
@@ -22,11 +15,10 @@ export async function readCommandConfig(file: string): Promise<ClientSecurity> {
   })
   const settings = new Map(parseProperties(text).map(({ key, value }) => [key, value.trim()]))
   const protocol = (settings.get('security.protocol') ?? 'PLAINTEXT').toUpperCase()
-  if (!isSecurityProtocol(protocol)) {
+  if (!securityProtocols.some((known) => known === protocol))
     throw new InvalidInputError(
       `${file}: unknown security.protocol ${protocol}; valid protocols are ${securityProtocols.join(', ')}`
     )
-  }
   const sasl = protocol.startsWith('SASL_') ? saslLogin(settings) : undefined
   if (!protocol.endsWith('SSL')) return { sasl }
   const values = tlsValues(file, settings)
@@ -48,8 +40,8 @@ function tlsValues(file: string, settings: ReadonlyMap<string, string>): BrokerC
   const [problem] = problems
   if (problem !== undefined)
     throw new InvalidInputError(`${file}: ${problem.key}=${problem.value}: expected ${problem.allowed}`)
-  const [stranger] = unknown
-  if (stranger === undefined) return config.values
-  const { key, nearest } = stranger
+  const [unknownKey] = unknown
+  if (unknownKey === undefined) return config.values
+  const { key, nearest } = unknownKey
   throw new InvalidInputError(`${file}: unknown key ${key}${nearest === undefined ? '' : `; did you mean ${nearest}?`}`)
 }

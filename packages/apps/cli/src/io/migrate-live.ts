@@ -24,14 +24,11 @@ export async function runMigrateLive({ cluster: gregor, pause }: Session, option
   const isAddress = from.split(',').every((part) => parseAddress(part.trim()) !== undefined)
   const bootstrap = isAddress ? from : clientAddress(from, await textOf(from))
   const client = await textOf(fromConfig)
-  const security = fromConfig === undefined ? {} : await securityOf(fromConfig)
+  const security = await securityOf(fromConfig)
+  const advice = { ...dialAdvice, tls: 'use --from-config to set up TLS' }
   const kafka = new Cluster({
     bootstrap: parseBootstrap(bootstrap, '--from'),
-    dial: dialWith({
-      timeoutMs: options.timeout * 1000,
-      advice: { ...dialAdvice, tls: 'use --from-config to set up TLS' },
-      ...security
-    }),
+    dial: dialWith({ timeoutMs: options.timeout * 1000, advice, ...security }),
     advice: () =>
       'is Kafka running? Specify one of its brokers with --from HOST:PORT, and TLS or login settings with --from-config'
   })

@@ -8,7 +8,7 @@ export { run } from './run.ts'
 
 export async function openFile(path: string): Promise<DumpedFile> {
   if ((await nodeFileSystem.stat(resolve(path)))?.folder === true)
-    throw new CommandError(`${path} is a directory: name one of its files`)
+    throw new CommandError(`${path} is a directory: specify one of its files`)
   try {
     const file = await nodeFileSystem.open(resolve(path), 'read')
     return { path, name: basename(path), file, sizeBytes: await file.size() }

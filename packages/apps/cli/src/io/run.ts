@@ -32,9 +32,8 @@ export async function runOnCluster(
     const stopping = stopSignal()
     const meter = meterFits() ? new ProgressMeter(process.stderr, () => performance.now()) : undefined
     const statusLine = new StatusLine(process.stderr, () => performance.now())
-    const { commandConfig, timeout } = options
-    const security = commandConfig === undefined ? {} : await securityOf(commandConfig)
-    const dialing = { timeoutMs: timeout * 1000, advice: dialAdvice, ...security }
+    const security = await securityOf(options.commandConfig)
+    const dialing = { timeoutMs: options.timeout * 1000, advice: dialAdvice, ...security }
     const cluster = new Cluster({
       bootstrap: parseBootstrap(options.bootstrap, '--bootstrap'),
       dial: dialWith(dialing),
@@ -72,15 +71,11 @@ export async function runOnCluster(
 }
 
 /** Loads the TLS code lazily, because most commands do not need it. */
-export async function securityOf(commandConfig: string): Promise<ClientSecurity> {
-  const { readCommandConfig } = await import('./command-config.ts')
-  return readCommandConfig(commandConfig)
+export async function securityOf(file: string | undefined): Promise<ClientSecurity> {
+  return file === undefined ? {} : (await import('./command-config.ts')).readCommandConfig(file)
 }
 
-export async function run(
-  options: { readonly json?: boolean },
-  command: () => Promise<Report | void>
-): Promise<ExitCode> {
+export async function run(options: { json?: boolean }, command: () => Promise<Report | void>): Promise<ExitCode> {
   try {
     const report = await command()
     if (report === undefined) return ExitCode.ok
@@ -115,10 +110,7 @@ async function print(output: string | Uint8Array, stopping?: AbortSignal): Promi
   }
 }
 
-/**
- * npm, timeout and similar programs forward a signal that the terminal has also sent to this process. A second signal
- * within this time is treated as a duplicate.
- */
+/** A second signal within this time is ignored, because npm and timeout forward signals that the terminal also sent. */
 const REPEATED_SIGNAL_MS = 1000
 
 /** Cleanup tasks that run before a second signal kills the process. */
@@ -127,12 +119,12 @@ export const lastTasks = new Set<() => void>()
 /** Aborts on the first SIGINT or SIGTERM, or when stdout is closed. The next signal kills the process immediately. */
 function stopSignal(): AbortSignal {
   const stop = new AbortController()
-  let askedMs: number | undefined
+  let firstSignalMs: number | undefined
   for (const signal of ['SIGINT', 'SIGTERM'] as const)
     process.on(signal, () => {
-      askedMs ??= performance.now()
+      firstSignalMs ??= performance.now()
       stop.abort()
-      if (performance.now() - askedMs <= REPEATED_SIGNAL_MS) return
+      if (performance.now() - firstSignalMs <= REPEATED_SIGNAL_MS) return
       for (const task of lastTasks) task()
       process.removeAllListeners(signal)
       process.kill(process.pid, signal)

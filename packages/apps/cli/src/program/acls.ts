@@ -38,7 +38,7 @@ function resourceCommand(acls: Command, name: string, description: string): Comm
 
 function changingCommand(acls: Command, name: string, description: string): Command {
   return resourceCommand(acls, name, description)
-    .argument('<principal>', `${principalHelp}; User:* = everybody`)
+    .argument('<principal>', `${principalHelp}; User:* = all users`)
     .argument('<operation...>', operationHelp)
     .option('--prefix', 'apply to all resources whose names start with the given name')
     .option('--host <address>', 'only from this IP address, or a range such as 10.0.0.0/8; * = from anywhere', '*')

@@ -4,10 +4,7 @@ import type { Schema } from '@gregor/admin/schema'
 import type { ClusterOptions } from '../io/run.ts'
 import { adminOption, clusterCommand, collectPair, family, onCluster } from './shared.ts'
 
-/**
- * Generates a command for each operation that has no hand-written command. Path parameters become arguments, and all
- * other fields become options.
- */
+/** Generates commands for operations without a hand-written one. Path fields become arguments, the others options. */
 export async function addGeneratedCommands(program: Command, operations?: readonly Operation[]): Promise<void> {
   // The admin package is large, so it is loaded only if a generated command may be needed.
   const { routeOf } = await import('@gregor/admin')
@@ -17,8 +14,7 @@ export async function addGeneratedCommands(program: Command, operations?: readon
     let parent = program
     for (const [index, word] of words.entries()) {
       const known = parent.commands.find((command) => command.name() === word)
-      // Do not add subcommands to a command that takes arguments, because a subcommand would shadow an argument with
-      // the same name. That command handles the operations below it.
+      // A command with arguments handles the operations below it, because a subcommand could shadow an argument.
       if (known !== undefined && known.registeredArguments.length > 0) break
       const isLast = index === words.length - 1
       parent =
@@ -43,20 +39,16 @@ function generate(parent: Command, word: string, operation: Operation, fields: r
         ...flags.map(({ name }) => [name, options[name]] as const)
       ])
       const { validate } = await import('@gregor/admin')
-      const json = await operation.run(
-        session,
-        validate(operation.input, given, { allowsQuotedNumbers: true }) as never
-      )
+      const input = validate(operation.input, given, { allowsQuotedNumbers: true })
+      const json = await operation.run(session, input as never)
       return { json, text: (await import('../format/result-text.ts')).resultText(json) }
     })
   })
 }
 
 function argumentOf({ name, schema }: InputField): Argument {
-  const argument = new Argument(
-    `<${dashed(name)}${schema.type === 'array' ? '...' : ''}>`,
-    helpText(schema.description)
-  )
+  const ellipsis = schema.type === 'array' ? '...' : ''
+  const argument = new Argument(`<${dashed(name)}${ellipsis}>`, helpText(schema.description))
   return schema.enum === undefined ? argument : argument.choices(schema.enum)
 }
 
@@ -71,22 +63,15 @@ function optionOf({ name, schema, isRequired }: InputField): Option {
   if (schema.enum !== undefined) return option(' <value>').choices(schema.enum)
   if (additionalProperties !== undefined)
     return option(' <key=value>', repeatable).argParser<Record<string, string>>(collectPair)
-  const placeholder = isStructured(items ?? schema)
-    ? ' <json>'
-    : (items ?? schema).type === 'integer'
-      ? ' <number>'
-      : ' <value>'
-  if (items === undefined) return option(placeholder).argParser((text) => valueOf(schema, text))
-  return option(placeholder, repeatable).argParser((text, before: unknown[] | undefined) => [
-    ...(before ?? []),
-    valueOf(items, text)
-  ])
+  const item = items ?? schema
+  const placeholder = isStructured(item) ? ' <json>' : item.type === 'integer' ? ' <number>' : ' <value>'
+  const parse = (text: string): unknown => (isStructured(item) ? parsedJson(text) : text)
+  if (items === undefined) return option(placeholder).argParser(parse)
+  return option(placeholder, repeatable).argParser<unknown[]>((text, before = []) => [...before, parse(text)])
 }
 
 const isStructured = ({ type, anyOf = [] }: Schema): boolean =>
   type === 'object' || type === 'array' || anyOf.some(isStructured)
-
-const valueOf = (schema: Schema, text: string): unknown => (isStructured(schema) ? parsedJson(text) : text)
 
 function parsedJson(text: string): unknown {
   try {

@@ -35,10 +35,7 @@ export function addGroups(program: Command): void {
     .option('--to-earliest', 'reset to the first available record')
     .option('--to-latest', 'reset to the end of the log')
     .option('--to-offset <offset>', 'reset to this offset, or to the nearest available one', wholeNumber())
-    .option(
-      '--to-datetime <time>',
-      'reset to the first record at or after this time (ISO 8601; UTC if no zone is given)'
-    )
+    .option('--to-datetime <time>', 'reset to the first record at or after this time (ISO 8601, UTC by default)')
     .option(
       '--shift-by <count>',
       'move forward by this many offsets, or back if negative',

@@ -9,17 +9,10 @@ export function addMigrate(
   program: Command,
   takeOver: (options: Pick<LiveOptions, 'from' | 'dryRun'>) => Promise<number>
 ): void {
-  clusterCommand(
-    program,
-    'migrate',
-    'take over the data directories of a stopped Apache Kafka node, or mirror a running cluster'
-  )
-    .requiredOption(
-      '--from <file>',
-      "the server.properties of a Kafka node; with --live, a broker's host:port also works"
-    )
+  clusterCommand(program, 'migrate', 'take over the data of a stopped Apache Kafka node, or mirror a running cluster')
+    .requiredOption('--from <file>', "a Kafka node's server.properties; with --live, also a broker's host:port")
     .option('--dry-run', 'run all checks and report the result without changing anything; works while Kafka is running')
-    .option('--live', 'configure MirrorMaker 2 to copy Kafka to the cluster at --bootstrap, or show its progress')
+    .option('--live', 'set up MirrorMaker 2 from Kafka to the --bootstrap cluster, or show the mirroring progress')
     .option('--from-config <file>', 'with --live: like --command-config, but for the Kafka cluster')
     .option('--output <file>', "with --live: MirrorMaker's config file, which is never overwritten", 'mm2.properties')
     .action(async (options: LiveOptions & { readonly live?: true }, command: Command) => {
@@ -27,10 +20,8 @@ export function addMigrate(
         return onCluster(options, async (session) =>
           (await import('../io/migrate-live.ts')).runMigrateLive(session, options)
         )
-      const stray = command.options.find(
-        (option) =>
-          onlyLive.has(option.attributeName()) && command.getOptionValueSource(option.attributeName()) === 'cli'
-      )
+      const isStray = (name: string) => onlyLive.has(name) && command.getOptionValueSource(name) === 'cli'
+      const stray = command.options.find((option) => isStray(option.attributeName()))
       if (stray !== undefined) command.error(`${stray.long} needs --live`)
       process.exitCode = await takeOver(options)
     })

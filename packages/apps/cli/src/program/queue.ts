@@ -2,7 +2,16 @@ import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import type { WorkOptions } from '../commands/queue/work.ts'
 import type { ClusterOptions } from '../io/run.ts'
 import { compressionOption, withRecordOptions } from './produce.ts'
-import { clusterAction, clusterCommand, family, onCluster, timeSpan, wholeNumber } from './shared.ts'
+import {
+  clusterAction,
+  clusterCommand,
+  family,
+  onCluster,
+  partitionCount,
+  replicaCount,
+  timeSpan,
+  wholeNumber
+} from './shared.ts'
 
 /** Timers and group configs are limited to 31 bits. */
 const shortSpan = timeSpan({ maxMs: 24 * 86_400_000 })
@@ -13,11 +22,7 @@ const group = (): Option => new Option('-g, --group <group>', 'the share group; 
 const queueName = (): Argument => new Argument('<group>', 'the share group, which usually has the name of its topic')
 
 export function addQueue(program: Command): void {
-  const queue = family(
-    program,
-    'queue',
-    'set up work queues, send jobs, run a command for each, and retry dead letters'
-  )
+  const queue = family(program, 'queue', 'set up work queues, send and process jobs, and retry dead letters')
   addSetup(queue)
   addSend(queue)
   addWork(queue)
@@ -28,32 +33,24 @@ export function addQueue(program: Command): void {
 }
 
 function addSetup(queue: Command): void {
-  clusterCommand(
-    queue,
-    'setup',
-    'create a queue with retries and dead letters, or change the given settings of an existing queue'
-  )
+  const modes = ['none', 'fixed', 'linear', 'exponential']
+  const orders = ['none', 'key']
+  clusterCommand(queue, 'setup', 'create a queue with retries and dead letters, or change the settings of a queue')
     .addArgument(topics())
     .addOption(group())
-    .option('-p, --partitions <count>', 'number of partitions of a new topic', wholeNumber({ min: 1, max: 1e6 }))
-    .option('-r, --replication-factor <count>', 'number of replicas of a new topic', wholeNumber({ min: 1, max: 1000 }))
+    .option('-p, --partitions <count>', 'number of partitions of a new topic', partitionCount)
+    .option('-r, --replication-factor <count>', 'number of replicas of a new topic', replicaCount)
     .option('--tries <count>', 'maximum number of delivery attempts for a job', wholeNumber({ min: 1 }))
     .option('--lock <time>', 'how long a job stays locked if its worker stops responding, as in 30s', shortSpan)
     .option('--backoff <time>', 'backoff before the second attempt', shortSpan)
     .option('--backoff-max <time>', 'maximum backoff between attempts', shortSpan)
     .addOption(
-      new Option('--backoff-mode <mode>', 'how the backoff grows; default for a new queue: exponential').choices([
-        'none',
-        'fixed',
-        'linear',
-        'exponential'
-      ])
+      new Option('--backoff-mode <mode>', 'how the backoff grows; default for a new queue: exponential').choices(modes)
     )
     .addOption(
-      new Option('--order <order>', 'with key, a job waits until earlier jobs with the same key are done').choices([
-        'none',
-        'key'
-      ])
+      new Option('--order <order>', 'with key, a job waits until earlier jobs with the same key are done').choices(
+        orders
+      )
     )
     .option('--priority <topic,..>', 'deliver from these topics first, listed from most to least urgent', topicNames)
     .option('--no-priority', 'give all topics the same priority')
@@ -115,17 +112,12 @@ function addDeadLetters(queue: Command): void {
   clusterCommand(queue, 'dead', 'list the dead letters of a queue, with the reason why each job failed')
     .addArgument(queueName())
     .option('--all', 'include dead letters that were already resent')
-    .option(
-      '-n, --count <count>',
-      'list at most this many, starting with the oldest of each partition',
-      wholeNumber({ min: 1 }),
-      100
-    )
+    .option('-n, --count <count>', 'list at most this many, oldest first per partition', wholeNumber({ min: 1 }), 100)
     .action(clusterAction(async () => (await import('../commands/queue/dead.ts')).listDead))
   clusterCommand(queue, 'redrive', 'show the dead letters that would be resent, and resend them with --execute')
     .addArgument(queueName())
     .option('-n, --count <count>', 'resend at most this many', wholeNumber({ min: 1 }))
-    .option('--execute', 'send them')
+    .option('--execute', 'resend the dead letters')
     .action(clusterAction(async () => (await import('../commands/queue/redrive.ts')).redrive))
 }
 

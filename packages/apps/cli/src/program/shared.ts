@@ -12,9 +12,7 @@ export function clusterCommand(parent: Command, name: string, description: strin
         .default('127.0.0.1:9092')
         .env('GREGOR_BOOTSTRAP')
     )
-    .addOption(
-      new Option('--bootstrap-server <host:port,..>', "the name of --bootstrap in Kafka's own tools").hideHelp()
-    )
+    .addOption(new Option('--bootstrap-server <host:port,..>', "Kafka's name for --bootstrap").hideHelp())
     .on('option:bootstrap-server', (brokers: string) => command.setOptionValueWithSource('bootstrap', brokers, 'cli'))
     .addOption(
       new Option('--timeout <seconds>', 'timeout for the connection and for each response')
@@ -64,6 +62,9 @@ export function wholeNumber({ min = 0, max = Number.MAX_SAFE_INTEGER } = {}): (t
     throw new InvalidArgumentError(`Expected a whole number ${range}.`)
   }
 }
+
+export const partitionCount = wholeNumber({ min: 1, max: 1e6 })
+export const replicaCount = wholeNumber({ min: 1, max: 1000 })
 
 /** Parses a duration option, such as `30s`, into milliseconds. */
 export function timeSpan({ minMs = 1, maxMs = Number.MAX_SAFE_INTEGER } = {}): (text: string) => number {

@@ -1,6 +1,15 @@
 import type { Command } from 'commander'
 import { addUndelete } from './restore.ts'
-import { clusterAction, clusterCommand, collect, collectPair, family, wholeNumber } from './shared.ts'
+import {
+  clusterAction,
+  clusterCommand,
+  collect,
+  collectPair,
+  family,
+  partitionCount,
+  replicaCount,
+  wholeNumber
+} from './shared.ts'
 
 export function addTopics(program: Command): void {
   const topics = family(program, 'topics', 'list, describe, create, alter, trim, delete and undelete topics')
@@ -16,32 +25,20 @@ export function addTopics(program: Command): void {
     .action(clusterAction(async () => (await import('../commands/topics/describe.ts')).describe))
   clusterCommand(topics, 'create', 'create a topic, and wait for its leaders')
     .argument('<topic>')
-    .option(
-      '-p, --partitions <count>',
-      'number of partitions; default: num.partitions of the cluster',
-      wholeNumber({ min: 1, max: 1e6 })
-    )
-    .option(
-      '-r, --replication-factor <count>',
-      'number of replicas; default: default.replication.factor of the cluster',
-      wholeNumber({ min: 1, max: 1000 })
-    )
+    .option('-p, --partitions <count>', 'number of partitions; default: num.partitions', partitionCount)
+    .option('-r, --replication-factor <count>', 'number of replicas; default: default.replication.factor', replicaCount)
     .option('-c, --config <key=value>', 'set a config; may be given several times', collectPair)
     .option('--dry-run', 'only check whether the topic could be created')
     .action(clusterAction(async () => (await import('../commands/topics/change.ts')).create))
   clusterCommand(topics, 'alter', 'add partitions, set and remove configs')
     .argument('<topic>')
-    .option('-p, --partitions <count>', 'new number of partitions', wholeNumber({ min: 1, max: 1e6 }))
+    .option('-p, --partitions <count>', 'new number of partitions', partitionCount)
     .option('-c, --config <key=value>', 'set a config; may be given several times', collectPair)
     .option('--delete-config <key>', 'remove a config; may be given several times', collect)
     .action(clusterAction(async () => (await import('../commands/topics/change.ts')).alter))
   clusterCommand(topics, 'trim', 'delete the oldest records, or all of them')
     .argument('<topic>')
-    .requiredOption(
-      '--before <offset|latest>',
-      'first offset to keep; latest = delete all current records',
-      offsetOrLatest
-    )
+    .requiredOption('--before <offset|latest>', 'first offset to keep, or latest to delete all records', offsetOrLatest)
     .option('--partition <number>', 'only this partition', wholeNumber())
     .action(clusterAction(async () => (await import('../commands/topics/change.ts')).trim))
   clusterCommand(topics, 'delete', 'delete topics with all their records')

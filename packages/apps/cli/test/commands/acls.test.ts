@@ -108,8 +108,8 @@ describe('gregor acls', () => {
 
   test.each([
     [['fly'], onOrders, 'operation fly: expected one of All, Read'],
-    [['read'], { host: '*' }, 'name one resource'],
-    [['read'], { ...onOrders, group: 'g' }, 'name one resource']
+    [['read'], { host: '*' }, 'specify exactly one resource'],
+    [['read'], { ...onOrders, group: 'g' }, 'specify exactly one resource']
   ])('rejects the operations %j with the options %j', async (operations, options, problem) => {
     await expect(addAcls(fakeSession(), 'alice', operations, options)).rejects.toThrow(problem)
   })

@@ -51,9 +51,7 @@ export class EntryReplay {
   readonly #entries = new Map<string, StoredEntry>()
   /** Offsets in open transactions, by entry id and producer id. */
   readonly #pending = new Map<string, Map<number, Entry>>()
-  /**
-   * Holds the latest record of each key that does not need its earlier records, so most of the log is never decoded.
-   */
+  /** The latest record of each key whose earlier records do not matter. As a result, most records are never decoded. */
   readonly #deferred = new Map<string, Omit<KeyedRecord, 'key'>>()
   /** Keys that were written in a transaction. Their records and markers must be applied in order. */
   readonly #transactional = new Set<string>()

@@ -74,7 +74,7 @@ export async function queryCoordinator(send: SendRequest, keys: readonly EntryKe
       if (type === 'offset') await queryOffsets(send, chunk, served)
       else if (type === 'transaction') await queryTransactions(send, chunk, served)
       else if (type === 'share partition') await queryShareStates(send, chunk, served)
-      else await queryGroups(send, { protocol: type, groupIds: chunk }, served)
+      else await queryGroups(send, type, chunk, served)
     }
   }
 }
@@ -91,7 +91,8 @@ async function queryOffsets(send: SendRequest, groupIds: readonly string[], { va
 
 async function queryGroups(
   send: SendRequest,
-  { protocol, groupIds }: { readonly protocol: string; readonly groupIds: readonly string[] },
+  protocol: string,
+  groupIds: string[],
   { values, rebalancing }: Served
 ): Promise<void> {
   const includeAuthorizedOperations = false

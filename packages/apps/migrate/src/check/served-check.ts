@@ -86,11 +86,11 @@ export class ServedCheck {
 
   async #checkAt(leader: number, logs: readonly LogInventory[]): Promise<void> {
     // This node's copy of Kafka's metadata may end with epochs that were never committed.
-    const asked = logs.map((log) => ({
+    const requested = logs.map((log) => ({
       ...log,
       leaderEpoch: Math.min(log.leaderEpoch, this.#partitionOf(log)?.leaderEpoch ?? Infinity)
     }))
-    const ends = await epochEnds(this.#cluster.broker(leader), asked)
+    const ends = await epochEnds(this.#cluster.broker(leader), requested)
     for (const log of logs) {
       const name = logName(log)
       const end = ends.get(name)

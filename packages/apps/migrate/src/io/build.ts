@@ -92,12 +92,9 @@ async function verifyLogs({ path, target, logs }: DirPlan): Promise<void> {
     [...files].filter(([name, bytes]) => name.endsWith(LOG_SUFFIX) && bytes > 0).join()
   const state = logs.some(({ log }) => log.endOffset === undefined) ? 'killed' : 'stopped'
   const built = new Map((await readLogDir(target, state)).logs.map((log) => [log.name, log]))
-  const different = logs.flatMap(({ log }) => {
-    const copy = built.get(log.name)
-    return copy !== undefined && copy.endOffset === log.endOffset && segmentsOf(copy) === segmentsOf(log)
-      ? []
-      : log.name
-  })
+  const isSame = (log: FoundLog, copy = built.get(log.name)): boolean =>
+    copy !== undefined && copy.endOffset === log.endOffset && segmentsOf(copy) === segmentsOf(log)
+  const different = logs.flatMap(({ log }) => (isSame(log) ? [] : log.name))
   if (different.length > 0)
     refuse(
       `The log of ${abbreviatedList(different)} in ${target} differs from the original in ${path}. Check the disk and try again`
@@ -105,10 +102,8 @@ async function verifyLogs({ path, target, logs }: DirPlan): Promise<void> {
 }
 
 function writeMarker(kafkaDirectory: string, marker: Marker): Promise<void> {
-  return nodeFileSystem.replaceFile(
-    join(gregorDirectoryOf(kafkaDirectory), MARKER_FILE),
-    `${JSON.stringify(marker, undefined, 2)}\n`
-  )
+  const path = join(gregorDirectoryOf(kafkaDirectory), MARKER_FILE)
+  return nodeFileSystem.replaceFile(path, `${JSON.stringify(marker, undefined, 2)}\n`)
 }
 
 async function fillDirectory(dir: DirPlan, { nodeId, clusterId, origin, random }: Build): Promise<BorrowedSegment[]> {
@@ -157,8 +152,8 @@ async function fillLog(kafkaDir: string, { log, files, borrowed }: LogPlan): Pro
   const [from, to] = [join(kafkaDir, log.name), join(gregorDirectoryOf(kafkaDir), log.name)]
   await mkdir(to)
   for (const { name, how } of files) await (how === 'link' ? link : copy)(join(from, name), join(to, name))
-  if (borrowed !== undefined) await writeFile(join(to, offsetFileName(log.endOffset!, LOG_SUFFIX)), '', { flag: 'wx' })
   if (borrowed === undefined) return []
+  await writeFile(join(to, offsetFileName(log.endOffset!, LOG_SUFFIX)), '', { flag: 'wx' })
   const { ino } = await stat(join(to, borrowed.name), { bigint: true })
   return [{ path: join(log.name, borrowed.name), bytes: borrowed.bytes, endOffset: log.endOffset!, inode: String(ino) }]
 }

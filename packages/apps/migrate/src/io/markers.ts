@@ -40,9 +40,6 @@ export function isAddedLater(directory: string): boolean {
 export function kafkaLogEnd(metadataDir: string): string | undefined {
   const directory = join(metadataDir, KAFKA_METADATA_DIRECTORY)
   const names = existsSync(directory) ? readdirSync(directory) : []
-  const last = names
-    .filter((name) => name.endsWith(LOG_SUFFIX))
-    .toSorted()
-    .at(-1)
+  const last = names.toSorted().findLast((name) => name.endsWith(LOG_SUFFIX))
   return last && `${last} ${statSync(join(directory, last)).size}`
 }

@@ -93,11 +93,8 @@ async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: Migr
   return 'built'
 }
 
-function originOf(
-  { metadataDir, roles, values }: KafkaNode,
-  { image, run, position, dirs }: FoundNode,
-  logEnd: string
-): Origin {
+function originOf({ metadataDir, roles, values }: KafkaNode, found: FoundNode, logEnd: string): Origin {
+  const { image, run, position, dirs } = found
   const listener = values['controller.listener.names'][0]?.toUpperCase()
   const voters = image.voters.flatMap(
     ({ endpoints }) => endpoints.find(({ name }) => name === listener) ?? endpoints[0] ?? []

@@ -126,11 +126,7 @@ async function checkKilled(
 }
 
 /** `cleanEpochs` holds the broker epoch of each log directory's clean shutdown (KIP-966), or undefined if none. */
-function lastRun(
-  { nodeId }: KafkaNode,
-  { image }: KafkaMetadata,
-  cleanEpochs: readonly number[] | undefined
-): Origin['run'] {
+function lastRun({ nodeId }: KafkaNode, { image }: KafkaMetadata, cleanEpochs?: readonly number[]): Origin['run'] {
   const broker = image.brokers.get(nodeId)
   if (broker === undefined) refuse(`Broker ${nodeId} is not registered in Kafka's metadata. ${restartKafka}`)
   if (cleanEpochs?.some((epoch) => epoch !== broker.epoch)) {

@@ -1,5 +1,4 @@
-// Handles migrated Kafka directories at node startup. A broker loads only this module and its imports, not the rest of
-// the package.
+// Handles migrated Kafka directories at startup. Brokers load only this module and its imports from the package.
 import { existsSync } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -24,8 +23,7 @@ export function settingsAfterMigration(
 ): Map<string, string> {
   const { logDirs, metadataDir, cordonedDirs, hasVoters } = config
   const isBeside = (directory: string): boolean => !isBuilt(directory) && isBuilt(gregorDirectoryOf(directory))
-  // Redirect a log directory even if its Gregor directory is missing, because Gregor must never write to Kafka's
-  // directories.
+  // Redirect a log directory even if its Gregor directory is missing, because Gregor must never write to Kafka's.
   const areAll = isBeside(metadataDir)
   const moved = (directory: string): string =>
     isBeside(directory) || (areAll && !isBuilt(directory) && !isAddedLater(directory))
@@ -44,10 +42,7 @@ export function settingsAfterMigration(
   return settings
 }
 
-/**
- * Throws if the directories belong to Apache Kafka, before anything is written. Otherwise Kafka's records would appear
- * to be lost.
- */
+/** Throws before anything is written if the directories belong to Kafka, whose records would otherwise appear lost. */
 export function rejectKafkaDirectory({ logDirs, metadataDir }: Directories): void {
   // A Gregor topic could have the same name as Kafka's metadata log.
   if (existsSync(join(metadataDir, 'metadata'))) return

@@ -99,12 +99,8 @@ async function readLog(directory: string, log: FoundLog, state: KafkaState): Pro
 }
 
 function decoderOf(topic: string): (key: Buffer, value: Buffer | null) => unknown {
-  const codec =
-    topic === internalTopics.consumerOffsets
-      ? groupRecordCodec
-      : topic === internalTopics.transactionState
-        ? transactionRecordCodec
-        : shareStateCodec
+  const stateCodec = topic === internalTopics.transactionState ? transactionRecordCodec : shareStateCodec
+  const codec = topic === internalTopics.consumerOffsets ? groupRecordCodec : stateCodec
   return (key, value) => codec.decode(key, value)
 }
 

@@ -1,16 +1,18 @@
 import { securityProtocols } from '@gregor/config'
 import type { Reader } from '@gregor/protocol'
 import { readTags, structsOf } from './fields.ts'
-import type { KafkaImage } from './kafka-image.ts'
+import { type KafkaImage, partitionsWhere } from './kafka-image.ts'
+
+function endpointOf(reader: Reader) {
+  return { name: reader.compactString(), host: reader.compactString(), port: reader.uint16() }
+}
 
 export function registerBroker(image: KafkaImage, reader: Reader, version: number): void {
   const id = reader.int32()
   if (version >= 2) reader.bool() // IsMigratingZkBroker
   const [incarnationId, epoch] = [reader.uuid(), reader.int64()]
   const endpoints = structsOf(reader, () => ({
-    name: reader.compactString(),
-    host: reader.compactString(),
-    port: reader.uint16(),
+    ...endpointOf(reader),
     securityProtocol: securityProtocols[reader.int16()] ?? 'PLAINTEXT'
   }))
   structsOf(reader, () => [reader.compactString(), reader.int16(), reader.int16()]) // Features
@@ -28,7 +30,10 @@ export function changeBroker(image: KafkaImage, reader: Reader): void {
     0: () => (broker.fenced = reader.int8() === 1),
     1: () => {
       broker.isShuttingDown = true
-      broker.lagging = outOfSync(image, broker.id)
+      broker.lagging = partitionsWhere(
+        image,
+        ({ replicas, isr }) => replicas.includes(broker.id) && !isr.includes(broker.id)
+      )
     }
   })
 }
@@ -38,25 +43,13 @@ export function setFenced(image: KafkaImage, reader: Reader, fenced: boolean): v
   if (broker !== undefined) broker.fenced = fenced
 }
 
-function outOfSync({ topics }: KafkaImage, broker: number): string[] {
-  return [...topics.values()].flatMap(({ name, partitions }) =>
-    partitions.flatMap(({ replicas, isr }, index) =>
-      replicas.includes(broker) && !isr.includes(broker) ? `${name}-${index}` : []
-    )
-  )
-}
-
 /** Applies a voters control record (KIP-853). */
 export function setVoters(image: KafkaImage, reader: Reader): void {
   reader.int16() // Version
   image.voters = structsOf(reader, () => {
     const id = reader.int32()
     reader.uuid() // VoterDirectoryId
-    const endpoints = structsOf(reader, () => ({
-      name: reader.compactString(),
-      host: reader.compactString(),
-      port: reader.uint16()
-    }))
+    const endpoints = structsOf(reader, () => endpointOf(reader))
     reader.int32() // KRaftVersionFeature (minimum and maximum)
     reader.skipTaggedFields()
     return { id, endpoints }

@@ -45,6 +45,12 @@ export interface KafkaVoter {
   readonly endpoints: readonly (HostPort & { readonly name: string })[]
 }
 
+/** Returns the `topic-partition` names of the partitions that match. */
+export const partitionsWhere = ({ topics }: KafkaImage, matches: (partition: KafkaPartition) => boolean): string[] =>
+  [...topics.values()].flatMap(({ name, partitions }) =>
+    partitions.flatMap((state, index) => (matches(state) ? `${name}-${index}` : []))
+  )
+
 export class KafkaImage {
   readonly brokers = new Map<number, KafkaBroker>()
   readonly topics = new Map<string, KafkaTopic>()

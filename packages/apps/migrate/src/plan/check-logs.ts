@@ -2,7 +2,7 @@ import { groupBy } from '@gregor/base'
 import { LOG_SUFFIX, SWAP_SUFFIX } from '@gregor/log'
 import { MAGIC_V2 } from '@gregor/protocol'
 import { type Findings, abbreviatedList } from '../findings.ts'
-import type { KafkaImage } from '../kafka/kafka-image.ts'
+import { type KafkaImage, type KafkaPartition, partitionsWhere } from '../kafka/kafka-image.ts'
 import { restartKafka } from '../refusal.ts'
 import type { FoundDir, FoundLog } from './found.ts'
 import { completeReplicas } from './import-partition.ts'
@@ -15,8 +15,9 @@ export function checkLogs(image: KafkaImage, nodeId: number, dirs: readonly Foun
   const obstacle = (names: readonly string[], sentence: (names: string) => string): void => {
     if (names.length > 0) findings.obstacle(`${sentence(abbreviatedList([...new Set(names)]))}. ${restartKafka}`)
   }
+  const isElectable = (state: KafkaPartition) => [...completeReplicas(state), ...state.lastKnownElr].includes(nodeId)
   obstacle(
-    trustedReplicas(image, nodeId).filter((name) => !byName.has(name)),
+    partitionsWhere(image, isElectable).filter((name) => !byName.has(name)),
     (names) =>
       `According to the metadata, this broker has all records of ${names}, but no directory in log.dirs contains them`
   )
@@ -57,26 +58,15 @@ export function checkFormats(dirs: readonly FoundDir[], findings: Findings): voi
 }
 
 /** Used instead of `checkLogs` while Kafka is running, because logs and metadata can change between reads. */
-export function noteRunning({ topics }: KafkaImage, findings: Findings): void {
+export function noteRunning(image: KafkaImage, findings: Findings): void {
   findings.note(
     'Kafka is running, so the figures will change. The logs are compared with the metadata only after Kafka has stopped'
   )
-  const underReplicated = [...topics.values()].flatMap(({ name, partitions }) =>
-    partitions.flatMap(({ replicas, isr }, index) => (isr.length < replicas.length ? `${name}-${index}` : []))
-  )
+  const underReplicated = partitionsWhere(image, ({ replicas, isr }) => isr.length < replicas.length)
   if (underReplicated.length > 0)
     findings.note(
       `Replicas of ${abbreviatedList(underReplicated)} are out of sync. Let them catch up before you stop Kafka`
     )
-}
-
-/** Returns the partitions for which the broker may be elected leader. */
-function trustedReplicas({ topics }: KafkaImage, nodeId: number): string[] {
-  return [...topics.values()].flatMap(({ name, partitions }) =>
-    partitions.flatMap((state, index) =>
-      [...completeReplicas(state), ...state.lastKnownElr].includes(nodeId) ? `${name}-${index}` : []
-    )
-  )
 }
 
 /**

@@ -12,9 +12,7 @@ export interface FoundLog {
   readonly files: ReadonlyMap<string, number>
   /** The last leader epoch in the log, or -1 if there is none. */
   readonly leaderEpoch: number
-  /**
-   * Undefined if Kafka was killed, because the last segment may be torn. While Kafka runs, this is the high watermark.
-   */
+  /** Undefined if Kafka was killed, because the last segment may be torn. The high watermark while Kafka runs. */
   readonly endOffset: number | undefined
   /** The oldest message format in any segment of the log. */
   readonly magic: number

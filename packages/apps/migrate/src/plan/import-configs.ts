@@ -57,7 +57,7 @@ export function importConfigs(image: KafkaImage, node: ImportingNode, findings: 
   const others: { readonly isObstacle: boolean; readonly owner: string; readonly sentence: string }[] = []
   for (const resource of image.configs.values()) {
     for (const [key, text] of resource.values) {
-      const verdict = classifyConfig(resource, { name: key, text }, node)
+      const verdict = classifyConfig(resource, key, text, node)
       if (verdict.type === 'kept') {
         records.push({
           type: 'config',
@@ -84,11 +84,7 @@ const tiered =
   "is true: some records are in remote storage, in a format that only Kafka's plugin can read. " +
   'Copy the records to a topic without tiered storage and delete this topic, or migrate with MirrorMaker 2'
 
-function classifyConfig(
-  { type, name: owner }: KafkaConfigs,
-  { name, text }: { readonly name: string; readonly text: string },
-  node: ImportingNode
-): Verdict {
+function classifyConfig({ type, name: owner }: KafkaConfigs, name: string, text: string, node: ImportingNode): Verdict {
   if (name === 'remote.storage.enable' && text.trim().toLowerCase() === 'true') return { type: 'obstacle', why: tiered }
   const scope = scopes[type]
   const key = scope?.keyOf(name)
@@ -101,10 +97,8 @@ function classifyConfig(
       key.ignored === true ? 'it has no effect in Gregor' : 'Gregor reads it only from the config file. Set it there'
     return { type: 'left', why: `is not migrated: ${advice}` }
   }
-  const checked = scope.check(
-    new Map([[name, name === 'cordoned.log.dirs' ? movedDirs(text, owner, node) : text]]),
-    node.values
-  )
+  const value = name === 'cordoned.log.dirs' ? movedDirs(text, owner, node) : text
+  const checked = scope.check(new Map([[name, value]]), node.values)
   if (checked.ok) return { type: 'kept', value: checked.value.values.get(name) ?? text }
   return { type: 'obstacle', why: `is not valid in Gregor (${checked.error.message}). Change it in Kafka` }
 }

@@ -13,7 +13,7 @@ import {
   tokenRecord
 } from '@gregor/metadata'
 import { type Findings, abbreviatedList } from '../findings.ts'
-import type { KafkaBroker, KafkaImage, KafkaTopic } from '../kafka/kafka-image.ts'
+import { type KafkaBroker, type KafkaImage, type KafkaTopic, partitionsWhere } from '../kafka/kafka-image.ts'
 import { importConfigs, type ImportingNode } from './import-configs.ts'
 import { importFeatures } from './import-features.ts'
 import { completeReplicas, importPartition } from './import-partition.ts'
@@ -66,11 +66,8 @@ function importTopic({ id, name, partitions }: KafkaTopic): MetadataRecord[] {
   ]
 }
 
-function importAccess(
-  { acls, credentials, quotas, tokens }: KafkaImage,
-  random: Random,
-  findings: Findings
-): MetadataRecord[] {
+function importAccess(image: KafkaImage, random: Random, findings: Findings): MetadataRecord[] {
+  const { acls, credentials, quotas, tokens } = image
   const ranges = [...new Set([...acls.values()].map(({ host }) => host))].filter(isHostRange)
   const invalid = ranges.filter((range) => hostProblem(range) !== undefined)
   if (invalid.length > 0) {
@@ -90,18 +87,14 @@ function importAccess(
   ]
 }
 
-function noteUnavailable({ brokers, topics }: KafkaImage, findings: Findings): void {
-  for (const { id, fenced, isShuttingDown } of brokers.values()) {
+function noteUnavailable(image: KafkaImage, findings: Findings): void {
+  for (const { id, fenced, isShuttingDown } of image.brokers.values()) {
     if (!fenced || isShuttingDown) continue
     findings.note(
       `Broker ${id} was down before Kafka stopped. Partitions for which it was the last leader stay offline until it is migrated too`
     )
   }
-  const offline = [...topics.values()].flatMap(({ name, partitions }) =>
-    partitions.flatMap((state, index) =>
-      completeReplicas(state).length + state.lastKnownElr.length === 0 ? `${name}-${index}` : []
-    )
-  )
+  const offline = partitionsWhere(image, (state) => completeReplicas(state).length + state.lastKnownElr.length === 0)
   if (offline.length > 0) {
     findings.note(
       `No replica of ${abbreviatedList(offline)} is known to be complete. As in Kafka, these partitions need an unclean election to get a leader`

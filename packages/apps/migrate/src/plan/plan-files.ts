@@ -112,10 +112,7 @@ export function offsetsOf({ files }: Pick<FoundLog, 'files'>, suffix: string): n
   return [...files.keys()].flatMap((name) => parseOffsetFileName(name, suffix) ?? [])
 }
 
-export function totalOf(
-  { logs }: DirPlan,
-  how: PlannedFile['how']
-): { readonly files: number; readonly bytes: number } {
+export function totalOf({ logs }: DirPlan, how: PlannedFile['how']) {
   const files = logs.flatMap((log) => log.files).filter((file) => file.how === how)
   return { files: files.length, bytes: files.reduce((sum, { bytes }) => sum + bytes, 0) }
 }

@@ -41,7 +41,7 @@ export async function restore(ports: TopicPorts, request: RestoreRequest): Promi
   if (formerCluster !== null && !request.dryRun) {
     if (heartbeat !== undefined && !request.force && (await isAlive(ports, bucket, heartbeat))) {
       throw new RestoreRefusedError(
-        `The cluster ${formerCluster} is still running and uses ${place}. Stop it first. With --force, that cluster loses the bucket and all records that exist only in the bucket.`
+        `The cluster ${formerCluster} is still running and uses ${place}. Stop it first. If you force the restore, that cluster loses the bucket and all records that exist only in the bucket.`
       )
     }
     await ports.prefix.takeOver()
@@ -88,9 +88,7 @@ async function readNotes(bucket: Bucket): Promise<{ readonly noted: Noted[]; rea
 function find(noted: readonly Noted[], name: string): Noted {
   const found = noted.find(({ topicId, note }) => note.name === name || topicId === name)
   if (found !== undefined) return found
-  throw new RestoreRefusedError(
-    `The bucket has no topic ${name}. Run with --dry-run and no topic names to list its topics.`
-  )
+  throw new RestoreRefusedError(`The bucket has no topic ${name}. A dry run without topic names lists its topics.`)
 }
 
 async function isAlive(

@@ -21,8 +21,7 @@ export const addAcls = operation({
   result: s.object({ acls: s.array(aclEntry, 'The ACLs that did not exist before. Removing them undoes the change.') }),
   async run(session, given) {
     const acls = given.acls.map(aclOf)
-    // Validate first, because CreateAcls is not atomic. Creating an Allow without its accompanying Deny would grant too
-    // much.
+    // CreateAcls is not atomic, so validate first. An Allow without its accompanying Deny would grant too much.
     const problem = acls.map(({ host }) => hostProblem(host)).find((each) => each !== undefined)
     if (problem !== undefined) checked(ErrorCode.INVALID_REQUEST, 'the ACLs were not added', problem)
     const before = new Set((await ifAllowed(readAcls(session, anyAcl)))?.map(aclText))

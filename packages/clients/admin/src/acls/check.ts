@@ -3,7 +3,6 @@ import { type AclDecision, AclRules, hostProblem, normalHost, superUsersOf } fro
 import { configsOfOne } from '../configs/resources.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
-import type { Session } from '../session.ts'
 import { accessFields, aclEntry, aclOf, entryOf } from './entry.ts'
 import { anyAcl, readAcls } from './read.ts'
 import { aclSentence } from './words.ts'
@@ -30,25 +29,19 @@ export const checkAccess = operation({
     if (problem !== undefined) throw new InvalidInputError(problem)
     const acls = await readAcls(session, anyAcl)
     if (acls === undefined) return { allowed: true, rule: 'no authorizer' as const }
-    const settings = await authorizerSettings(session)
+    const [id] = (await session.cluster.brokers()).keys()
+    const broker = { kind: 'broker', name: String(id) } as const
+    const configs = await configsOfOne(session.cluster, broker, [superUsers, openByDefault])
+    const settings = new Map(configs.map(({ name, value }) => [name, value]))
     const rules = new AclRules(acls, {
       superUsers: superUsersOf(settings.get(superUsers) ?? ''),
       allowsWithoutAcl: settings.get(openByDefault) === 'true'
     })
-    const { allowed, rule } = rules.decide(
-      { principal, host: normalHost(host) },
-      { operation, resourceType },
-      resourceName
-    )
+    const client = { principal, host: normalHost(host) }
+    const { allowed, rule } = rules.decide(client, { operation, resourceType }, resourceName)
     return { allowed, rule: typeof rule === 'string' ? rule : entryOf(rule) }
   }
 })
-
-async function authorizerSettings({ cluster }: Session): Promise<ReadonlyMap<string, string | null>> {
-  const [id] = (await cluster.brokers()).keys()
-  const found = await configsOfOne(cluster, { kind: 'broker', name: String(id) }, [superUsers, openByDefault])
-  return new Map(found.map(({ name, value }) => [name, value]))
-}
 
 export function reasonOf({ rule }: Pick<AclDecision, 'rule'>): string {
   switch (rule) {

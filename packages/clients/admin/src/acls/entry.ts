@@ -19,7 +19,7 @@ export const accessFields = {
   name: s.optional(s.name('The name of the resource, or * for all. Required unless the resource is the cluster.'))
 }
 
-/** An ACL in an input identifies exactly one ACL, even when it is used as a filter. */
+/** An input always identifies exactly one ACL, even in a removal: omitted fields are defaults, not wildcards. */
 export const aclInput = s.object({
   ...accessFields,
   prefixed: s.optional(s.boolean('Apply to all resources whose names start with the name.')),

@@ -38,14 +38,8 @@ export async function readAcls({ cluster }: Session, filter: AclFilter): Promise
   const { errorCode, errorMessage, resources } = await cluster.request(DescribeAclsApi, requestFilter(filter))
   if (errorCode === ErrorCode.SECURITY_DISABLED) return undefined
   checked(errorCode, 'the ACLs', errorMessage)
-  return resources.flatMap(({ resourceType, resourceName, patternType, acls }) =>
-    acls.map(({ permissionType: permission, ...acl }) => ({
-      ...acl,
-      resourceType,
-      resourceName,
-      patternType,
-      permission
-    }))
+  return resources.flatMap(({ acls, ...resource }) =>
+    acls.map(({ permissionType: permission, ...acl }) => ({ ...acl, ...resource, permission }))
   )
 }
 

@@ -1,3 +1,4 @@
+import { capitalized } from '@gregor/base/format'
 import { InvalidInputError } from '@gregor/client'
 import { type Acl, AclOperation, AclPatternType, AclPermission, AclResourceType } from '@gregor/metadata/acls'
 
@@ -8,18 +9,14 @@ export const principalOf = (text: string): string => (text.includes(':') ? text 
 export function operationOf(text: string): number {
   const plain = (word: string): string => word.replaceAll(/[-_]/g, '').toLowerCase()
   const found = operations.find(([name]) => plain(name) === plain(text))
-  if (found === undefined) {
-    throw new InvalidInputError(
-      `operation ${text}: expected one of ${operations.map(([name]) => capital(name)).join(', ')}`
-    )
-  }
-  return found[1]
+  if (found !== undefined) return found[1]
+  const names = operations.map(([name]) => capitalized(name))
+  throw new InvalidInputError(`operation ${text}: expected one of ${names.join(', ')}`)
 }
 
 const operations = Object.entries(AclOperation).filter(([name]) => name !== 'any')
 
 export const operationText = (code: number): string => wordOf(AclOperation, code)
-const permissionText = (code: number): string => wordOf(AclPermission, code)
 
 const resourceWords: Readonly<Record<number, string>> = {
   [AclResourceType.transactionalId]: 'transactional id',
@@ -38,12 +35,10 @@ export function aclSentence(acl: Acl): string {
   const prefixed = patternType === AclPatternType.prefixed
   const what = prefixed ? `${typeText(acl.resourceType)}s that begin with ${resourceName}` : resourceText(acl)
   const from = host === '*' ? '' : ` from ${host}`
-  return `${permissionText(permission)} ${principal}: ${operationText(operation)} on ${what}${from}`
+  return `${wordOf(AclPermission, permission)} ${principal}: ${operationText(operation)} on ${what}${from}`
 }
 
 function wordOf(codes: Readonly<Record<string, number>>, code: number): string {
   const name = Object.entries(codes).find(([, known]) => known === code)?.[0]
-  return name === undefined ? `code ${code}` : capital(name)
+  return name === undefined ? `code ${code}` : capitalized(name)
 }
-
-const capital = (name: string): string => name[0]!.toUpperCase() + name.slice(1)

@@ -1,4 +1,4 @@
-import { partitionText, type TopicPartition, unlessFailed } from '@gregor/client'
+import { type Cluster, partitionText, type TopicPartition, unlessFailed } from '@gregor/client'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import { balanceReport } from '../moves/balance-report.ts'
@@ -20,9 +20,7 @@ export const drainStatusSchema = s.object({
   state: s.oneOf(['draining', 'drained', 'not draining']),
   up: s.boolean('False if the broker is fenced.'),
   replicas: s.integer('The number of replicas that are still on the broker.'),
-  bytes: s.number(
-    'The number of bytes that other brokers still have to copy, as far as brokers report their log sizes.'
-  ),
+  bytes: s.number('The number of bytes left to copy, based on the log sizes that brokers report.'),
   moving: s.integer('The number of replicas that are being moved and are not stuck.'),
   stuck: s.array(stuckReplica, 'Replicas that currently cannot leave the broker.')
 })
@@ -54,7 +52,7 @@ export async function drainStatus(
         return { ...place, leader: leaderId, replicas: replicaNodes, move: moves.get(partitionText(place)) }
       })
   )
-  const seen = left.flatMap((partition) => obstacleOf(partition, { id, live }) ?? [])
+  const seen = left.flatMap((partition) => obstacleOf(partition, id, live) ?? [])
   const isStuck = new Set(seen.map(partitionText))
   const others = left.filter((partition) => !isStuck.has(partitionText(partition)))
   const waiting = new Set(others.filter(({ move }) => move?.removing.includes(id) !== true).map(partitionText))
@@ -62,22 +60,12 @@ export async function drainStatus(
   const stuck = [...seen, ...reported.filter((replica) => waiting.has(partitionText(replica)))]
   const bytes = await bytesLeft(cluster, left, broker.fenced ? undefined : id)
   const state = !draining ? 'not draining' : left.length === 0 ? 'drained' : 'draining'
-  return {
-    broker: id,
-    state,
-    up: !broker.fenced,
-    replicas: left.length,
-    bytes,
-    moving: others.length - waiting.size,
-    stuck
-  }
+  const moving = others.length - waiting.size
+  return { broker: id, state, up: !broker.fenced, replicas: left.length, bytes, moving, stuck }
 }
 
-/** Detects what blocks a move without asking the controller: a missing leader, or a target broker that is down. */
-function obstacleOf(
-  partition: LeftPartition,
-  { id, live }: { readonly id: number; readonly live: ReadonlySet<number> }
-): StuckReplica | undefined {
+/** Detects what blocks a move without querying the controller: a missing leader, or a target broker that is down. */
+function obstacleOf(partition: LeftPartition, id: number, live: ReadonlySet<number>): StuckReplica | undefined {
   const { topic, leader, replicas, move } = partition
   const name = partitionText(partition)
   const others = replicas.filter((broker) => broker !== id && move?.adding.includes(broker) !== true)
@@ -89,26 +77,16 @@ function obstacleOf(
   }
   if (leader < 0) return stuck(`${name} has no leader: \`gregor why ${name}\` shows which broker must come back`)
   const down = move?.adding.filter((broker) => !live.has(broker)) ?? []
-  return down.length === 0
-    ? undefined
-    : stuck(`${name} is moving to broker ${down.join(', ')}, which is down: start that broker`)
+  if (down.length === 0) return undefined
+  return stuck(`${name} is moving to broker ${down.join(', ')}, which is down: start that broker`)
 }
 
 /** `source` is the broker being drained. If it is down, `source` is undefined and the leaders report the sizes. */
-async function bytesLeft(
-  cluster: Session['cluster'],
-  left: readonly LeftPartition[],
-  source: number | undefined
-): Promise<number> {
+async function bytesLeft(cluster: Cluster, left: readonly LeftPartition[], source?: number): Promise<number> {
   const sourceOf = ({ leader }: LeftPartition): number => source ?? leader
-  const sizes = await logSizes(
-    cluster,
-    left.flatMap((partition) =>
-      [sourceOf(partition), ...(partition.move?.adding ?? [])]
-        .filter((broker) => broker >= 0)
-        .map((broker) => [broker, partition] as const)
-    )
-  )
+  const brokersOf = (at: LeftPartition) => [sourceOf(at), ...(at.move?.adding ?? [])].filter((broker) => broker >= 0)
+  const logs = left.flatMap((at) => brokersOf(at).map((broker) => [broker, at] as const))
+  const sizes = await logSizes(cluster, logs)
   const toCopy = await copySizes(cluster, left)
   return left.reduce((sum, partition) => {
     const copied = partition.move?.adding.map((broker) => sizes(broker, partition) ?? 0) ?? []

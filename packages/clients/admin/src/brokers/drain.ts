@@ -23,8 +23,7 @@ export const drainBroker = operation({
 
 export const previewDrain = operation({
   name: 'brokers drain preview',
-  summary:
-    'Checks whether other brokers have space for the replicas of a broker. Fails with the reasons if they do not.',
+  summary: "Checks whether other brokers have space for a broker's replicas, and fails with the reasons if not.",
   route: 'POST /brokers/{id}/drain/preview',
   isReadOnly: true,
   permission: { cluster: ['Describe', 'AlterConfigs'] },

@@ -21,12 +21,10 @@ export const listBrokers = operation({
         controller: s.boolean(),
         leaders: s.integer('The number of partitions that the broker leads.'),
         replicas: s.integer(),
-        inSync: s.integer('The number of its replicas that are in sync.'),
+        inSync: s.integer("The number of the broker's replicas that are in sync."),
         reachable: s.boolean(),
         features: s.nullable(s.record(s.integer(), 'The finalized feature levels. Null if the broker is unreachable.')),
-        draining: s.nullable(
-          s.boolean('Null if unknown. False if the caller does not have DescribeConfigs on the cluster.')
-        )
+        draining: s.nullable(s.boolean('Null if unknown. False without DescribeConfigs on the cluster.'))
       })
     )
   }),

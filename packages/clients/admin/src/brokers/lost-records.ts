@@ -11,10 +11,7 @@ export const lostRecordsSchema = s.object(
   {
     ...s.partitionFields,
     replicas: s.array(s.integer()),
-    incomplete: s.array(
-      s.integer(),
-      'Running brokers that have some of the records. If there are none, all records would be lost.'
-    ),
+    incomplete: s.array(s.integer(), 'Running brokers that have some of the records. If empty, all records are lost.'),
     complete: s.array(s.integer(), 'Other brokers that have all records but are also down.')
   },
   'A partition that has no leader, because only brokers that are down have all of its records.'
@@ -25,17 +22,16 @@ export type LostRecords = s.Infer<typeof lostRecordsSchema>
 /** Returns the partitions that lose records if a stopped broker never comes back. */
 export async function lostRecords(cluster: Cluster, id: number): Promise<LostRecords[]> {
   const { topics } = await cluster.metadata(null)
-  const waiting = topics.filter(({ partitions }) =>
-    partitions.some(({ leaderId, replicaNodes }) => leaderId < 0 && replicaNodes.includes(id))
-  )
+  const waiting = topics
+    .filter(({ partitions }) =>
+      partitions.some(({ leaderId, replicaNodes }) => leaderId < 0 && replicaNodes.includes(id))
+    )
+    .map(({ name }) => name ?? '')
   if (waiting.length === 0) return []
   const { brokers } = await knownBrokers(cluster)
   const running = new Set(brokers.filter(({ fenced }) => !fenced).map((broker) => broker.id))
   const moves = await movesOf(cluster)
-  const states = await topicStates(
-    cluster,
-    waiting.map(({ name }) => name ?? '')
-  )
+  const states = await topicStates(cluster, waiting)
   return states.flatMap(({ name: topic, partitions }) =>
     partitions
       .filter(({ leader, replicas }) => leader < 0 && replicas.includes(id))
@@ -64,10 +60,7 @@ export function lossText(lost: LostRecords): string {
   return `${partitionText(lost)}: ${what}${advice}`
 }
 
-/**
- * Elects new leaders, accepting the data loss. Uses a running replica if there is one, and otherwise a new, empty
- * replica.
- */
+/** Elects new leaders and accepts the data loss. Prefers a running replica to a new, empty one. */
 export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly LostRecords[]): Promise<void> {
   const connection = await cluster.any()
   const { brokers } = await knownBrokers(cluster)
@@ -81,10 +74,8 @@ export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly
         replicas: newReplicas(replicas, running, partition)
       }))
     }))
-    const { errorCode, errorMessage, responses } = await connection.request(AlterPartitionReassignmentsApi, {
-      timeoutMs: REQUEST_MS,
-      topics
-    })
+    const request = { timeoutMs: REQUEST_MS, topics }
+    const { errorCode, errorMessage, responses } = await connection.request(AlterPartitionReassignmentsApi, request)
     checked(errorCode, 'new replicas', errorMessage)
     for (const { name, partitions } of responses) {
       for (const one of partitions) checked(one.errorCode, `${name}-${one.partitionIndex}`, one.errorMessage)
@@ -94,7 +85,7 @@ export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly
     electionType: UNCLEAN,
     topicPartitions: byTopic(lost).map(({ name, items }) => ({
       topic: name,
-      partitions: items.map(({ partition }) => partition)
+      partitions: items.map((at) => at.partition)
     })),
     timeoutMs: REQUEST_MS
   })

@@ -43,22 +43,18 @@ export async function quorumState(cluster: Cluster): Promise<QuorumState> {
   const { quorum, listenersOf } = await requestQuorum(cluster)
   const { leaderId, leaderEpoch, highWatermark, currentVoters, observers } = quorum
   const end = currentVoters.find(({ replicaId }) => replicaId === leaderId)?.logEndOffset ?? highWatermark
-  const member = (role: 'voter' | 'observer') => (state: ReplicaState) => ({
+  const member = (state: ReplicaState, role: QuorumState['members'][number]['role']) => ({
     id: state.replicaId,
     directoryId: state.replicaDirectoryId === noDirectory ? null : state.replicaDirectoryId,
     host: listenersOf(state.replicaId)[0]?.host ?? null,
     adminPort: listenersOf(state.replicaId).find(({ name }) => name === 'ADMIN')?.port ?? null,
-    role:
-      role === 'observer'
-        ? ('observer' as const)
-        : state.replicaId === leaderId
-          ? ('leader' as const)
-          : ('follower' as const),
+    role,
     logEndOffset: state.logEndOffset,
     lag: Math.max(0, end - state.logEndOffset),
     lastFetchMs: state.lastFetchTimestamp < 0 ? null : state.lastFetchTimestamp,
     lastCaughtUpMs: state.lastCaughtUpTimestamp < 0 ? null : state.lastCaughtUpTimestamp
   })
-  const members = [...currentVoters.map(member('voter')), ...observers.map(member('observer'))]
+  const voters = currentVoters.map((state) => member(state, state.replicaId === leaderId ? 'leader' : 'follower'))
+  const members = [...voters, ...observers.map((state) => member(state, 'observer'))]
   return { leader: leaderId, epoch: leaderEpoch, highWatermark, members: members.toSorted((a, b) => a.id - b.id) }
 }

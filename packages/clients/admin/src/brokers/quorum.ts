@@ -4,7 +4,7 @@ import { AddRaftVoterApi } from '@gregor/protocol/messages/add-raft-voter'
 import { RemoveRaftVoterApi } from '@gregor/protocol/messages/remove-raft-voter'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
-import { noDirectory, quorumSchema, quorumState, requestQuorum } from './quorum-state.ts'
+import { noDirectory, quorumSchema, quorumState, type QuorumState, requestQuorum } from './quorum-state.ts'
 
 /** A new voter must catch up, and the change of voters must be committed. */
 const CHANGE_TIMEOUT_MS = 30_000
@@ -33,15 +33,10 @@ export const addVoter = operation({
     const member = [...quorum.currentVoters, ...quorum.observers].find(({ replicaId }) => replicaId === id)
     const [listener] = listenersOf(id)
     if (member === undefined || listener === undefined) throw unknownNode(id)
+    const voter = { clusterId: null, voterId: id, voterDirectoryId: member.replicaDirectoryId }
     const { errorCode, errorMessage } = await cluster.request(
       AddRaftVoterApi,
-      {
-        clusterId: null,
-        timeoutMs: CHANGE_TIMEOUT_MS,
-        voterId: id,
-        voterDirectoryId: member.replicaDirectoryId,
-        listeners: [{ ...listener, name: 'CONTROLLER' }]
-      },
+      { ...voter, timeoutMs: CHANGE_TIMEOUT_MS, listeners: [{ ...listener, name: 'CONTROLLER' }] },
       { extraMs: CHANGE_TIMEOUT_MS }
     )
     checked(errorCode, `node ${id} was not added as a voter`, errorMessage)
@@ -67,15 +62,9 @@ export const removeVoter = operation({
   }
 })
 
-export async function requestVoterRemoval(
-  cluster: Cluster,
-  { id, directoryId }: { readonly id: number; readonly directoryId: string | null }
-) {
-  return cluster.request(
-    RemoveRaftVoterApi,
-    { clusterId: null, voterId: id, voterDirectoryId: directoryId ?? noDirectory },
-    { extraMs: CHANGE_TIMEOUT_MS }
-  )
+export async function requestVoterRemoval(cluster: Cluster, { id, directoryId }: QuorumState['members'][number]) {
+  const voter = { clusterId: null, voterId: id, voterDirectoryId: directoryId ?? noDirectory }
+  return cluster.request(RemoveRaftVoterApi, voter, { extraMs: CHANGE_TIMEOUT_MS })
 }
 
 const unknownNode = (id: number): KafkaError =>

@@ -5,6 +5,7 @@ import { UnregisterBrokerApi } from '@gregor/protocol/messages/unregister-broker
 import { ConflictError } from '../errors.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
+import { ADMIN_API } from '../route.ts'
 import type { Session } from '../session.ts'
 import { isDraining, setDraining } from './draining.ts'
 import { brokerInput, knownBroker } from './known.ts'
@@ -26,7 +27,7 @@ export const removeBroker = operation({
   async run(session, { id }) {
     const { cluster, audit } = session
     const { lost } = await previewRemoval.run(session, { id })
-    if (lost.length > 0) throw new ConflictError(lossMessage(id, lost))
+    if (lost.length > 0) throw new ConflictError(lossMessage(session, id, lost))
     const { members } = await quorumState(cluster)
     const { errorCode, errorMessage } = await cluster.request(UnregisterBrokerApi, { brokerId: id })
     if (errorCode === ErrorCode.INVALID_REQUEST) throw new ConflictError(errorMessage ?? responseText(errorCode))
@@ -78,8 +79,7 @@ export const acceptLoss = operation({
         `broker ${id} is running, so no records need to be lost: \`gregor brokers drain ${id}\` moves all its replicas`
       )
     const lost = await lostRecords(cluster, id)
-    // Start the drain first. It fails if the broker's other replicas cannot be placed, and then no records should be
-    // discarded.
+    // Start the drain first, so that no records are discarded if the broker's other replicas cannot be placed.
     if (!(await isDraining(cluster, broker))) await setDraining(cluster, id, { draining: true })
     if (lost.length > 0) await giveUpRecords(cluster, id, lost)
     return { lost }
@@ -88,24 +88,23 @@ export const acceptLoss = operation({
 
 const EXAMPLES_MAX = 3
 
-function lossMessage(id: number, lost: readonly LostRecords[]): string {
+function lossMessage({ nodeId }: Session, id: number, lost: readonly LostRecords[]): string {
   const more = lost.length > EXAMPLES_MAX ? `; and ${lost.length - EXAMPLES_MAX} more` : ''
   const examples = lost.slice(0, EXAMPLES_MAX).map(lossText).join('; ')
-  const advice = `Restart the broker, or discard the records with \`gregor brokers remove ${id} --accept-loss\` (--dry-run lists them)`
+  const how =
+    nodeId === undefined
+      ? `\`gregor brokers remove ${id} --accept-loss\` (--dry-run lists them)`
+      : `POST ${ADMIN_API}/brokers/${id}/accept-loss`
+  const advice = `Restart the broker, or discard the records with ${how}`
   return `without broker ${id}, ${count(lost.length, 'partition')} would lose records: ${examples}${more}. ${advice}`
 }
 
-/**
- * How long to wait for an observer to replace the removed voter. Only observers with the controller role are eligible.
- */
+/** How long to wait for an observer with the controller role to replace the removed voter. */
 const REPLACEMENT_MS = 5_000
 
 /** Waits briefly for a replacement voter. `remaining` is the number of voters left if no replacement joins. */
-async function votersAfterReplacement(
-  { cluster, clock, pause, stopping }: Session,
-  removed: number,
-  remaining: number
-): Promise<number[]> {
+async function votersAfterReplacement(session: Session, removed: number, remaining: number): Promise<number[]> {
+  const { cluster, clock, pause, stopping } = session
   const deadlineMs = clock.monotonicMs() + REPLACEMENT_MS
   for (;;) {
     const members = (await quorumState(cluster)).members.filter(({ id }) => id !== removed)

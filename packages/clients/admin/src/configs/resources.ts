@@ -1,5 +1,7 @@
+import { groupBy } from '@gregor/base'
 import { checked, type Cluster, type Connection, InvalidInputError } from '@gregor/client'
 import { DescribeConfigsApi, type DescribeConfigsResourceResult } from '@gregor/protocol/messages/describe-configs'
+import { knownBroker } from '../brokers/known.ts'
 import * as s from '../schema.ts'
 
 export const resourceFields = {
@@ -46,13 +48,14 @@ export function requestName({ kind, name }: Resource): {
 
 export const resourceText = ({ kind, name }: Resource): string => `${kind} ${name}`
 
-/**
- * For a broker resource, connects to that broker. Otherwise connects to any broker. Throws for an invalid broker id.
- */
+/** Connects to the broker that the resource names, or otherwise to any broker. */
 export async function connectionFor(cluster: Cluster, { kind, name }: Resource): Promise<Connection> {
   if (kind !== 'broker' || name === 'default') return cluster.any()
   if (!/^\d{1,10}$/.test(name)) throw new InvalidInputError(`broker ${name}: expected the id of a broker, or "default"`)
-  return cluster.broker(Number(name))
+  const id = Number(name)
+  // The metadata lists only live brokers. Distinguish a broker that is down from one that does not exist.
+  if (!(await cluster.brokers()).has(id)) await knownBroker(cluster, id)
+  return cluster.broker(id)
 }
 
 /** The result is keyed by `resourceText`. Topics and groups share one request. */
@@ -62,12 +65,7 @@ export async function configsOf(
   keys: readonly string[] | null = null
 ): Promise<ReadonlyMap<string, readonly ConfigEntry[]>> {
   const found = new Map<string, readonly ConfigEntry[]>()
-  const shared = resources.filter(({ kind }) => kind !== 'broker')
-  const requests = [
-    ...(shared.length > 0 ? [shared] : []),
-    ...resources.filter((it) => it.kind === 'broker').map((it) => [it])
-  ]
-  for (const wanted of requests) {
+  for (const wanted of groupBy(resources, ({ kind, name }) => (kind === 'broker' ? name : undefined)).values()) {
     const connection = await connectionFor(cluster, wanted[0]!)
     const { results } = await connection.request(DescribeConfigsApi, {
       resources: wanted.map((resource) => ({ ...requestName(resource), configurationKeys: keys })),
@@ -77,20 +75,16 @@ export async function configsOf(
     for (const [index, { errorCode, errorMessage, configs }] of results.entries()) {
       const name = resourceText(wanted[index]!)
       checked(errorCode, name, errorMessage)
-      found.set(
-        name,
-        configs.map(entryOf).toSorted((a, b) => (a.name < b.name ? -1 : 1))
-      )
+      const entries = configs.map(entryOf).toSorted((a, b) => (a.name < b.name ? -1 : 1))
+      found.set(name, entries)
     }
   }
   return found
 }
 
-export const configsOfOne = async (
-  cluster: Cluster,
-  resource: Resource,
-  keys?: readonly string[]
-): Promise<readonly ConfigEntry[]> => (await configsOf(cluster, [resource], keys)).get(resourceText(resource)) ?? []
+export async function configsOfOne(cluster: Cluster, resource: Resource, keys?: readonly string[]) {
+  return (await configsOf(cluster, [resource], keys)).get(resourceText(resource)) ?? []
+}
 
 function entryOf(config: DescribeConfigsResourceResult): ConfigEntry {
   return {

@@ -9,7 +9,7 @@ import {
   sendCommit
 } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
-import { OffsetFetchApi, type OffsetFetchResponseGroup } from '@gregor/protocol/messages/offset-fetch'
+import { OffsetFetchApi } from '@gregor/protocol/messages/offset-fetch'
 
 /** The last version that identifies topics by name. Later versions use topic ids. */
 const FETCH_BY_NAME_MAX = 9
@@ -32,24 +32,12 @@ export async function offsetsOfGroups(
     { groups: ids.map((groupId) => ({ groupId, topics: null })) },
     { min: 8, max: FETCH_BY_NAME_MAX }
   )
-  return groups.map((response) => ({
-    group: response.groupId,
-    errorCode: response.errorCode,
-    offsets: offsetsIn(response)
-  }))
-}
-
-function offsetsIn({ topics }: OffsetFetchResponseGroup): CommittedOffset[] {
-  return topics
-    .flatMap(({ name, partitions }) =>
-      partitions.map(({ partitionIndex, committedOffset }) => ({
-        topic: name,
-        partition: partitionIndex,
-        offset: committedOffset
-      }))
+  return groups.map(({ groupId: group, errorCode, topics }) => {
+    const offsets = topics.flatMap(({ name: topic, partitions }): CommittedOffset[] =>
+      partitions.map(({ partitionIndex: partition, committedOffset: offset }) => ({ topic, partition, offset }))
     )
-    .filter(({ offset }) => offset >= 0)
-    .toSorted(byPlace)
+    return { group, errorCode, offsets: offsets.filter(({ offset }) => offset >= 0).toSorted(byPlace) }
+  })
 }
 
 /** The group must have no members. Throws a KafkaError that names the rejected partitions and the reason. */

@@ -18,26 +18,16 @@ type DescribedPartition = s.Infer<typeof consumerPartition>
 
 const sharePartition = s.object({ ...sharePartitionFields, members: s.array(s.string()) })
 
+const groupOf = <const Type extends string, Partition>(types: readonly Type[], partition: s.Schema<Partition>) =>
+  s.object({ ...groupStateFields, type: s.oneOf(types), partitions: s.array(partition), totalLag: s.integer() })
+
 export const describeGroup = operation({
   name: 'groups describe',
   summary: 'Describes the members, assignments and lag of a group. The lag in seconds also needs Read on the topic.',
   route: 'GET /groups/{group}',
   permission: { group: 'Describe', topic: 'Describe' },
   input: s.object({ group: s.string('The group id.') }),
-  result: s.union([
-    s.object({
-      ...groupStateFields,
-      type: s.oneOf(['classic', 'consumer']),
-      partitions: s.array(consumerPartition),
-      totalLag: s.integer()
-    }),
-    s.object({
-      ...groupStateFields,
-      type: s.oneOf(['share']),
-      partitions: s.array(sharePartition),
-      totalLag: s.integer()
-    })
-  ]),
+  result: s.union([groupOf(['classic', 'consumer'], consumerPartition), groupOf(['share'], sharePartition)]),
   async run(session, { group }) {
     const { cluster, pause } = session
     const coordinator = await cluster.coordinator(group, pause)
@@ -48,9 +38,8 @@ export const describeGroup = operation({
       const partitions = lags.map((lag) => ({ ...lag, members: membersAt(members, lag).map(({ id }) => id) }))
       return { ...state, type, partitions, totalLag: totalLag(lags) }
     }
-    const [lags = []] = await withLagSeconds(session, [
-      await partitionLags(cluster, await committedOffsets(coordinator, group))
-    ])
+    const committed = await committedOffsets(coordinator, group)
+    const [lags = []] = await withLagSeconds(session, [await partitionLags(cluster, committed)])
     return { ...state, type, partitions: withMembers(lags, members), totalLag: totalLag(lags) }
   }
 })

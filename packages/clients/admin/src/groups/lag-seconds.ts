@@ -4,10 +4,7 @@ import { distinct, isBehind, type PartitionLag } from './lag.ts'
 import { mapInSlices } from './map-in-slices.ts'
 import { firstTimestamp, recordsAt } from './records-at.ts'
 
-/**
- * Caches the timestamp of the oldest unread record at each position. Infinity means that only transaction markers are
- * unread.
- */
+/** Caches the time of the oldest unread record at each position, or Infinity if only transaction markers are unread. */
 export interface UnreadTimes {
   get(lag: PartitionLag): number | undefined
   set(lag: PartitionLag, timeMs: number): void
@@ -61,8 +58,9 @@ export function positionsToRead(groups: readonly (readonly PartitionLag[])[], co
 async function readTimes(
   cluster: Cluster,
   lags: readonly PartitionLag[],
-  { cache, bytesMax = Infinity, timeOf = firstTimestamp }: LagSecondsOptions
+  options: LagSecondsOptions
 ): Promise<ReadonlyMap<string, number>> {
+  const { cache, bytesMax = Infinity, timeOf = firstTimestamp } = options
   const times = new Map<string, number>()
   let bytesLeft = bytesMax
   await atLeaders(cluster, lags, async (leader, led) => {

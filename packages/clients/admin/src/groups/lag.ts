@@ -33,15 +33,14 @@ export const partitionLagFields = {
 
 export type PartitionLag = s.ObjectOf<typeof partitionLagFields>
 
+type LogEnd = Pick<PartitionLag, 'endOffset' | 'stableOffset'> & { readonly errorCode: number }
+
 /** The end of each partition, keyed by `partitionText`. */
-export type LogEnds = ReadonlyMap<
-  string,
-  Pick<PartitionLag, 'endOffset' | 'stableOffset'> & { readonly errorCode: number }
->
+type LogEnds = ReadonlyMap<string, LogEnd>
 
 /** Sends two requests to each leader, even if `partitions` contains duplicates. Skips leaders that do not respond. */
 export async function logEnds(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<LogEnds> {
-  const ends = new Map<string, NonNullable<ReturnType<LogEnds['get']>>>()
+  const ends = new Map<string, LogEnd>()
   await atLeaders(cluster, distinct(partitions), async (_, led) => {
     // The order matters: a record that arrives between the two requests must not look like an open transaction.
     const latest = await listOffsets(cluster, led, logPlace.latest)
@@ -82,19 +81,11 @@ function lagAt({ topic, partition, offset }: CommittedOffset, ends: LogEnds): Pa
 
 /** The coordinator computes the lag of a share group (KIP-1226). Omits partitions that have no start offset. */
 export const shareLags = (offsets: readonly ShareOffset[]): PartitionLag[] =>
-  offsets.flatMap(({ topic, partition, startOffset: committedOffset, lag }) =>
-    committedOffset === null
-      ? []
-      : {
-          topic,
-          partition,
-          committedOffset,
-          endOffset: null,
-          stableOffset: null,
-          lag,
-          lagSeconds: lag === 0 ? 0 : null
-        }
-  )
+  offsets.flatMap(({ topic, partition, startOffset: committedOffset, lag }) => {
+    if (committedOffset === null) return []
+    const lagSeconds = lag === 0 ? 0 : null
+    return { topic, partition, committedOffset, endOffset: null, stableOffset: null, lag, lagSeconds }
+  })
 
 export const isBehind = ({ lag }: Pick<PartitionLag, 'lag'>): boolean => lag !== null && lag > 0
 
@@ -132,9 +123,8 @@ export interface GroupOffsetsLag extends ListedGroup {
 const GROUPS_PER_REQUEST = 50
 
 /**
- * Returns all groups with their lag in records. `unlisted` explains why groups may be absent. `missing` has the same
- * reasons, plus the reasons why offsets may be absent. Offsets are not requested for a group if `mayDescribe` returns
- * false for it.
+ * Returns all groups, with the lag of those that pass `mayDescribe`. `unlisted` explains why groups may be absent, and
+ * `missing` explains why groups or their offsets may be absent.
  */
 export async function groupLags(
   session: Session,
@@ -163,13 +153,12 @@ export async function groupLags(
   return { groups, unlisted: listed.missing, missing }
 }
 
+type GroupOffsets<Offset> = { readonly group: string; readonly errorCode: number; readonly offsets: Offset[] }
+
 async function atCoordinators<Offset>(
   cluster: Cluster,
   groups: readonly ListedGroup[],
-  fetchOffsets: (
-    coordinator: Connection,
-    ids: readonly string[]
-  ) => Promise<{ readonly group: string; readonly errorCode: number; readonly offsets: Offset[] }[]>
+  fetchOffsets: (coordinator: Connection, ids: readonly string[]) => Promise<GroupOffsets<Offset>[]>
 ): Promise<{ found: Map<string, Offset[]>; missing: string[] }> {
   const { found, missing } = await atBrokers(cluster, async (broker) => {
     const ids = groups.filter(({ coordinator }) => coordinator === broker).map(({ id }) => id)

@@ -14,7 +14,7 @@ import { ErrorCode } from '@gregor/protocol'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import { committedOffsets, offsetsByPartition } from './committed.ts'
-import { shareOffsets, startsIn } from './share-offsets.ts'
+import { shareStarts } from './share-offsets.ts'
 import { findShareGroup } from './state.ts'
 
 export const offsetTarget = s.union(
@@ -27,7 +27,7 @@ export const offsetTarget = s.union(
     s.object({ kind: s.oneOf(['time']), timestampMs: s.integer('The first record at or after this time.') }),
     s.object({
       kind: s.oneOf(['shift']),
-      by: s.integer('The number of offsets to move forward. Negative numbers move back.')
+      by: s.integer('The number of offsets to move forward, or back if negative.')
     }),
     s.object({ kind: s.oneOf(['group']), group: s.string('The group whose offsets are copied.') })
   ],
@@ -72,10 +72,7 @@ export async function offsetChanges(session: ClusterAccess, request: OffsetReque
 }
 
 /** The start of a log is returned as -Infinity, and its end as Infinity. */
-async function wantedOffsets(
-  { cluster, pause }: ClusterAccess,
-  request: OffsetRequest
-): Promise<readonly CommittedOffset[]> {
+async function wantedOffsets({ cluster, pause }: ClusterAccess, request: OffsetRequest): Promise<CommittedOffset[]> {
   const { target, committed, partitions = committed } = request
   const allAt = (offset: number) => partitions.map(({ topic, partition }) => ({ topic, partition, offset }))
   switch (target.kind) {
@@ -87,12 +84,9 @@ async function wantedOffsets(
       return allAt(target.offset)
     case 'time': {
       // ListOffsets gives negative timestamps special meanings.
-      const offsets = requireOffsets(
-        partitions,
-        await listOffsets(cluster, partitions, Math.max(0, target.timestampMs))
-      )
+      const responses = await listOffsets(cluster, partitions, Math.max(0, target.timestampMs))
       // If no record has this timestamp or a later one, use the end of the log.
-      return offsets.map((at) => (at.offset < 0 ? { ...at, offset: Infinity } : at))
+      return requireOffsets(partitions, responses).map((at) => (at.offset < 0 ? { ...at, offset: Infinity } : at))
     }
     case 'shift':
       return within(committed, partitions).map((at) => ({ ...at, offset: at.offset + target.by }))
@@ -100,10 +94,8 @@ async function wantedOffsets(
       const all = await offsetsOf(await cluster.coordinator(target.group, pause), target.group)
       const offsets = within(all, request.partitions ?? all)
       if (offsets.length > 0) return offsets
-      throw new KafkaError(
-        `group ${target.group} has no offsets${all.length > 0 ? ' in these partitions' : ''} to copy`,
-        { code: ErrorCode.GROUP_ID_NOT_FOUND }
-      )
+      const message = `group ${target.group} has no offsets${all.length > 0 ? ' in these partitions' : ''} to copy`
+      throw new KafkaError(message, { code: ErrorCode.GROUP_ID_NOT_FOUND })
     }
     case 'offsets':
       return within(target.offsets, request.partitions ?? target.offsets)
@@ -112,7 +104,7 @@ async function wantedOffsets(
 
 async function offsetsOf(coordinator: Connection, group: string): Promise<CommittedOffset[]> {
   const isShare = (await findShareGroup(coordinator, group)) !== undefined
-  return isShare ? startsIn(await shareOffsets(coordinator, group)) : committedOffsets(coordinator, group)
+  return (isShare ? shareStarts : committedOffsets)(coordinator, group)
 }
 
 function within(offsets: readonly CommittedOffset[], partitions: readonly TopicPartition[]): CommittedOffset[] {

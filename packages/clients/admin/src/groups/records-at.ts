@@ -22,9 +22,7 @@ export async function recordsAt(
   return undefined
 }
 
-/**
- * Returns undefined if the batch is too large to decompress. The size is limited because this may run inside a broker.
- */
+/** Returns undefined if the batch is too large to decompress. The size is limited because this may run in a broker. */
 export function firstRecord({ bytes, batches, fromOffset }: FetchedRecords): KafkaRecord | undefined {
   try {
     for (const { position: at } of batches)
@@ -36,10 +34,7 @@ export function firstRecord({ bytes, batches, fromOffset }: FetchedRecords): Kaf
   return undefined
 }
 
-/**
- * The result is only accurate to a second, so that few batches need decompressing. Negative if the record has no
- * timestamp.
- */
+/** Accurate to a second, so that few batches need decompressing. Negative if the record has no timestamp. */
 export function firstTimestamp(records: FetchedRecords): number {
   const { baseTimestamp, maxTimestamp } = records.batches[0]!
   if (Math.abs(maxTimestamp - baseTimestamp) < 1000) return maxTimestamp

@@ -1,11 +1,17 @@
-import { type Cluster, InvalidInputError, KafkaError, type TopicPartition } from '@gregor/client'
+import {
+  type Cluster,
+  InvalidInputError,
+  KafkaError,
+  partitionText,
+  selectPartitions,
+  type TopicPartition
+} from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
-import { unknownPartition } from '../topics/require-partition.ts'
 import { commitOffsets, committedOffsets } from './committed.ts'
 import { offsetChanges, offsetTarget } from './offset-target.ts'
-import { alterShareOffsets, shareOffsets, startsIn } from './share-offsets.ts'
+import { alterShareOffsets, shareStarts } from './share-offsets.ts'
 import { findShareGroup } from './state.ts'
 
 export const resetOffsets = operation({
@@ -35,9 +41,7 @@ export const resetOffsets = operation({
     const { cluster, pause } = session
     const coordinator = await cluster.coordinator(group, pause)
     const isShare = share || (await findShareGroup(coordinator, group)) !== undefined
-    const committed = isShare
-      ? startsIn(await shareOffsets(coordinator, group))
-      : await committedOffsets(coordinator, group)
+    const committed = await (isShare ? shareStarts : committedOffsets)(coordinator, group)
     const named = topics && (await namedPartitions(cluster, topics))
     const changes = await offsetChanges(session, { target, committed, partitions: named })
     if (changes.length === 0) {
@@ -58,13 +62,9 @@ export async function namedPartitions(cluster: Cluster, positions: readonly stri
     const match = /^([^:]+)(?::(\d+(?:,\d+)*))?$/.exec(position)
     if (match === null) throw new InvalidInputError(`${position}: expected a topic, or its partitions as in orders:0,1`)
     const name = match[1]!
-    const all = (await cluster.topic(name)).partitions
-      .map(({ partitionIndex }) => partitionIndex)
-      .toSorted((a, b) => a - b)
-    const wanted = match[2]?.split(',').map(Number) ?? all
-    const missing = wanted.find((partition) => !all.includes(partition))
-    if (missing !== undefined) throw unknownPartition({ topic: name, partition: missing }, all.length)
-    for (const partition of wanted) found.set(`${name}-${partition}`, { topic: name, partition })
+    const metadata = await cluster.topic(name)
+    for (const only of match[2]?.split(',').map(Number) ?? [undefined])
+      for (const partition of selectPartitions(name, metadata, only)) found.set(partitionText(partition), partition)
   }
   return [...found.values()]
 }

@@ -26,28 +26,18 @@ export interface ShareOffset extends TopicPartition {
 export async function shareOffsets(coordinator: Connection, group: string): Promise<ShareOffset[]> {
   const [response] = await offsetsOfShareGroups(coordinator, [group])
   if (response?.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return []
-  checked(
-    response?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR,
-    `the offsets of group ${group}`,
-    response?.errorMessage
-  )
+  const { errorCode = ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage } = response ?? {}
+  checked(errorCode, `the offsets of group ${group}`, errorMessage)
   return response!.offsets
 }
 
-interface OffsetsOfGroup {
-  readonly group: string
-  readonly errorCode: number
-  readonly errorMessage: string | null
-  readonly offsets: ShareOffset[]
-}
-
-export async function offsetsOfShareGroups(coordinator: Connection, ids: readonly string[]): Promise<OffsetsOfGroup[]> {
+export async function offsetsOfShareGroups(coordinator: Connection, ids: readonly string[]) {
   const { groups } = await coordinator.request(DescribeShareGroupOffsetsApi, {
     groups: ids.map((groupId) => ({ groupId, topics: null }))
   })
   return groups.map(({ groupId: group, errorCode, errorMessage, topics }) => {
     const offsets = topics.flatMap(({ topicName: topic, partitions }) =>
-      partitions.map((response) => ({
+      partitions.map((response): ShareOffset => ({
         topic,
         partition: response.partitionIndex,
         startOffset: response.startOffset < 0 ? null : response.startOffset,
@@ -68,6 +58,9 @@ export function startsIn(offsets: readonly ShareOffset[]): CommittedOffset[] {
     return []
   })
 }
+
+export const shareStarts = async (coordinator: Connection, group: string): Promise<CommittedOffset[]> =>
+  startsIn(await shareOffsets(coordinator, group))
 
 /** Sets the start offsets of a share group that has no members. Creates the group if it does not exist. */
 export async function alterShareOffsets(
@@ -94,7 +87,7 @@ export async function alterShareOffsets(
 }
 
 export async function setStartOffsets(
-  { cluster, pause }: Pick<Session, 'cluster' | 'pause'>,
+  { cluster, pause }: Session,
   group: string,
   offsets: readonly CommittedOffset[]
 ): Promise<void> {

@@ -80,31 +80,25 @@ function assignmentOf({ memberAssignment }: DescribedGroupMember): GroupMember['
   if (memberAssignment.length === 0) return []
   const versionMax = ConsumerProtocolAssignmentVersions.max
   try {
-    return decodeVersioned(decodeConsumerProtocolAssignment, memberAssignment, { versionMax }).assignedPartitions.map(
-      ({ topic, partitions }) => ({ topic, partitions })
-    )
+    return decodeVersioned(decodeConsumerProtocolAssignment, memberAssignment, { versionMax }).assignedPartitions
   } catch {
     // The group leader wrote these bytes, and the broker does not validate them.
     return []
   }
 }
 
+const describeRequest = (id: string) => ({ groupIds: [id], includeAuthorizedOperations: false })
+
 /** Describes a group that uses the consumer protocol of KIP-848. */
 async function consumerGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
-  const { groups } = await coordinator.request(ConsumerGroupDescribeApi, {
-    groupIds: [id],
-    includeAuthorizedOperations: false
-  })
+  const { groups } = await coordinator.request(ConsumerGroupDescribeApi, describeRequest(id))
   return stateOf(id, 'consumer', groups[0])
 }
 
 /** Returns undefined if there is no share group with this id. */
 export async function findShareGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
   if (!coordinator.served.has(ShareGroupDescribeApi.key)) return undefined
-  const { groups } = await coordinator.request(ShareGroupDescribeApi, {
-    groupIds: [id],
-    includeAuthorizedOperations: false
-  })
+  const { groups } = await coordinator.request(ShareGroupDescribeApi, describeRequest(id))
   // Share groups are disabled in the cluster.
   if (groups[0]?.errorCode === ErrorCode.UNSUPPORTED_VERSION) return undefined
   return stateOf(id, 'share', groups[0])
@@ -125,10 +119,7 @@ function stateOf(id: string, type: GroupState['type'], group: Described | undefi
       clientId: member.clientId,
       host: member.clientHost,
       instanceId: 'instanceId' in member ? member.instanceId : null,
-      assignment: member.assignment.topicPartitions.map(({ topicName, partitions }) => ({
-        topic: topicName,
-        partitions
-      }))
+      assignment: member.assignment.topicPartitions.map(({ topicName: topic, partitions }) => ({ topic, partitions }))
     }))
   }
 }

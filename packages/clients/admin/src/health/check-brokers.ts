@@ -11,10 +11,7 @@ export const vitalsOf = ({ vitals }: Facts, broker: number) => vitals.value?.fin
 
 export const running = ({ brokers }: Facts) => brokers.filter(({ probe, fenced }) => probe.value && !fenced)
 
-/**
- * Returns why a check across all brokers is incomplete. Ignores brokers that are down, because they get their own
- * finding.
- */
+/** Returns why a check of all brokers is incomplete. Ignores brokers that are down, which get their own finding. */
 export const unprobed = ({ brokers }: Facts): string | undefined =>
   brokers.find(({ probe }) => probe.isUnknown)?.probe.failure ??
   (brokers.some(({ probe }) => probe.value) ? undefined : 'no broker responded')
@@ -98,16 +95,13 @@ export function checkClocks(facts: Facts): CheckResult {
   const sorted = known.map(({ id, value }) => ({ id, ...value })).sort((a, b) => a.aheadMs - b.aheadMs)
   const [first, last] = [sorted[0], sorted.at(-1)]
   const limitMs = thresholdOf('clock-skew') * 1000
-  const skew: Observation | false = first !== undefined &&
-    last !== undefined &&
-    last.aheadMs - last.uncertainMs - (first.aheadMs + first.uncertainMs) > limitMs && {
-      condition: 'clock-skew',
-      title: `the clock of broker ${last.id} is ${duration(last.aheadMs - first.aheadMs)} ahead of broker ${first.id}`,
-      detail: 'timestamps, retention and time lag depend on the clocks',
-      todo: 'synchronize the clocks of both hosts with NTP',
-      subjects: [last.id, first.id].map(brokerSubject)
-    }
-  return { summary: `${count(sorted.length, 'clock')}, no skew detected`, observations: [skew], unknown }
+  const result = { summary: `${count(sorted.length, 'clock')}, no skew detected`, observations: [], unknown }
+  if (!first || !last || last.aheadMs - last.uncertainMs - (first.aheadMs + first.uncertainMs) <= limitMs) return result
+  const title = `the clock of broker ${last.id} is ${duration(last.aheadMs - first.aheadMs)} ahead of broker ${first.id}`
+  const detail = 'timestamps, retention and time lag depend on the clocks'
+  const todo = 'synchronize the clocks of both hosts with NTP'
+  const subjects = [last.id, first.id].map(brokerSubject)
+  return { ...result, observations: [{ condition: 'clock-skew', title, detail, todo, subjects }] }
 }
 
 export function checkReadiness(facts: Facts): CheckResult {

@@ -4,7 +4,7 @@ import { type CheckResult, notChecked, type Observation, partitionSubject } from
 import { thresholdOf } from './conditions.ts'
 import type { Facts, GroupFacts } from './facts.ts'
 
-/** An empty group with more lag than this is considered abandoned. Otherwise it would be reported forever. */
+/** An empty group that is further behind than this is considered abandoned, so that it is not reported forever. */
 const ABANDONED_SECONDS = 86_400
 /** Only this many groups get a finding of their own. */
 export const NAMED_GROUPS_MAX = 3
@@ -22,26 +22,20 @@ export function checkGroups({ groups, nowMs }: Facts): CheckResult {
   if (groups.value === undefined) return notChecked(groups.failure)
   const { items, missing } = groups.value
   const behind = groupsBehind(items)
-  const common = {
-    condition: 'group-behind',
-    todo: 'check that the consumers are running and committing; add consumers if they cannot keep up'
-  } as const
-  const observations = behind
-    .slice(0, NAMED_GROUPS_MAX)
-    .map(({ id, state, lag, lagSeconds, worst, growth, lastLoss }): Observation => ({
-      ...common,
-      key: id,
-      title: `group ${id} is ${roughly(lagSeconds! * 1000)} behind${growth > 0 ? ', and its lag is growing' : ''}`,
-      detail: [`its lag is ${plural(lag ?? 0, 'record')}`, lastLoss, state === 'Empty' && 'it has no members']
-        .filter(Boolean)
-        .join('; '),
-      sinceMs: nowMs - lagSeconds! * 1000,
-      subjects: [{ type: 'group', group: id }, ...(worst === null ? [] : [partitionSubject(worst)])]
-    }))
+  const condition = 'group-behind'
+  const todo = 'check that the consumers are running and committing; add consumers if they cannot keep up'
+  const observations = behind.slice(0, NAMED_GROUPS_MAX).map((group): Observation => {
+    const { id, state, lag, lagSeconds, worst, growth, lastLoss } = group
+    const title = `group ${id} is ${roughly(lagSeconds! * 1000)} behind${growth > 0 ? ', and its lag is growing' : ''}`
+    const details = [`its lag is ${plural(lag ?? 0, 'record')}`, lastLoss, state === 'Empty' && 'it has no members']
+    const detail = details.filter(Boolean).join('; ')
+    const subjects = [{ type: 'group', group: id } as const, ...(worst === null ? [] : [partitionSubject(worst)])]
+    return { condition, key: id, title, detail, todo, sinceMs: nowMs - lagSeconds! * 1000, subjects }
+  })
   const rest = behind.slice(NAMED_GROUPS_MAX)
   if (rest.length > 0) {
     const title = `${plural(rest.length, 'more group is', 'more groups are')} up to ${roughly(rest[0]!.lagSeconds! * 1000)} behind`
-    observations.push({ ...common, title, subjects: rest.map(({ id }) => ({ type: 'group', group: id })) })
+    observations.push({ condition, todo, title, subjects: rest.map(({ id }) => ({ type: 'group', group: id })) })
   }
   const isAgeUnknown = items.some(({ lag, lagSeconds }) => (lag ?? 0) > 0 && lagSeconds === null)
   const summary = items.length === 0 ? 'none yet' : `${plural(items.length, 'group')}, none is falling behind`

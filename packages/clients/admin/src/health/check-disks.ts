@@ -44,7 +44,6 @@ function worstOf(disk: ReturnType<typeof disksOf>[number]): Observation | false 
   if (usableBytes < thresholdOf('disk-low') * 2 ** 30) return found('disk-low', 'is low on space', free)
   if (usableBytes * 100 < thresholdOf('disk-nearly-full') * (totalBytes ?? 0))
     return found('disk-nearly-full', 'is nearly full', free)
-  return (
-    leftMs < thresholdOf('disk-fills') * 3_600_000 && found('disk-fills', `will be full in ${roughly(leftMs)}`, free)
-  )
+  const isFilling = leftMs < thresholdOf('disk-fills') * 3_600_000
+  return isFilling && found('disk-fills', `will be full in ${roughly(leftMs)}`, free)
 }

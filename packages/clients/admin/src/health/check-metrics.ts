@@ -26,11 +26,8 @@ export function checkMetrics(facts: Facts): CheckResult {
   ]
   const silent = running(facts).flatMap(({ id }) => (vitalsOf(facts, id) ? [] : id))
   const why = `no metrics from ${named('broker', silent)} (overloaded, or an older version)`
-  return {
-    summary: 'load, latency and error rates are normal',
-    observations,
-    unknown: silent.length > 0 ? why : undefined
-  }
+  const unknown = silent.length > 0 ? why : undefined
+  return { summary: 'load, latency and error rates are normal', observations, unknown }
 }
 
 function quorumRules(vitals: readonly BrokerVitals[]): Rule[] {

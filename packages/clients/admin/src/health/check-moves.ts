@@ -1,6 +1,8 @@
 import { groupBy } from '@gregor/base'
 import { count } from '@gregor/base/format'
+import type { TopicPartition } from '@gregor/client'
 import type { DrainStatus } from '../brokers/drain-status.ts'
+import type { Copy } from '../moves/copies.ts'
 import { brokerSubject, type CheckResult, notChecked, type Observation, partitionSubject } from './check.ts'
 import type { Facts } from './facts.ts'
 
@@ -8,33 +10,27 @@ export function checkMoves(facts: Facts): CheckResult {
   if (facts.moves.value === undefined) return notChecked(facts.moves.failure)
   const { moves, drains } = facts.moves.value
   const copies = moves.flatMap((move) => (move.leader < 0 ? [] : move.copies.map((copy) => ({ ...move, ...copy }))))
-  const ofTargets = Array.from(groupBy(copies, ({ broker }) => broker)).flatMap(
-    ([broker, own]): (Observation | false)[] => {
-      const blocked = own.filter(({ state }) => state === 'down')
-      const unfinished = own.filter(
-        ({ state, bytes, totalBytes }) => state === 'copying' && (bytes ?? 0) < (totalBytes ?? 0)
-      )
-      return [
-        blocked.length > 0 && {
-          condition: 'move-blocked',
-          key: broker,
-          title: `broker ${broker} is down, which blocks the reassignment of ${count(blocked.length, 'partition')}`,
-          todo: `start broker ${broker}, or cancel the reassignment with kafka-reassign-partitions.sh --cancel`,
-          subjects: blocked.map(partitionSubject)
-        },
-        unfinished.length > 0 &&
-          own.every(({ bytesPerSecond }) => bytesPerSecond === null) && {
-            condition: 'move-idle',
-            key: broker,
-            title: `broker ${broker} made no progress copying ${count(unfinished.length, 'partition')}`,
-            todo: `if this persists, check the log of broker ${broker}`,
-            subjects: unfinished.map(partitionSubject)
-          }
-      ]
-    }
-  )
+  const ofTargets = Array.from(groupBy(copies, ({ broker }) => broker).values(), ofTarget)
   const summary = `${count(moves.length, 'reassignment')} in progress`
   return { summary, observations: [...ofTargets, ...drains.map(ofDrain)] }
+}
+
+/** Checks the new replicas on one broker. */
+function ofTarget(own: readonly (Copy & TopicPartition)[]): Observation | false {
+  const { broker } = own[0]!
+  const blocked = own.filter(({ state }) => state === 'down')
+  if (blocked.length > 0) {
+    const title = `broker ${broker} is down, which blocks the reassignment of ${count(blocked.length, 'partition')}`
+    const todo = `start broker ${broker}, or cancel the reassignment with kafka-reassign-partitions.sh --cancel`
+    return { condition: 'move-blocked', key: broker, title, todo, subjects: blocked.map(partitionSubject) }
+  }
+  const unfinished = own.filter(
+    ({ state, bytes, totalBytes }) => state === 'copying' && (bytes ?? 0) < (totalBytes ?? 0)
+  )
+  if (unfinished.length === 0 || own.some(({ bytesPerSecond }) => bytesPerSecond !== null)) return false
+  const title = `broker ${broker} made no progress copying ${count(unfinished.length, 'partition')}`
+  const todo = `if this persists, check the log of broker ${broker}`
+  return { condition: 'move-idle', key: broker, title, todo, subjects: unfinished.map(partitionSubject) }
 }
 
 function ofDrain({ broker, state, up, stuck }: DrainStatus): Observation | false {

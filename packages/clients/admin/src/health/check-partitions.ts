@@ -65,7 +65,7 @@ function adviceFor(led: readonly PartitionFacts[]): (Observation | false)[] {
   return [
     observe('preferred-leaders', misplaced, 'is not led by the preferred replica', rebalance),
     observe('no-spare-replica', noSpare, 'has no replica beyond min.insync.replicas', lower),
-    observe('single-replica', single, 'has a single replica', 'use --replication-factor 3 for important topics')
+    observe('single-replica', single, 'has a single replica', 'give important topics a replication factor of 3')
   ]
 }
 

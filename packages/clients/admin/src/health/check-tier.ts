@@ -14,20 +14,15 @@ export function checkTier({ tier, nowMs }: Facts): CheckResult | undefined {
     const title = `${named('broker', ids)} cannot use the bucket`
     return { condition: 'bucket-fails', key: ids.join(), title, detail, todo, subjects: ids.map(brokerSubject) }
   })
-  const ofPartitions = Array.from(
-    groupBy(troubles, ({ what, todo }) => `${what}: ${todo}`),
-    ([key, own]): Observation => {
-      const { kind, what, cause: detail, todo, forMs } = own.toSorted((a, b) => b.forMs - a.forMs)[0]!
-      const condition = kind === 'fails' ? 'bucket-fails' : 'uploads-behind'
-      const title = `${what} in ${count(sum(own.map(({ partitions }) => partitions)), 'tiered partition')}`
-      const subjects = own.flatMap(({ places }) => places.map(partitionSubject))
-      return { condition, key, title, detail, todo, subjects, sinceMs: nowMs - forMs }
-    }
-  )
+  const byCause = groupBy(troubles, ({ what, todo }) => `${what}: ${todo}`)
+  const ofPartitions = Array.from(byCause, ([key, own]): Observation => {
+    const { kind, what, cause: detail, todo, forMs } = own.toSorted((a, b) => b.forMs - a.forMs)[0]!
+    const condition = kind === 'fails' ? 'bucket-fails' : 'uploads-behind'
+    const title = `${what} in ${count(sum(own.map(({ partitions }) => partitions)), 'tiered partition')}`
+    const subjects = own.flatMap(({ places }) => places.map(partitionSubject))
+    return { condition, key, title, detail, todo, subjects, sinceMs: nowMs - forMs }
+  })
   const stored = size ? `${sizeText(size.bytes)} in ${count(size.partitions, 'tiered partition')}, ` : ''
-  return {
-    summary: `${stored}no failures or backlog`,
-    observations: [...ofPartitions, ...ofBrokers],
-    unknown: missing[0]
-  }
+  const observations = [...ofPartitions, ...ofBrokers]
+  return { summary: `${stored}no failures or backlog`, observations, unknown: missing[0] }
 }

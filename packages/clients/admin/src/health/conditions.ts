@@ -28,8 +28,8 @@ const [problemAlert, remarkAlert] = [row(true, 'problem'), row(true, 'remark')]
 const see = (runbook: string, condition: Condition): Condition => ({ ...condition, runbook })
 
 /**
- * Everything that `gregor doctor` and the console can report, in the order in which the console lists it. A missing controller
- * comes first, because all other facts may then be stale. Tests compare deploy/prometheus/alerts.yml with this table.
+ * Everything that `gregor doctor` and the console can report, in the console's order. A missing controller comes first,
+ * because all other facts may then be stale. Tests compare deploy/prometheus/alerts.yml with this table.
  */
 export const conditions = {
   'no-active-controller': problemAlert('critical', 'The metadata quorum has no reachable leader.'),

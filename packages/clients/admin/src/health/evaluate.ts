@@ -39,10 +39,7 @@ const checks: Readonly<Record<string, (facts: Facts) => CheckResult | undefined>
   transactions: checkTransactions
 }
 
-/**
- * These checks fail if they cannot be completed, because scripts take exit code 0 to mean that it is safe to stop the
- * next broker.
- */
+/** These checks fail if they cannot be completed, because scripts stop the next broker once doctor exits with 0. */
 const requiredChecks = new Set(['brokers', 'quorum', 'partitions'])
 
 const todo = 'check again with the Describe permission on the cluster, from a host that can reach an admin port'

@@ -1,21 +1,9 @@
+type TrafficRate = 'bytesIn' | 'bytesOut' | 'recordsIn' | 'replicationIn'
+type LoadRate = 'busy' | 'flushes' | 'slowFlushes' | 'turns' | 'lateTurns'
+type FailureRate = 'failedProduces' | 'failedFetches' | 'damages' | 'droppedLetters'
+
 /** Series that hold a rate per second. These names are exchanged between brokers of different versions. */
-export type RateName =
-  | 'bytesIn'
-  | 'bytesOut'
-  | 'recordsIn'
-  | 'replicationIn'
-  | 'busy'
-  | 'failedProduces'
-  | 'failedFetches'
-  | 'isrShrinks'
-  | 'elections'
-  | 'uncleanElections'
-  | 'damages'
-  | 'droppedLetters'
-  | 'flushes'
-  | 'slowFlushes'
-  | 'turns'
-  | 'lateTurns'
+export type RateName = TrafficRate | LoadRate | FailureRate | 'isrShrinks' | 'elections' | 'uncleanElections'
 
 export type LevelName = 'produceP99' | 'lagSeconds' | 'memory'
 

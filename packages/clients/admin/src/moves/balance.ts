@@ -2,7 +2,7 @@ import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { balanceReport, balanceReportFields } from './balance-report.ts'
 import { moveProgress, progressOf } from './copies.ts'
-import { movingPartitions } from './moving-partitions.ts'
+import { movingPartitions } from './moves.ts'
 
 export const describeBalance = operation({
   name: 'balance',

@@ -2,11 +2,7 @@ import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import { copySizes } from './copy-sizes.ts'
 import { logSizes } from './log-sizes.ts'
-import { moveFields } from './moves.ts'
-
-const movingFields = { ...moveFields, leader: s.integer('-1 if there is no leader.'), isr: s.array(s.integer()) }
-
-export type MovingPartition = s.ObjectOf<typeof movingFields>
+import { movingFields, type MovingPartition } from './moves.ts'
 
 const copy = s.object(
   {
@@ -51,7 +47,7 @@ export async function progressOf(
   const after = watches ? await logSizes(cluster, wanted) : before
   const seconds = (clock.monotonicMs() - startMs) / 1000
   const toCopy = await copySizes(cluster, moves)
-  return moves.map((move) => {
+  return moves.map((move): MoveProgress => {
     const copies = move.adding.map((broker): Copy => {
       const state = move.isr.includes(broker) ? 'in sync' : live.has(broker) ? 'copying' : 'down'
       const [bytes, localBytes] = [after(broker, move) ?? null, after(move.leader, move) ?? null]

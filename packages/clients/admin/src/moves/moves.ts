@@ -14,6 +14,10 @@ export const moveFields = {
 /** A partition reassignment in progress (KIP-455). */
 export type Move = s.ObjectOf<typeof moveFields>
 
+export const movingFields = { ...moveFields, leader: s.integer('-1 if there is no leader.'), isr: s.array(s.integer()) }
+
+export type MovingPartition = s.ObjectOf<typeof movingFields>
+
 /** Keyed by `partitionText`. Empty if the user may not list reassignments or the broker cannot list them. */
 export async function movesOf(cluster: Cluster): Promise<ReadonlyMap<string, Move>> {
   const connection = await cluster.any()
@@ -21,21 +25,14 @@ export async function movesOf(cluster: Cluster): Promise<ReadonlyMap<string, Mov
   const { errorCode, topics } = await connection.request(ListPartitionReassignmentsApi, { topics: null })
   if (errorCode !== ErrorCode.NONE) return new Map()
   const moves = topics.flatMap(({ name: topic, partitions }) =>
-    partitions.map(({ partitionIndex, replicas, addingReplicas, removingReplicas }) => ({
-      topic,
-      partition: partitionIndex,
-      replicas,
-      adding: addingReplicas,
-      removing: removingReplicas
-    }))
+    partitions.map(({ partitionIndex: partition, replicas, addingReplicas: adding, removingReplicas: removing }) => {
+      return { topic, partition, replicas, adding, removing }
+    })
   )
   return new Map(moves.map((move) => [partitionText(move), move]))
 }
 
-/**
- * How many replicas should be in sync. During a reassignment, this is the old or new replica count, whichever is
- * smaller.
- */
+/** The number of replicas that should be in sync. During a reassignment, the smaller of the old and new count. */
 export function requiredReplicas(replicas: readonly number[], move: Move | undefined): number {
   const present = (brokers: readonly number[] = []): number => brokers.filter((id) => replicas.includes(id)).length
   return replicas.length - Math.max(present(move?.adding), present(move?.removing))
@@ -57,4 +54,18 @@ export function wayText({ adding, removing }: Pick<Move, 'adding' | 'removing'>)
   if (adding.length === 0) return `is leaving broker ${removing.join(', ')}`
   if (removing.length === 0) return `is getting new replicas on broker ${adding.join(', ')}`
   return `is moving from broker ${removing.join(', ')} to ${adding.join(', ')}`
+}
+
+/** Returns the partitions that are being reassigned. `names` limits the result to those topics. */
+export async function movingPartitions(cluster: Cluster, names?: readonly string[]): Promise<MovingPartition[]> {
+  const moves = await movesOf(cluster)
+  const moving = new Set([...moves.values()].map(({ topic }) => topic).filter((name) => names?.includes(name) ?? true))
+  if (moving.size === 0) return []
+  const { topics } = await cluster.metadata([...moving])
+  return topics.flatMap(({ name, partitions }) =>
+    partitions.flatMap(({ partitionIndex, leaderId, isrNodes }) => {
+      const move = moves.get(partitionText({ topic: name ?? '', partition: partitionIndex }))
+      return move === undefined ? [] : [{ ...move, leader: leaderId, isr: isrNodes }]
+    })
+  )
 }

@@ -5,6 +5,7 @@ import {
   logPlace,
   offsetsAt,
   type TopicPartition,
+  unlessCode,
   without
 } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
@@ -16,9 +17,8 @@ import { offsetResetKey, partitionsOfQueue, type Queue, settingsOf } from './que
 import { requireShareGroups } from './share-level.ts'
 
 /**
- * Call this before a worker joins. By default, a share group starts at the end of a partition and would skip the jobs
- * that are already waiting. This function makes the group start at the oldest record, unless the group sets
- * share.auto.offset.reset.
+ * Makes the group start at the oldest record, unless it sets share.auto.offset.reset. Call this before a worker joins,
+ * because by default a share group starts at the end of a partition and skips the jobs that are already waiting.
  */
 export async function beginAtEarliest(session: Session, queue: Queue): Promise<void> {
   const { cluster, pause, remark } = session
@@ -70,11 +70,7 @@ export async function startAtOldest(
   group: string,
   partitions: readonly TopicPartition[]
 ): Promise<boolean> {
-  try {
-    await setStartOffsets(session, group, await offsetsAt(session.cluster, partitions, logPlace.earliest))
-    return true
-  } catch (error) {
-    if (error instanceof KafkaError && error.code === ErrorCode.NON_EMPTY_GROUP) return false
-    throw error
-  }
+  const starts = await offsetsAt(session.cluster, partitions, logPlace.earliest)
+  const setting = setStartOffsets(session, group, starts).then(() => true)
+  return (await unlessCode(ErrorCode.NON_EMPTY_GROUP, setting)) ?? false
 }

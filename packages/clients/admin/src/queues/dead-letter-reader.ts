@@ -4,6 +4,7 @@ import {
   type FetchPosition,
   KafkaError,
   logPlace,
+  neverAborted,
   offsetsAt,
   partitionText,
   retry,
@@ -11,15 +12,14 @@ import {
 } from '@gregor/client'
 import type { Session } from '../session.ts'
 import { offsetsByPartition } from '../groups/committed.ts'
-import { setStartOffsets, shareOffsets, startsIn } from '../groups/share-offsets.ts'
+import { setStartOffsets, shareStarts } from '../groups/share-offsets.ts'
 import { findShareGroup, unknownGroup } from '../groups/state.ts'
 import { type DeadLetter, letterOf } from './letters.ts'
 import { deadLetterTopicIn, findPartitions, settingsOf } from './queue.ts'
 
 /**
- * Returns the share group whose start offsets record which of a queue's dead letters were resent. This group never has
- * members. A consumer group would not work, because its offsets expire and the dead letters would then be resent a
- * second time.
+ * Returns the memberless share group whose start offsets record which dead letters of a queue were resent. A consumer
+ * group would not work, because its offsets expire and the dead letters would then be resent a second time.
  */
 const redriveGroupOf = (group: string): string => `${group}.redrive`
 export const isRedriveGroup = (group: string): boolean => group.endsWith(redriveGroupOf(''))
@@ -48,9 +48,7 @@ export class DeadLetterReader {
     if (topic === undefined) {
       if ((await findShareGroup(await cluster.coordinator(group, pause), group)) === undefined)
         throw unknownGroup(group)
-      throw new KafkaError(
-        `group ${group} has no dead-letter topic; set one with \`gregor queue setup\` and --dead-letters TOPIC`
-      )
+      throw new KafkaError(`group ${group} has no dead-letter topic; \`gregor queue setup\` sets one`)
     }
     const deadLetters = new DeadLetterReader(session, group, topic)
     await deadLetters.#load()
@@ -88,8 +86,8 @@ export class DeadLetterReader {
 
   async save(positions: readonly FetchPosition[]): Promise<void> {
     // Dead letters that were resent must be marked, even after Ctrl-C.
-    const stopping = new AbortController().signal
-    const session = { ...this.#session, stopping, pause: (delayMs: number) => this.#session.pause(delayMs, stopping) }
+    const pause = (delayMs: number) => this.#session.pause(delayMs, neverAborted)
+    const session = { ...this.#session, stopping: neverAborted, pause }
     await retry(session, () => setStartOffsets(session, redriveGroupOf(this.group), positions))
   }
 
@@ -99,9 +97,7 @@ export class DeadLetterReader {
     const marker = redriveGroupOf(this.group)
     this.#starts = await offsetsAt(cluster, partitions, logPlace.earliest)
     this.#ends = offsetsByPartition(await endOffsets(cluster, partitions))
-    const saved = await retry(this.#session, async () =>
-      startsIn(await shareOffsets(await cluster.coordinator(marker, pause), marker))
-    )
+    const saved = await retry(this.#session, async () => shareStarts(await cluster.coordinator(marker, pause), marker))
     this.#marks = offsetsByPartition(saved)
     this.checkpoints = saved.filter(({ topic }) => topic !== this.topic)
   }

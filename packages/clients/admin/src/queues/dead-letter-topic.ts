@@ -23,18 +23,13 @@ export async function deadLetterFault(cluster: Cluster, group: string, topic: st
     return lost('share.version is below 2', 'run `gregor queue enable`')
   const { prefix = '', createsTopics } = await deadLetterRules(cluster)
   if (!topic.startsWith(prefix))
-    return lost(
-      `the topic name ${topic} does not start with ${prefix}`,
-      'choose another topic with `gregor queue setup --dead-letters`'
-    )
+    return lost(`the topic name ${topic} does not start with ${prefix}`, 'choose another with `gregor queue setup`')
   if ((await findPartitions(cluster, topic)) === undefined) {
     if (createsTopics) return undefined
     return lost(`topic ${topic} does not exist`, `run \`gregor topics create ${topic} -c ${takesDeadLettersKey}=true\``)
   }
-  if ((await settingsOf(cluster, { kind: 'topic', name: topic })).get(takesDeadLettersKey)?.value === 'true')
-    return undefined
-  return lost(
-    `topic ${topic} does not accept dead letters`,
-    `run \`gregor configs set topic ${topic} ${takesDeadLettersKey}=true\``
-  )
+  const settings = await settingsOf(cluster, { kind: 'topic', name: topic })
+  if (settings.get(takesDeadLettersKey)?.value === 'true') return undefined
+  const todo = `run \`gregor configs set topic ${topic} ${takesDeadLettersKey}=true\``
+  return lost(`topic ${topic} does not accept dead letters`, todo)
 }

@@ -15,10 +15,7 @@ const letterFields = {
   diedMs: s.integer('The time at which the group gave up on the job.'),
   tries: s.nullable(s.integer('The number of delivery attempts.')),
   reason: s.string(),
-  letter: s.object(
-    positionFields,
-    'The position of the dead letter. The fields above it give the position of the original record.'
-  ),
+  letter: s.object(positionFields, 'The position of the dead letter itself, not of the original record.'),
   foundIn: s.nullable(
     s.oneOf(['source', 'copy'], 'Whether `record` is the original record or the copy in the dead letter.')
   ),
@@ -32,9 +29,7 @@ const letterFields = {
 
 export type LetterJson = s.ObjectOf<typeof letterFields>
 
-/**
- * Inside a broker, the list is truncated once its jobs total this many bytes, because the response is built in memory.
- */
+/** A broker builds the response in memory, so it truncates the list once the jobs total this many bytes. */
 const RESPONSE_BYTES_MAX = 8 << 20
 
 export const listDeadLetters = operation({
@@ -79,14 +74,6 @@ export const listDeadLetters = operation({
 
 export function letterJson(letter: DeadLetter, job: FoundJob | undefined): LetterJson {
   const { source, diedMs, tries, reason, place } = letter
-  return {
-    ...source,
-    diedMs,
-    tries,
-    reason,
-    letter: place,
-    foundIn: job?.from ?? null,
-    record:
-      job === undefined ? null : { key: jsonOf(job.key), value: jsonOf(job.value), headers: headersJson(job.headers) }
-  }
+  const record = job ? { key: jsonOf(job.key), value: jsonOf(job.value), headers: headersJson(job.headers) } : null
+  return { ...source, diedMs, tries, reason, letter: place, foundIn: job?.from ?? null, record }
 }

@@ -2,10 +2,7 @@ import { duration } from '@gregor/base/format'
 import type { Session } from '../session.ts'
 import { retentionMsOf } from './queue.ts'
 
-/**
- * The check is skipped if the sender may not read the topic's configs. The leader then dead-letters a job whose delay
- * is too long.
- */
+/** Skips the check if the topic's configs are unreadable. The leader then dead-letters jobs with too long a delay. */
 export async function whyDelayIsTooLong(
   { cluster }: Session,
   topic: string,

@@ -21,15 +21,9 @@ export const enableQueues = operation({
     const before = await shareLevelOf(cluster)
     const level = ShareLevel.deadLetters
     if (before >= level) return { feature: shareFeature, before, level: before }
-    const response = await cluster.request(
-      UpdateFeaturesApi,
-      {
-        timeoutMs: UPDATE_TIMEOUT_MS,
-        featureUpdates: [{ feature: shareFeature, maxVersionLevel: level, allowDowngrade: false }],
-        validateOnly: dryRun
-      },
-      { min: 1, extraMs: UPDATE_TIMEOUT_MS }
-    )
+    const featureUpdates = [{ feature: shareFeature, maxVersionLevel: level, allowDowngrade: false }]
+    const request = { timeoutMs: UPDATE_TIMEOUT_MS, featureUpdates, validateOnly: dryRun }
+    const response = await cluster.request(UpdateFeaturesApi, request, { min: 1, extraMs: UPDATE_TIMEOUT_MS })
     for (const { errorCode, errorMessage } of [response, ...response.results])
       checked(errorCode, 'share groups cannot be turned on', errorMessage)
     return { feature: shareFeature, before, level: dryRun ? before : level }

@@ -58,16 +58,10 @@ export interface FoundJob extends Job {
   readonly from: 'source' | 'copy'
 }
 
-/**
- * Prefers the original record, which is complete. Uses the copy if the two differ, which means that the topic was
- * recreated.
- */
+/** Prefers the original record, which is complete. If it differs from the copy, the topic was recreated. */
 export function jobOf({ copy }: DeadLetter, source: Job | undefined): FoundJob | undefined {
   const isSame = (a: Buffer | null, b: Buffer | null): boolean => a === null || (b !== null && a.equals(b))
-  if (
-    source !== undefined &&
-    (copy === undefined || (isSame(copy.key, source.key) && isSame(copy.value, source.value)))
-  )
+  if (source && (copy === undefined || (isSame(copy.key, source.key) && isSame(copy.value, source.value))))
     return { key: source.key, value: source.value, headers: source.headers, from: 'source' }
   return copy && { ...copy, from: 'copy' }
 }
@@ -86,15 +80,9 @@ export function redriven(job: Job, source: FetchPosition, nowMs: number, retenti
   const delayMs = delayMsOf(job, nowMs)
   if (!(delayMs > 0 && delayMs <= retentionMs)) dropped.push('deliver-at')
   const kept = job.headers.filter(({ key }) => !dropped.includes(key))
-  return {
-    key: job.key,
-    value: job.value,
-    headers: [
-      ...kept,
-      { key: originHeader, value: Buffer.from(recordText(source)) },
-      { key: 'redriven', value: Buffer.from(String(before + 1)) }
-    ]
-  }
+  const origin = { key: originHeader, value: Buffer.from(recordText(source)) }
+  const counter = { key: 'redriven', value: Buffer.from(String(before + 1)) }
+  return { key: job.key, value: job.value, headers: [...kept, origin, counter] }
 }
 
 /** An unparsable time counts as expired, because it would cause the job to be dead-lettered again. */

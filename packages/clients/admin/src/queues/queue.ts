@@ -1,4 +1,12 @@
-import { type Cluster, ifAllowed, InvalidInputError, KafkaError, type TopicPartition } from '@gregor/client'
+import {
+  type Cluster,
+  type FetchPosition,
+  ifAllowed,
+  InvalidInputError,
+  KafkaError,
+  type TopicPartition,
+  unlessCode
+} from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { type ConfigEntry, configsOfOne, type Resource } from '../configs/resources.ts'
 
@@ -9,9 +17,9 @@ export interface Queue {
 }
 
 export function queueOf(topics: readonly string[], group: string | undefined): Queue {
-  if (group === '') throw new InvalidInputError('--group needs a name')
+  if (group === '') throw new InvalidInputError('the group name must not be empty')
   if (group === undefined && topics.length > 1)
-    throw new InvalidInputError('a queue with several topics needs a group name: add --group')
+    throw new InvalidInputError('a queue with several topics needs a group name')
   return { group: group ?? topics[0]!, topics }
 }
 
@@ -20,13 +28,8 @@ export const queueArguments = ({ group, topics }: Queue): string =>
 
 /** Returns the partitions of a topic in order, or undefined if the topic does not exist. */
 export async function findPartitions(cluster: Cluster, topic: string): Promise<TopicPartition[] | undefined> {
-  try {
-    const { partitions } = await cluster.topic(topic)
-    return partitions.map((_, partition) => ({ topic, partition }))
-  } catch (error) {
-    if (error instanceof KafkaError && error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return undefined
-    throw error
-  }
+  const metadata = await unlessCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, cluster.topic(topic))
+  return metadata?.partitions.map((_, partition) => ({ topic, partition }))
 }
 
 export async function partitionsOfQueue(cluster: Cluster, topic: string): Promise<TopicPartition[]> {
@@ -54,15 +57,11 @@ export const deadLetterTopicIn = (settings: Settings): string | undefined =>
   settings.get(deadLetterTopicKey)?.value || undefined
 
 /** For example `jobs-0@17`. */
-export const recordText = ({ topic, partition, offset }: TopicPartition & { readonly offset: number }): string =>
-  `${topic}-${partition}@${offset}`
+export const recordText = ({ topic, partition, offset }: FetchPosition): string => `${topic}-${partition}@${offset}`
 
-/** Returns the age at which a record may be deleted, or Infinity if records never expire or the age is unknown. */
-export function retentionMsIn(settings: Settings | undefined): number {
+/** Returns the age at which a record may be deleted. Infinity if records never expire or the configs are unreadable. */
+export async function retentionMsOf(cluster: Cluster, topic: string): Promise<number> {
+  const settings = await ifAllowed(settingsOf(cluster, { kind: 'topic', name: topic }))
   const ms = Number(settings?.get('retention.ms')?.value)
   return ms >= 0 && settings?.get('cleanup.policy')?.value?.includes('delete') === true ? ms : Infinity
 }
-
-/** Also returns Infinity if the user may not read the topic's configs. */
-export const retentionMsOf = async (cluster: Cluster, topic: string): Promise<number> =>
-  retentionMsIn(await ifAllowed(settingsOf(cluster, { kind: 'topic', name: topic })))

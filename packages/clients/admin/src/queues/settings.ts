@@ -18,9 +18,7 @@ export const choiceFields = {
     s.array(s.name(), 'The topics to deliver from first, most urgent first. An empty list removes the priorities.')
   ),
   deadLetters: s.optional(
-    s.string(
-      'The dead-letter topic. Default for a new queue: dlq.GROUP. With an empty string, failed jobs are dropped.'
-    )
+    s.string('The dead-letter topic, or an empty string to drop failed jobs. Default for a new queue: dlq.GROUP.')
   )
 }
 
@@ -52,24 +50,18 @@ export function changesOf(before: Settings, choices: QueueChoices, deadLetterTop
     [copyKey]: 'true'
   }
   const unset = Object.entries(suitable).filter(([key]) => before.has(key) && before.get(key)!.source !== 'group')
-  const wanted = { ...Object.fromEntries(unset), ...namedIn(choices) }
+  const wanted: Record<string, string> = Object.fromEntries(unset)
+  for (const [option, key] of Object.entries(queueKeys)) {
+    const choice = choices[option as keyof QueueChoices]
+    if (choice !== undefined) wanted[key] = String(choice)
+  }
   const mode = wanted[queueKeys.backoffMode] ?? before.get(queueKeys.backoffMode)?.value
   if (mode === 'none' && (choices.backoffMs ?? choices.backoffMaxMs) !== undefined)
-    throw new InvalidInputError('this queue has no backoff: add --backoff-mode fixed, linear or exponential')
+    throw new InvalidInputError('this queue has no backoff: set "backoffMode" to fixed, linear or exponential')
   const longestMs = Number(wanted[queueKeys.backoffMaxMs] ?? before.get(queueKeys.backoffMaxMs)?.value)
   if (choices.backoffMs !== undefined && choices.backoffMs > longestMs)
-    throw new InvalidInputError(
-      `--backoff exceeds the maximum backoff of ${duration(longestMs)}; raise the maximum with --backoff-max`
-    )
+    throw new InvalidInputError(`"backoffMs" exceeds the maximum of ${duration(longestMs)}; raise "backoffMaxMs"`)
   const isInForce = ([key, value]: [string, string]): boolean =>
     before.get(key)?.source === 'group' && (before.get(key)!.value ?? '') === value
   return Object.fromEntries(Object.entries(wanted).filter((entry) => !isInForce(entry)))
-}
-
-function namedIn(choices: QueueChoices): Values {
-  const named = Object.entries(queueKeys).flatMap(([option, key]) => {
-    const choice = choices[option as keyof QueueChoices]
-    return choice === undefined ? [] : [[key, String(choice)] as const]
-  })
-  return Object.fromEntries(named)
 }

@@ -14,7 +14,6 @@ import {
   findPartitions,
   offsetResetKey,
   type Queue,
-  queueArguments,
   queueOf,
   settingsOf,
   takesDeadLettersKey
@@ -70,10 +69,10 @@ export const setUpQueue = operation({
       ...changed
     }
     const deadLetters = values[deadLetterTopicKey] || undefined
-    await checkDeadLetters(session, queue, { deadLetters, prefix })
+    if (deadLetters !== undefined) await checkDeadLetters(session, topics, deadLetters, prefix)
     const steps = [
       ...(await Promise.all(topics.map((topic) => topicStep(session, topic, options)))),
-      deadLetters === undefined ? undefined : await deadLetterStep(session, { ...queue, deadLetters }, options),
+      deadLetters === undefined ? undefined : await deadLetterStep(session, deadLetters, options),
       configStep(session, group, changed)
     ].filter((step) => step !== undefined)
     const dryRun = options.dryRun === true
@@ -94,45 +93,41 @@ async function runSteps(steps: readonly Step[], dryRun: boolean): Promise<string
 async function checkNames({ cluster, pause }: Session, { group, topics }: Queue, options: SetupOptions): Promise<void> {
   const unknown = options.priority?.find((topic) => !topics.includes(topic))
   if (unknown !== undefined)
-    throw new InvalidInputError(`--priority contains ${unknown}, which is not among the topics ${topics.join()}`)
+    throw new InvalidInputError(`"priority" contains ${unknown}, which is not among the topics ${topics.join()}`)
   const coordinator = await cluster.coordinator(group, pause)
   if (!(await isShareGroup(coordinator, group)) || options.group !== undefined) return
   // If the user passes only the name of an existing group, do not create a topic with that name.
   const read = [...new Set((await shareOffsets(coordinator, group)).map(({ topic }) => topic))]
   if (read.length > 0 && !read.includes(group))
     throw new InvalidInputError(
-      `group ${group} reads other topics; specify them as in: gregor queue setup ${queueArguments({ group, topics: read })}`
+      `group ${group} reads other topics; specify the topics ${read.join()} and set "group" to ${group}`
     )
 }
 
 async function checkDeadLetters(
   { cluster }: Session,
-  { topics }: Queue,
-  { deadLetters, prefix = '' }: { readonly deadLetters: string | undefined; readonly prefix: string | undefined }
+  topics: readonly string[],
+  deadLetters: string,
+  prefix = ''
 ): Promise<void> {
-  if (deadLetters === undefined) return
   if ((await shareLevelOf(cluster)) < ShareLevel.deadLetters)
     throw new ConflictError(
-      'dead letters are off in this cluster; run `gregor queue enable` to turn them on, or pass --no-dead-letters'
+      'dead letters are off in this cluster; run `gregor queue enable`, or use an empty "deadLetters"'
     )
   if (topics.includes(deadLetters))
-    throw new InvalidInputError(
-      `${deadLetters} cannot be its own dead-letter topic; choose another topic with --dead-letters`
-    )
+    throw new InvalidInputError(`${deadLetters} cannot be its own dead-letter topic; change "deadLetters"`)
   if (!deadLetters.startsWith(prefix))
-    throw new InvalidInputError(
-      `the name of a dead-letter topic must start with ${prefix}, as in --dead-letters ${prefix}${deadLetters}`
-    )
+    throw new InvalidInputError(`"deadLetters" must start with ${prefix}, as in ${prefix}${deadLetters}`)
 }
 
 async function topicStep(session: Session, topic: string, options: SetupOptions): Promise<Step | undefined> {
   const partitions = (await findPartitions(session.cluster, topic))?.length
+  const { replicationFactor } = options
   if (partitions === undefined)
-    return (dryRun) =>
-      create(session, { topic, partitions: options.partitions, replicationFactor: options.replicationFactor, dryRun })
+    return (dryRun) => create(session, { topic, partitions: options.partitions, replicationFactor, dryRun })
   if (options.partitions === undefined || options.partitions === partitions) return undefined
   throw new ConflictError(
-    `topic ${topic} already exists with ${count(partitions, 'partition')}; omit --partitions, or add partitions with \`gregor topics alter\``
+    `topic ${topic} already exists with ${count(partitions, 'partition')}; omit "partitions", or add partitions with \`gregor topics alter\``
   )
 }
 
@@ -140,12 +135,9 @@ async function create(session: Session, input: InputOf<typeof createTopic>): Pro
   return creationText(await createTopic.run(session, input))
 }
 
-async function deadLetterStep(
-  session: Session,
-  { topics, deadLetters: name }: Queue & { readonly deadLetters: string },
-  { replicationFactor }: SetupOptions
-): Promise<Step | undefined> {
+async function deadLetterStep(session: Session, name: string, options: SetupOptions): Promise<Step | undefined> {
   const { cluster } = session
+  const { topics, replicationFactor } = options
   const consent = { [takesDeadLettersKey]: 'true' }
   if ((await findPartitions(cluster, name)) === undefined)
     return async (dryRun) => {
@@ -168,21 +160,17 @@ async function sizeLimitForCopies({ cluster }: Session, topics: readonly string[
     limits.push(Number((await settingsOf(cluster, { kind: 'topic', name })).get('max.message.bytes')?.value ?? 0))
   }
   if (limits.length === 0) return {}
-  return { 'max.message.bytes': String(Math.min(Math.max(...limits) + LETTER_OVERHEAD_BYTES, 2 ** 31 - 1)) }
+  return { 'max.message.bytes': String(Math.min(Math.max(...limits) + LETTER_OVERHEAD_BYTES, s.INT32_MAX)) }
 }
 
 function configStep(session: Session, group: string, changed: Readonly<Record<string, string>>): Step | undefined {
   const keys = Object.keys(changed)
   if (keys.length === 0) return undefined
   return async (dryRun) => {
-    // Omit the dead-letter topic from validation. An earlier step may still have to create it, so a broker could reject
-    // its name.
+    // Do not validate the dead-letter topic's name, because an earlier step may still have to create that topic.
     const { [deadLetterTopicKey]: _, ...checkable } = changed
-    await applyConfigs(
-      session,
-      { kind: 'group', name: group },
-      { set: dryRun ? checkable : changed, unset: [], validateOnly: dryRun }
-    )
+    const change = { set: dryRun ? checkable : changed, unset: [], validateOnly: dryRun }
+    await applyConfigs(session, { kind: 'group', name: group }, change)
     return `${dryRun ? 'could be set' : 'set'}: ${count(keys.length, 'config')} of group ${group}`
   }
 }

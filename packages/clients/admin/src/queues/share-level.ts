@@ -12,10 +12,6 @@ export const shareLevelOf = async (cluster: Cluster): Promise<number> =>
 /** While share groups are off, brokers respond as if no share group existed. */
 export async function requireShareGroups(cluster: Cluster): Promise<void> {
   if ((await shareLevelOf(cluster)) >= ShareLevel.groups) return
-  throw new KafkaError(
-    'share groups are off in this cluster; once all brokers are upgraded, turn them on with `gregor queue enable`',
-    {
-      code: ErrorCode.UNSUPPORTED_VERSION
-    }
-  )
+  const advice = 'once all brokers are upgraded, turn them on with `gregor queue enable`'
+  throw new KafkaError(`share groups are off in this cluster; ${advice}`, { code: ErrorCode.UNSUPPORTED_VERSION })
 }

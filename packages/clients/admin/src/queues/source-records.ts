@@ -1,4 +1,4 @@
-import { fetchAt, type FetchPosition, KafkaError, partitionText, retry } from '@gregor/client'
+import { fetchAt, type FetchPosition, partitionText, retry, unlessCode } from '@gregor/client'
 import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
 import type { Session } from '../session.ts'
 import { findPartitions } from './queue.ts'
@@ -8,7 +8,7 @@ const READ_BYTES = 64 << 10
 /** The maximum number of partitions whose last fetch is cached. */
 const KEPT_MAX = 64
 
-interface Stretch {
+interface FetchedRange {
   readonly fromOffset: number
   readonly nextOffset: number
   readonly records: ReadonlyMap<number, KafkaRecord>
@@ -17,7 +17,7 @@ interface Stretch {
 export class SourceRecords {
   readonly #session: Session
   readonly #counts = new Map<string, number>()
-  readonly #stretches = new Map<string, Stretch>()
+  readonly #ranges = new Map<string, FetchedRange>()
 
   constructor(session: Session) {
     this.#session = session
@@ -35,27 +35,20 @@ export class SourceRecords {
     const { topic, partition, offset } = position
     if (partition >= (await this.partitionsOf(topic))) return undefined
     const name = partitionText(position)
-    let stretch = this.#stretches.get(name)
-    if (stretch === undefined || offset < stretch.fromOffset || offset >= stretch.nextOffset) {
-      stretch = await retry(this.#session, () => this.#read(position))
-      if (this.#stretches.size >= KEPT_MAX) this.#stretches.clear()
-      this.#stretches.set(name, stretch)
+    let range = this.#ranges.get(name)
+    if (range === undefined || offset < range.fromOffset || offset >= range.nextOffset) {
+      range = await retry(this.#session, () => this.#read(position))
+      if (this.#ranges.size >= KEPT_MAX) this.#ranges.clear()
+      this.#ranges.set(name, range)
     }
-    return stretch.records.get(offset)
+    return range.records.get(offset)
   }
 
-  async #read(position: FetchPosition): Promise<Stretch> {
+  async #read(position: FetchPosition): Promise<FetchedRange> {
     const fromOffset = position.offset
-    try {
-      const { records, nextOffset } = await fetchAt(this.#session.cluster, position, {
-        bytesMax: READ_BYTES,
-        skipDeleted: true
-      })
-      return { fromOffset, nextOffset, records: new Map(Array.from(records, (record) => [record.offset, record])) }
-    } catch (error) {
-      // The offset is beyond the end if the topic was recreated.
-      if (!(error instanceof KafkaError) || error.code !== ErrorCode.OFFSET_OUT_OF_RANGE) throw error
-      return { fromOffset, nextOffset: fromOffset, records: new Map() }
-    }
+    const fetching = fetchAt(this.#session.cluster, position, { bytesMax: READ_BYTES, skipDeleted: true })
+    // The offset is beyond the end if the topic was recreated.
+    const { records = [], nextOffset = fromOffset } = (await unlessCode(ErrorCode.OFFSET_OUT_OF_RANGE, fetching)) ?? {}
+    return { fromOffset, nextOffset, records: new Map(Array.from(records, (record) => [record.offset, record])) }
   }
 }

@@ -1,14 +1,15 @@
 import type { TierReport } from '@gregor/tier'
+import { sum } from '../health/history.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import type { ConfigEntry } from '../configs/resources.ts'
 import { callAdminPort, urlWith } from '../admin-port.ts'
-import { askLeaders, type LeaderReports } from '../leader-reports.ts'
+import { queryLeaders, type LeaderReports } from '../leader-reports.ts'
 
 export interface LeaderTier extends TierReport {
   readonly leader: number
-  /** The leader's clock. The other timestamps are relative to this clock. */
+  /** The leader's current time. Compare the other timestamps with this one. */
   readonly atMs: number
 }
 
@@ -27,8 +28,8 @@ export const tierPath = '/tier'
 
 const tierUrl = ({ topic, partition }: TierQuery): string => urlWith(tierPath, { topic, partition })
 
-export async function tierReports(session: Session, question: TierQuery): Promise<TierReports> {
-  return { withoutBucket: [], ...(await askLeaders<TierReports>(session, tierUrl(question))) }
+export async function tierReports(session: Session, query: TierQuery): Promise<TierReports> {
+  return { withoutBucket: [], ...(await queryLeaders<TierReports>(session, tierUrl(query))) }
 }
 
 const backlog = { segments: s.integer(), bytes: s.integer() }
@@ -104,21 +105,11 @@ export const describeTier = operation({
 export const isTieredBy = (configs: readonly ConfigEntry[]): boolean =>
   configs.some(({ name, value }) => name === 'remote.storage.enable' && value === 'true')
 
-/** These sizes count only one replica of each partition. */
-export interface TierSizes {
-  readonly localBytes: number
-  /** Null until all leaders have listed the bucket. */
-  readonly remoteBytes: number | null
-  /** The size of the closed segments that are not uploaded yet. */
-  readonly toUploadBytes: number
-}
-
-export function tierSizes(reports: TierState['partitions']): TierSizes {
-  const sum = (bytesOf: (report: TierState['partitions'][number]) => number): number =>
-    reports.reduce((bytes, report) => bytes + bytesOf(report), 0)
+/** Counts one replica of each partition. `remoteBytes` is null until all leaders have listed the bucket. */
+export function tierSizes(reports: TierState['partitions']) {
   return {
-    localBytes: sum(({ localBytes }) => localBytes),
-    remoteBytes: reports.every(({ remote }) => remote !== undefined) ? sum(({ remote }) => remote!.bytes) : null,
-    toUploadBytes: sum(({ toUpload }) => toUpload.bytes)
+    localBytes: sum(reports.map(({ localBytes }) => localBytes)),
+    remoteBytes: reports.every(({ remote }) => remote) ? sum(reports.map(({ remote }) => remote!.bytes)) : null,
+    toUploadBytes: sum(reports.map(({ toUpload }) => toUpload.bytes))
   }
 }

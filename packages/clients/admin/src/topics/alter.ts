@@ -15,12 +15,10 @@ export const alterTopic = operation({
   input: s.object({
     topic: s.name(),
     partitions: s.optional(
-      s.integer('The new total number of partitions. Requires Alter on the topic.', { min: 1, max: 1e6 })
+      s.integer('The new number of partitions. Requires Alter on the topic.', { min: 1, max: 1e6 })
     ),
     config: s.optional(s.record(s.string(), 'The configs to set, by name. Requires AlterConfigs on the topic.')),
-    deleteConfig: s.optional(
-      s.array(s.name(), 'The names of the configs to remove. Requires AlterConfigs on the topic.')
-    )
+    deleteConfig: s.optional(s.array(s.name(), 'The configs to remove. Requires AlterConfigs on the topic.'))
   }),
   result: s.object({
     topic: s.object({ name: s.string(), partitions: s.integer() }),
@@ -35,15 +33,12 @@ export const alterTopic = operation({
     const before = (await session.cluster.topic(name)).partitions.length
     const grows = partitions !== undefined && partitions !== before
     // The two changes are separate requests, so validate the second change before applying the first.
-    if (changesConfigs && grows) await addPartitions(session, { name, count: partitions, validateOnly: true })
+    if (changesConfigs && grows) await addPartitions(session, name, partitions, { validateOnly: true })
     if (changesConfigs) await applyConfigs(session, { kind: 'topic', name }, { set, unset })
     if (grows) {
-      await addPartitions(session, { name, count: partitions, validateOnly: false })
-      session.audit?.({
-        operation: 'CreatePartitions',
-        resource: `topic ${name}`,
-        details: `from ${before} to ${partitions} partitions`
-      })
+      await addPartitions(session, name, partitions)
+      const details = `from ${before} to ${partitions} partitions`
+      session.audit?.({ operation: 'CreatePartitions', resource: `topic ${name}`, details })
     }
     return { topic: { name, partitions: partitions ?? before }, partitionsBefore: before, set, unset }
   }
@@ -51,7 +46,9 @@ export const alterTopic = operation({
 
 async function addPartitions(
   { cluster }: Session,
-  { name, count, validateOnly }: { name: string; count: number; validateOnly: boolean }
+  name: string,
+  count: number,
+  { validateOnly = false } = {}
 ): Promise<void> {
   const { results } = await cluster.request(
     CreatePartitionsApi,

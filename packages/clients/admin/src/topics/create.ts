@@ -38,26 +38,15 @@ export const createTopic = operation({
     created: s.boolean('False in a dry run.')
   }),
   async run({ cluster }, { topic: name, dryRun = false, ...input }) {
-    const { topics } = await cluster.request(
-      CreateTopicsApi,
-      {
-        timeoutMs: CREATION_MS,
-        validateOnly: dryRun,
-        topics: [
-          {
-            name,
-            numPartitions: input.partitions ?? -1,
-            replicationFactor: input.replicationFactor ?? -1,
-            assignments: (input.assignments ?? []).map(({ partition, brokers }) => ({
-              partitionIndex: partition,
-              brokerIds: brokers
-            })),
-            configs: Object.entries(input.config ?? {}).map(([key, value]) => ({ name: key, value }))
-          }
-        ]
-      },
-      { min: 5, extraMs: CREATION_MS }
-    )
+    const topic = {
+      name,
+      numPartitions: input.partitions ?? -1,
+      replicationFactor: input.replicationFactor ?? -1,
+      assignments: (input.assignments ?? []).map((one) => ({ partitionIndex: one.partition, brokerIds: one.brokers })),
+      configs: Object.entries(input.config ?? {}).map(([key, value]) => ({ name: key, value }))
+    }
+    const request = { timeoutMs: CREATION_MS, validateOnly: dryRun, topics: [topic] }
+    const { topics } = await cluster.request(CreateTopicsApi, request, { min: 5, extraMs: CREATION_MS })
     const created = topics[0]
     if (created === undefined) throw new KafkaError(`topic ${name}: the broker did not report a result`)
     if (created.errorCode === ErrorCode.TOPIC_ALREADY_EXISTS)

@@ -1,6 +1,6 @@
 import { configEntry, configsOf } from '../configs/resources.ts'
 import { moveProgress, progressOf } from '../moves/copies.ts'
-import { movingPartitions } from '../moves/moving-partitions.ts'
+import { movingPartitions } from '../moves/moves.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
@@ -31,10 +31,8 @@ export async function describeTopics(session: Session, names: readonly string[])
   const { cluster } = session
   const unique = [...new Set(names)]
   const states = await topicStates(cluster, unique)
-  const configs = await configsOf(
-    cluster,
-    unique.map((name) => ({ kind: 'topic', name }))
-  )
+  const resources = unique.map((name) => ({ kind: 'topic', name }) as const)
+  const configs = await configsOf(cluster, resources)
   const moving = await progressOf(session, await movingPartitions(cluster, unique))
   const tiers = new Map<string, TierReports>()
   for (const topic of unique)

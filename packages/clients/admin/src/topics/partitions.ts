@@ -2,7 +2,6 @@ import { checked, type Cluster, unknownTopic } from '@gregor/client'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
 import {
   DescribeTopicPartitionsApi,
-  type DescribeTopicPartitionsResponse,
   type DescribeTopicPartitionsResponseCursor,
   type DescribeTopicPartitionsResponseTopic
 } from '@gregor/protocol/messages/describe-topic-partitions'
@@ -38,11 +37,7 @@ export async function topicStates(cluster: Cluster, names: readonly string[]): P
   const { topics } = await cluster.metadata(names)
   return topics.map((topic) => {
     throwUnlessKnown(topic)
-    const partitions = topic.partitions.map((partition) => ({
-      ...partition,
-      eligibleLeaderReplicas: null,
-      lastKnownElr: null
-    }))
+    const partitions = topic.partitions.map((known) => ({ ...known, eligibleLeaderReplicas: null, lastKnownElr: null }))
     return stateOf({ ...topic, partitions })
   })
 }
@@ -50,15 +45,11 @@ export async function topicStates(cluster: Cluster, names: readonly string[]): P
 async function describeByPages(cluster: Cluster, names: readonly string[]): Promise<TopicState[]> {
   const connection = await cluster.any()
   const states = new Map<string, TopicState>()
-  let cursor: DescribeTopicPartitionsResponseCursor | null = null
+  let cursor = null as DescribeTopicPartitionsResponseCursor | null
   do {
-    const from: DescribeTopicPartitionsResponseCursor | null = cursor
     // The broker returns topics in name order, so the topics before the cursor are complete.
-    const topics = names.filter((name) => from === null || name >= from.topicName).map((name) => ({ name }))
-    const page: DescribeTopicPartitionsResponse = await connection.request(DescribeTopicPartitionsApi, {
-      topics,
-      cursor: from
-    })
+    const topics = names.filter((name) => name >= (cursor?.topicName ?? '')).map((name) => ({ name }))
+    const page = await connection.request(DescribeTopicPartitionsApi, { topics, cursor })
     for (const topic of page.topics) {
       throwUnlessKnown(topic)
       const state = stateOf(topic)

@@ -1,10 +1,4 @@
-import { type Cluster, KafkaError, type TopicPartition } from '@gregor/client'
-import { ErrorCode } from '@gregor/protocol'
-
-export const unknownPartition = ({ topic, partition }: TopicPartition, count: number): KafkaError =>
-  new KafkaError(`topic ${topic} has no partition ${partition}; valid partitions are 0 to ${count - 1}`, {
-    code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-  })
+import { type Cluster, type TopicPartition, unknownPartition } from '@gregor/client'
 
 export async function requirePartition(cluster: Cluster, wanted: TopicPartition) {
   const { partitions } = await cluster.topic(wanted.topic)

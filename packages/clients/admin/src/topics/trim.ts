@@ -1,17 +1,17 @@
 import {
-  responseText,
   byLeader,
   InvalidInputError,
   KafkaError,
   leadersOf,
   partitionText,
+  responseText,
+  selectPartitions,
   type TopicPartition
 } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DeleteRecordsApi } from '@gregor/protocol/messages/delete-records'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
-import { unknownPartition } from './require-partition.ts'
 
 /** In a DeleteRecords request, this offset means the high watermark. */
 const HIGH_WATERMARK = -1
@@ -30,21 +30,14 @@ export const trimTopic = operation({
       [s.integer(undefined, { min: 0 }), s.oneOf(['latest'])],
       'The first offset to keep. "latest" deletes all current records.'
     ),
-    partition: s.optional(
-      s.id('The only partition to trim. Required with an offset if the topic has several partitions.')
-    )
+    partition: s.optional(s.id('Trim only this partition. Required with an offset if the topic has several.'))
   }),
   result: s.object({
     topic: s.string(),
     partitions: s.array(s.object({ partition: s.integer(), start: s.nullable(s.integer('The new log start offset.')) }))
   }),
   async run({ cluster }, { topic, before, partition: only }) {
-    const { partitions: all } = await cluster.topic(topic)
-    const partitions = all
-      .map(({ partitionIndex }) => ({ topic, partition: partitionIndex }))
-      .filter(({ partition }) => only === undefined || partition === only)
-      .toSorted((a, b) => a.partition - b.partition)
-    if (partitions.length === 0) throw unknownPartition({ topic, partition: only! }, all.length)
+    const partitions = selectPartitions(topic, await cluster.topic(topic), only)
     if (before !== 'latest' && partitions.length > 1)
       throw new InvalidInputError('offsets differ between partitions: choose one partition, or trim before "latest"')
     const offset = before === 'latest' ? HIGH_WATERMARK : before
@@ -62,14 +55,10 @@ export const trimTopic = operation({
         { topics: [{ name: topic, partitions: requested }], timeoutMs: DELETION_MS },
         { extraMs: DELETION_MS }
       )
-      for (const { partitionIndex, lowWatermark, errorCode } of topics.flatMap((each) => each.partitions)) {
-        if (errorCode === ErrorCode.NONE) starts.set(partitionIndex, lowWatermark)
+      for (const { partitionIndex, lowWatermark, errorCode: code } of topics.flatMap((each) => each.partitions)) {
+        if (code === ErrorCode.NONE) starts.set(partitionIndex, lowWatermark)
         else
-          failures.push(
-            new KafkaError(`${topic}-${partitionIndex} was not trimmed: ${responseText(errorCode)}`, {
-              code: errorCode
-            })
-          )
+          failures.push(new KafkaError(`${topic}-${partitionIndex} was not trimmed: ${responseText(code)}`, { code }))
       }
     }
     await Promise.all(Array.from(byLeader(partitions, leaders), ([leader, led]) => trim(leader, led)))

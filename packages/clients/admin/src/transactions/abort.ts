@@ -26,17 +26,11 @@ export const abortTransaction = operation({
   result: s.object({ aborted: s.string('The transactional id.') }),
   async run({ cluster, audit }, { transactionalId: id, startMs }) {
     const coordinator = await cluster.transactionCoordinator(id)
-    const { transactionState, transactionStartTimeMs, transactionTimeoutMs, producerId, producerEpoch } = await stateOf(
-      coordinator,
-      id
-    )
-    if (transactionState !== 'Ongoing' || transactionStartTimeMs !== startMs) throw ended()
-    const { errorCode } = await coordinator.request(InitProducerIdApi, {
-      transactionalId: id,
-      transactionTimeoutMs,
-      producerId,
-      producerEpoch
-    })
+    const state = await stateOf(coordinator, id)
+    if (state.transactionState !== 'Ongoing' || state.transactionStartTimeMs !== startMs) throw ended()
+    const { transactionTimeoutMs, producerId, producerEpoch } = state
+    const request = { transactionalId: id, transactionTimeoutMs, producerId, producerEpoch }
+    const { errorCode } = await coordinator.request(InitProducerIdApi, request)
     if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.PRODUCER_FENCED) throw ended()
     // CONCURRENT_TRANSACTIONS means that the transaction is ending. It does not say whether it will commit or abort.
     if (errorCode !== ErrorCode.CONCURRENT_TRANSACTIONS) checked(errorCode, `transaction ${id} was not aborted`)

@@ -16,9 +16,7 @@ export const listUsers = operation({
     )
   }),
   async run({ cluster }) {
-    const { errorCode, errorMessage, results } = await cluster.request(DescribeUserScramCredentialsApi, {
-      users: null
-    })
+    const { errorCode, errorMessage, results } = await cluster.request(DescribeUserScramCredentialsApi, { users: null })
     checked(errorCode, 'the users were not listed', errorMessage)
     const users = results
       .map(({ user, credentialInfos }) => ({

@@ -14,9 +14,8 @@ export const removeUser = operation({
   async run(session, { user: name }) {
     const failure = `user ${name} was not removed`
     const response = await session.cluster.request(DescribeUserScramCredentialsApi, { users: [{ name }] })
-    checked(response.errorCode, failure, response.errorMessage)
     const { results } = response
-    for (const { errorCode, errorMessage } of results) checked(errorCode, failure, errorMessage)
+    for (const { errorCode, errorMessage } of [response, ...results]) checked(errorCode, failure, errorMessage)
     const deletions = results.flatMap(({ credentialInfos }) =>
       credentialInfos.map(({ mechanism }) => ({ name, mechanism }))
     )

@@ -9,7 +9,7 @@ export interface Growth {
 export interface Copy {
   readonly ownBytes: number
   readonly leaderBytes: number
-  readonly growth?: Growth
+  readonly growth?: Growth | undefined
 }
 
 export function explainCopy({ ownBytes, leaderBytes, growth }: Copy): string {

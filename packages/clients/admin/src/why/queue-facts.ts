@@ -10,7 +10,7 @@ import { isBehind, totalLag } from '../groups/lag.ts'
 import { shareOffsets } from '../groups/share-offsets.ts'
 import { type GroupState, groupState } from '../groups/state.ts'
 import { deadLetterFault } from '../queues/dead-letter-topic.ts'
-import { deadLetterTopicIn, offsetResetKey, queueArguments, retentionMsIn, settingsOf } from '../queues/queue.ts'
+import { deadLetterTopicIn, offsetResetKey, queueArguments, retentionMsOf, settingsOf } from '../queues/queue.ts'
 import { requireShareGroups } from '../queues/share-level.ts'
 import { type GroupReports, leaderReports, type ReportQuestion } from './share-reports.ts'
 import { partitionFindings } from './share-sentences.ts'
@@ -63,7 +63,7 @@ async function retentionOf(
 ): Promise<Map<string, number>> {
   const found = new Map<string, number>()
   for (const name of new Set(partitions.filter(isBehind).map(({ topic }) => topic))) {
-    const ms = retentionMsIn(await ifAllowed(settingsOf(cluster, { kind: 'topic', name })))
+    const ms = await retentionMsOf(cluster, name)
     if (ms < Infinity) found.set(name, ms)
   }
   return found
@@ -101,10 +101,7 @@ export function workerFindings({ state: { id, members }, partitions, reports }: 
   if (unserved.length === 0) return []
   const topics = [...new Set(unserved.map(({ topic }) => topic))]
   const where = members.length === 0 ? '' : ` in ${some(unserved.map(partitionText))}`
-  return [
-    remark(
-      `group ${id} has no worker for ${count(totalLag(unserved), 'record')}${where}`,
-      `start a worker, for example with \`gregor queue work ${queueArguments({ group: id, topics })} -- COMMAND\``
-    )
-  ]
+  const command = `gregor queue work ${queueArguments({ group: id, topics })} -- COMMAND`
+  const what = `group ${id} has no worker for ${count(totalLag(unserved), 'record')}${where}`
+  return [remark(what, `start a worker, for example with \`${command}\``)]
 }

@@ -2,7 +2,7 @@ import type { SharePartitionReport } from '@gregor/share'
 import type { Schema } from '../schema.ts'
 import type { Session } from '../session.ts'
 import { urlWith } from '../admin-port.ts'
-import { askLeaders, type LeaderReports } from '../leader-reports.ts'
+import { queryLeaders, type LeaderReports } from '../leader-reports.ts'
 
 export interface LeaderReport extends SharePartitionReport {
   readonly topic: string
@@ -19,7 +19,7 @@ export const leaderReport: Schema<LeaderReport> = {
 /** A leader has state for a partition only while members fetch from it. */
 export type GroupReports = LeaderReports<LeaderReport>
 
-/** `topic`, `partition` and `offset` each narrow the query, and each requires the field before it. */
+/** The optional fields narrow the query. `partition` requires `topic`, and `offset` requires `partition`. */
 export interface ReportQuestion {
   readonly group: string
   readonly topic?: string | undefined
@@ -33,4 +33,4 @@ export const reportsUrl = ({ group, topic, partition, offset }: ReportQuestion):
   urlWith(reportsPath, { group, topic, partition, offset })
 
 export const leaderReports = (session: Session, question: ReportQuestion): Promise<GroupReports> =>
-  askLeaders<GroupReports>(session, reportsUrl(question))
+  queryLeaders<GroupReports>(session, reportsUrl(question))

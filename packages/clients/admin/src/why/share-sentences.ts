@@ -70,10 +70,8 @@ export function recordSentences(report: LeaderReport): RecordSentences {
   }
 }
 
-function availableSentences(
-  { record, readyOffset, startOffset, stall }: LeaderReport,
-  nextAttempt: string
-): RecordSentences {
+function availableSentences(report: LeaderReport, nextAttempt: string): RecordSentences {
+  const { record, readyOffset, startOffset, stall } = report
   if (startOffset < 0) return { status: 'its leader cannot load the state of the group', details: [] }
   const status = 'it waits for a worker'
   if (stall !== undefined) return { status: 'it waits, because its partition is held up', details: [] }
@@ -91,45 +89,36 @@ const endText = ({ deadLetterTopic }: LeaderReport): string =>
 
 export function partitionFindings(report: LeaderReport): Finding[] {
   const place = `group ${report.groupId} in ${partitionText(report)}`
-  const fault =
-    report.problem === undefined
-      ? []
-      : [problem(`${place}: ${report.problem}`, `see the log of broker ${report.leader}`)]
-  return [...fault, ...stallFindings(report, `${place} receives no new records`)]
+  const stall = stallFinding(report, `${place} receives no new records`)
+  const findings = stall === undefined ? [] : [stall]
+  if (report.problem === undefined) return findings
+  return [problem(`${place}: ${report.problem}`, `see the log of broker ${report.leader}`), ...findings]
 }
 
-function stallFindings({ stall, counts, leader }: LeaderReport, stalled: string): Finding[] {
+function stallFinding({ stall, counts, leader }: LeaderReport, stalled: string): Finding | undefined {
   const waiting = counts.available + counts.scheduled + counts.backoff + counts.blocked + counts.archiving
   switch (stall) {
     case undefined:
-      return []
+      return undefined
     case 'locks':
-      return [
-        remark(
-          `${stalled}: its workers hold ${count(counts.acquired, 'record')}, which is the limit`,
-          'make the workers acknowledge sooner, or raise share.partition.max.record.locks'
-        )
-      ]
+      return remark(
+        `${stalled}: its workers hold ${count(counts.acquired, 'record')}, which is the limit`,
+        'make the workers acknowledge sooner, or raise share.partition.max.record.locks'
+      )
     case 'waiting-records':
-      return [
-        problem(
-          `${stalled}: ${waiting} records are scheduled, blocked by their key or waiting for a retry, which is the limit`,
-          'send jobs with long delays to a separate topic, add partitions, or raise group.share.partition.max.waiting.records'
-        )
-      ]
+      return problem(
+        `${stalled}: ${waiting} records are scheduled, blocked by their key or waiting for a retry, which is the limit`,
+        'send jobs with long delays to a separate topic, add partitions, or raise group.share.partition.max.waiting.records'
+      )
     case 'memory':
-      return [
-        problem(
-          `${stalled}: broker ${leader} has no memory left for the records of share groups`,
-          'reduce the number of waiting records, or raise gregor.memory.max.bytes'
-        )
-      ]
+      return problem(
+        `${stalled}: broker ${leader} has no memory left for the records of share groups`,
+        'reduce the number of waiting records, or raise gregor.memory.max.bytes'
+      )
     case 'open-transaction':
-      return [
-        remark(
-          `${stalled}: it reads only committed records, and a transaction is open`,
-          'wait for the producer to commit or abort; `gregor transactions list` lists open transactions'
-        )
-      ]
+      return remark(
+        `${stalled}: it reads only committed records, and a transaction is open`,
+        'wait for the producer to commit or abort; `gregor transactions list` lists open transactions'
+      )
   }
 }

@@ -10,13 +10,13 @@ export interface ReplicaFacts {
   /** The reason why the broker could not be queried. Undefined if it responded. */
   readonly unreachable?: string
   /** The size of the replica's log. Undefined if the broker has no such log. */
-  readonly logBytes?: number
-  readonly freeBytes?: number
+  readonly logBytes?: number | undefined
+  readonly freeBytes?: number | undefined
   /** The copy rate of a lagging replica, if it was measured. */
   readonly growth?: Growth
   readonly offlineDirs: readonly string[]
   /** The log directory that the log is moving to, and the bytes copied so far. */
-  readonly move?: { readonly to: string; readonly copiedBytes: number }
+  readonly move?: { readonly to: string; readonly copiedBytes: number } | undefined
 }
 
 export interface PartitionFacts {
@@ -27,7 +27,7 @@ export interface PartitionFacts {
   readonly minInsyncReplicas: number
   readonly throttled?: boolean
   readonly leaderLogFailed?: boolean
-  readonly move?: Move
+  readonly move?: Move | undefined
 }
 
 const replicaVerdict = s.object({
@@ -106,12 +106,12 @@ function moveOf({ move, logBytes = 0 }: ReplicaFacts): string | null {
 function copyOf(
   broker: number,
   { leader, isr }: PartitionState,
-  replicas: ReadonlyMap<number, ReplicaFacts>
+  replicas: PartitionFacts['replicas']
 ): Copy | undefined {
   const { logBytes: ownBytes, growth } = replicas.get(broker) ?? {}
   const leaderBytes = replicas.get(leader)?.logBytes
   if (isr.includes(broker) || ownBytes === undefined || leaderBytes === undefined) return undefined
-  return { ownBytes, leaderBytes, ...(growth === undefined ? {} : { growth }) }
+  return { ownBytes, leaderBytes, growth }
 }
 
 function judgeAcksAll({
@@ -124,17 +124,13 @@ function judgeAcksAll({
   // min.insync.replicas is capped at the number of replicas.
   const required = Math.min(minInsyncReplicas, requiredReplicas(state.replicas, move))
   const isrText = `${count(inSync, 'replica')} in sync, min.insync.replicas is ${minInsyncReplicas}`
-  if (state.leader < 0) return { accepted: false, text: `there is no leader to accept writes (${isrText})` }
+  const rejected = (text: string) => ({ accepted: false, text })
+  if (state.leader < 0) return rejected(`there is no leader to accept writes (${isrText})`)
   if (leaderLogFailed === true)
-    return {
-      accepted: false,
-      text: 'reads and writes are rejected with KAFKA_STORAGE_ERROR, because the leader cannot use its log'
-    }
+    return rejected('reads and writes are rejected with KAFKA_STORAGE_ERROR, because the leader cannot use its log')
+  const missing = count(required - inSync, 'more replica has', 'more replicas have')
   if (inSync < required)
-    return {
-      accepted: false,
-      text: `acks=all is rejected with NOT_ENOUGH_REPLICAS until ${count(required - inSync, 'more replica has', 'more replicas have')} caught up (${isrText})`
-    }
+    return rejected(`acks=all is rejected with NOT_ENOUGH_REPLICAS until ${missing} caught up (${isrText})`)
   const spare = inSync - required
   const text =
     spare === 0
@@ -143,24 +139,17 @@ function judgeAcksAll({
   return { accepted: true, text: `acks=all ${text} (${isrText})` }
 }
 
-function whatToDo(
-  { topic, state, brokers, replicas: reported, throttled, move, leaderLogFailed }: PartitionFacts,
-  replicas: readonly ReplicaVerdict[]
-): string[] {
+function whatToDo(facts: PartitionFacts, replicas: readonly ReplicaVerdict[]): string[] {
+  const { topic, state, brokers, replicas: reported, throttled, move, leaderLogFailed } = facts
   const todo: string[] = []
   const isDown = (id: number): boolean => brokers.find((broker) => broker.id === id)?.fenced !== false
   if (state.leader < 0) {
     const complete = [...new Set([...state.isr, ...(state.elr ?? [])])]
     const which = complete.length === 0 ? (state.lastKnownElr ?? []) : complete
-    if (which.length > 0)
-      todo.push(
-        `bring back broker ${which.join(' or ')}: it has all acknowledged records and will become the leader immediately`
-      )
-    else
-      todo.push(
-        `no replica is known to have all records: if broker ${state.replicas.join(' or ')} has started without its volume, stop it, mount the volume and start it again`
-      )
     todo.push(
+      which.length > 0
+        ? `bring back broker ${which.join(' or ')}: it has all acknowledged records and will become the leader immediately`
+        : `no replica is known to have all records: if broker ${state.replicas.join(' or ')} has started without its volume, stop it, mount the volume and start it again`,
       `only if ${which.length > 0 ? 'that broker is' : 'all complete replicas are'} permanently lost: an unclean election (kafka-leader-election --election-type UNCLEAN --topic ${topic} --partition ${state.partition}) elects another leader, and loses the records that the new leader does not have`
     )
   }

@@ -36,13 +36,7 @@ export const explainQueue = operation({
     const { state, reports, offsetReset } = facts
     const reportAt = new Map(reports.partitions.map((report) => [partitionText(report), report]))
     const partitions = facts.partitions.map((at) => ({ ...at, report: reportAt.get(partitionText(at)) ?? null }))
-    return {
-      group,
-      members: state.members,
-      partitions,
-      findings: queueFindings(facts),
-      missing: reports.missing,
-      offsetReset
-    }
+    const findings = queueFindings(facts)
+    return { group, members: state.members, partitions, findings, missing: reports.missing, offsetReset }
   }
 })

@@ -53,26 +53,13 @@ export const explainRecord = operation({
       queue.deadLetterTopic !== undefined && (queue.reports.partitions[0]?.record.state ?? 'done') === 'done'
     const deadLetter =
       mayBeDead && question.offset < end!.offset ? await ifAllowed(findDeadLetter(session, question)) : undefined
-    const { status, details } = judgeRecord({
-      question,
-      queue,
-      logStart: start!.offset,
-      logEnd: end!.offset,
-      deadLetter
-    })
+    const sentences = judgeRecord({ question, queue, logStart: start!.offset, logEnd: end!.offset, deadLetter })
     const { reports, partitions } = queue
     const isOver = deadLetter !== undefined || question.offset < (partitions[0]?.startOffset ?? 0)
     const findings = isOver ? [] : queueFindings(queue)
     const [report = null] = reports.partitions
-    return {
-      ...question,
-      status,
-      details,
-      report,
-      deadLetter: deadLetter?.letter.place ?? null,
-      findings,
-      missing: reports.missing
-    }
+    const position = deadLetter?.letter.place ?? null
+    return { ...question, ...sentences, report, deadLetter: position, findings, missing: reports.missing }
   }
 })
 

@@ -1,9 +1,9 @@
-import { sizeText } from '@gregor/base'
+import { sentence, sizeText } from '@gregor/base/format'
 import * as s from '../schema.ts'
 import type { LeaderTier, TierReports } from '../tier/tier-reports.ts'
 import { tierSentences, troubleText } from '../tier/tier-text.ts'
 import { tierTroubles } from '../tier/troubles.ts'
-import type { ReplicaFacts } from './verdict.ts'
+import type { PartitionFacts, ReplicaFacts } from './verdict.ts'
 
 const leaderTier: s.Schema<LeaderTier> = {
   type: 'object',
@@ -19,17 +19,14 @@ export const tierVerdict = s.object({
 
 type TierVerdict = s.Infer<typeof tierVerdict>
 
-export function judgeTier(
-  { partitions, missing }: TierReports,
-  replicas: ReadonlyMap<number, ReplicaFacts>
-): TierVerdict {
+export function judgeTier({ partitions, missing }: TierReports, replicas: PartitionFacts['replicas']): TierVerdict {
   const [report] = partitions
   if (report === undefined) {
     const why = (missing[0] ?? 'no leader has reported it').replace(/\.$/, '')
     return { report: null, troubles: [], sentences: [`The state of tiered storage is unknown: ${why}.`], todo: [] }
   }
   const troubles = tierTroubles(partitions)
-  const causes = troubles.map((trouble) => `${troubleText(trouble).replace(/^./, (first) => first.toUpperCase())}.`)
+  const causes = troubles.map((trouble) => sentence(troubleText(trouble)))
   const disksFill = troubles.length > 0 && report.toUpload.sinceMs !== undefined
   return {
     report,

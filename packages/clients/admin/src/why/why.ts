@@ -1,4 +1,11 @@
-import { type Cluster, failedLeaderLogs, KafkaError, partitionText } from '@gregor/client'
+import {
+  type Cluster,
+  failedLeaderLogs,
+  KafkaError,
+  partitionText,
+  type TopicPartition,
+  unknownPartition
+} from '@gregor/client'
 import { type KnownBroker, knownBrokers } from '../brokers/known.ts'
 import { logDirsOf } from '../brokers/log-dirs.ts'
 import { configsOfOne } from '../configs/resources.ts'
@@ -7,7 +14,6 @@ import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { isTieredBy, tierReports } from '../tier/tier-reports.ts'
 import { partitionStateFields, topicStates } from '../topics/partitions.ts'
-import { unknownPartition } from '../topics/require-partition.ts'
 import { judgePartition, type ReplicaFacts, verdictFields } from './verdict.ts'
 import { judgeTier, tierVerdict } from './why-tier.ts'
 
@@ -32,18 +38,17 @@ export const explainPartition = operation({
   }),
   async run(session, { topic, partition }) {
     const { cluster, clock, pause } = session
+    const place = { topic, partition }
     const partitions = (await topicStates(cluster, [topic]))[0]?.partitions ?? []
     const state = partitions.find((candidate) => candidate.partition === partition)
-    if (state === undefined) throw unknownPartition({ topic, partition }, partitions.length)
+    if (state === undefined) throw unknownPartition(place, partitions.length)
     const { brokers } = await knownBrokers(cluster)
     const configs = await configsOfOne(cluster, { kind: 'topic', name: topic })
     const minInsyncReplicas = Number(configs.find((config) => config.name === 'min.insync.replicas')?.value ?? 1)
     const throttled = configs.some((config) => throttledKeys.includes(config.name) && (config.value ?? '') !== '')
     const queryAll = async (ids: readonly number[]): Promise<Map<number, ReplicaFacts>> => {
       const brokerOf = (id: number): KnownBroker | undefined => brokers.find((candidate) => candidate.id === id)
-      const responses = ids.map(
-        async (id) => [id, await queryReplica(cluster, brokerOf(id), { topic, partition })] as const
-      )
+      const responses = ids.map(async (id) => [id, await queryReplica(cluster, brokerOf(id), place)] as const)
       return new Map(await Promise.all(responses))
     }
     const first = await queryAll(state.replicas)
@@ -53,10 +58,10 @@ export const explainPartition = operation({
     if (isCopying) await pause(MEASURE_MS)
     const later = isCopying ? await queryAll([state.leader, ...behind]) : first
     const replicas = withGrowth(first, later, { leader: state.leader, behind, ms: clock.monotonicMs() - startMs })
-    const move = (await movesOf(cluster)).get(partitionText({ topic, partition }))
-    const leaderLogFailed = (await failedLeaderLogs(cluster, [{ topic, partition }])).size > 0
-    const facts = { topic, state, brokers, replicas, minInsyncReplicas, throttled, leaderLogFailed }
-    const verdict = judgePartition(move === undefined ? facts : { ...facts, move })
+    const move = (await movesOf(cluster)).get(partitionText(place))
+    const leaderLogFailed = (await failedLeaderLogs(cluster, [place])).size > 0
+    const facts = { topic, state, brokers, replicas, minInsyncReplicas, throttled, leaderLogFailed, move }
+    const verdict = judgePartition(facts)
     const tier = isTieredBy(configs) ? judgeTier(await tierReports(session, { topic, partition }), replicas) : null
     const todo = [...verdict.todo, ...(tier?.todo ?? [])]
     return { topic, ...state, minInsyncReplicas, move: move ?? null, ...verdict, todo, tier }
@@ -85,24 +90,19 @@ function withGrowth(
 async function queryReplica(
   cluster: Cluster,
   broker: KnownBroker | undefined,
-  place: { readonly topic: string; readonly partition: number }
+  place: TopicPartition
 ): Promise<ReplicaFacts> {
   if (broker === undefined) return { unreachable: 'its address is unknown', offlineDirs: [] }
   try {
     const dirs = await logDirsOf(await cluster.at(broker), [place])
-    const name = `${place.topic}-${place.partition}`
+    const name = partitionText(place)
     const logBytes = dirs.flatMap(({ logs }) => logs.get(name) ?? [])[0]
-    const freeBytes = dirs.find(({ logs }) => logs.has(name))?.usableBytes ?? null
+    const freeBytes = dirs.find(({ logs }) => logs.has(name))?.usableBytes ?? undefined
     const move = dirs.flatMap(({ path, futures }) => {
       const copiedBytes = futures.get(name)
       return copiedBytes === undefined ? [] : { to: path, copiedBytes }
     })[0]
-    return {
-      offlineDirs: dirs.filter(({ offline }) => offline).map(({ path }) => path),
-      ...(logBytes === undefined ? {} : { logBytes }),
-      ...(freeBytes === null ? {} : { freeBytes }),
-      ...(move === undefined ? {} : { move })
-    }
+    return { offlineDirs: dirs.filter(({ offline }) => offline).map(({ path }) => path), logBytes, freeBytes, move }
   } catch (error) {
     if (error instanceof KafkaError) return { unreachable: error.message, offlineDirs: [] }
     throw error

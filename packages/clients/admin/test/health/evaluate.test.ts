@@ -262,7 +262,7 @@ describe('reassignments', () => {
   const drain: DrainStatus = { broker: 3, state: 'draining', up: true, replicas: 2, bytes: 9, moving: 1, stuck: [] }
   const of = (moves: MoveProgress[], ...drains: DrainStatus[]) => ({ moves: { value: { moves, drains } } })
 
-  test('accepts reassignments and drains that make progress', () => {
+  test('reports nothing for reassignments and drains that make progress', () => {
     expect(check('moves', of([move(0), move(1, { bytesPerSecond: null })], drain))).toEqual({
       name: 'moves',
       summary: '2 reassignments in progress',

@@ -52,7 +52,9 @@ test('omits default configs that the broker does not know', () => {
 
 test('rejects a backoff that would have no effect', () => {
   expect(() => changesOf(settings({ 'share.release.backoff.mode': 'none' }), { backoffMs: 500 }, '')).toThrow(
-    'add --backoff-mode'
+    'set "backoffMode" to fixed'
   )
-  expect(() => changesOf(settings(), { backoffMs: 120_000 }, '')).toThrow('raise the maximum with --backoff-max')
+  expect(() => changesOf(settings(), { backoffMs: 120_000 }, '')).toThrow(
+    '"backoffMs" exceeds the maximum of 1 min 0 s; raise "backoffMaxMs"'
+  )
 })

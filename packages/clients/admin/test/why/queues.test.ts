@@ -46,7 +46,7 @@ describe('the explanation of a queue record', () => {
   const holder = { memberId: 'm1', clientId: 'mailer', host: '/10.0.0.7' }
   const acquired = { state: 'acquired', holder, sinceMs: 48_000, untilMs: 78_000 } as const
 
-  test('says which worker holds the record, since when, on which attempt, and what happens next', () => {
+  test('names the worker that holds the record, the start time, the attempt and the next step', () => {
     expect(explanation(from(report(acquired)))).toBe(`a worker has it
 Member m1 (mailer at 10.0.0.7) has held it for 12.0 s, since 1970-01-01T00:00:48.000Z.
 This is attempt 2 of 3. The lock expires in 18.0 s, at 1970-01-01T00:01:18.000Z, unless the worker renews it.
@@ -111,7 +111,7 @@ describe('the diagnosis of a queue', () => {
     expect(findings(from(report({ state: 'unread' })))).toEqual([])
   })
 
-  test('remarks on missing workers only while records are waiting', () => {
+  test('reports missing workers only while records are waiting', () => {
     const empty = { ...state, members: [] }
     expect(findings({ state: empty })).toEqual(['remark: group mail has no worker for 20 records'])
     expect(findings({ state: empty, partitions: [{ ...lag, lag: 0 }] })).toEqual([])

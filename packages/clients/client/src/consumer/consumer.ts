@@ -30,10 +30,7 @@ export interface ConsumerOptions extends Isolation {
   readonly fetchBytesMax?: number
   /** Makes `poll` start the next fetches before it returns. */
   readonly prefetch?: boolean
-  /**
-   * Records buffered for longer than this are refetched, because compaction, retention or DeleteRecords may have
-   * removed them.
-   */
+  /** Records buffered for longer than this are refetched, because they may have been compacted or deleted since. */
   readonly bufferedMsMax?: number
   /** Refreshes the leaders at this interval, which detects a hung leader before its fetch times out. */
   readonly leadersAgeMsMax?: number
@@ -148,10 +145,7 @@ export class Consumer {
     }
   }
 
-  /**
-   * Like `poll`, but decodes a limited number of records. Stops after the record that brings the total to
-   * `limits.bytes`.
-   */
+  /** Like `poll`, but decodes records. Stops at `limits.records`, or after the record that reaches `limits.bytes`. */
   async pollRecords(
     options: PollOptions,
     limits: { readonly records: number; readonly bytes: number; readonly unpack: UnpackLimits }
@@ -235,9 +229,7 @@ export class Consumer {
     }
   }
 
-  /**
-   * Closes the connections of in-flight fetches, which could otherwise delay the new assignment until their wait ends.
-   */
+  /** Closes the connections of in-flight fetches, whose wait could otherwise delay the new assignment. */
   #restartFetches(): void {
     for (const [leader, slot] of this.#slots) {
       if (slot.cursors.length === 0 && this.#cursors.size > 0) continue
@@ -352,10 +344,7 @@ export class Consumer {
   }
 }
 
-/**
- * A storage error that has lasted longer than a leader election. The cause is unknown, because Fetch responses carry no
- * error message.
- */
+/** A storage error that has outlasted a leader election. Fetch responses carry no message that gives the cause. */
 export class StorageError extends KafkaError {
   constructor(position: FetchPosition) {
     const name = partitionText(position)

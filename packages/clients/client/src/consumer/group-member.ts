@@ -4,6 +4,7 @@ import {
   ConsumerGroupHeartbeatApi,
   type ConsumerGroupHeartbeatResponse
 } from '@gregor/protocol/messages/consumer-group-heartbeat'
+import { Alarm } from '../alarm.ts'
 import { responseText } from '../checked.ts'
 import type { Connection } from '../connection.ts'
 import { CoordinatorLink, isRemoved, HEARTBEAT_BACKOFF_MS } from '../coordinator-link.ts'
@@ -22,10 +23,7 @@ const JOINING = 0
 const LEAVING = -1
 
 export interface Assignment {
-  /**
-   * Incremented each time the member is removed from the group. After a removal, other members may consume its
-   * partitions.
-   */
+  /** Incremented each time the member is removed from the group, after which others may consume its partitions. */
   readonly incarnation: number
   /** Sorted by topic id. Topics without assigned partitions are omitted. */
   readonly topics: readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
@@ -66,19 +64,19 @@ export class GroupMember {
   #heartbeatLoop: Promise<unknown> = Promise.resolve()
   /** The first heartbeat after the process was suspended. Undefined if it was not suspended. */
   #heartbeatAfterSuspension: Promise<unknown> | undefined
-  #heartbeatSoon = false
-  #alarm = new AbortController()
+  readonly #alarm: Alarm
 
   constructor(session: ClientContext, options: MemberOptions) {
     this.#session = session
     this.#group = options.group
     this.#options = options
+    this.#alarm = new Alarm(session.pause)
     this.#coordinator = new CoordinatorLink(session, options.group, {
       apiKey: ConsumerGroupHeartbeatApi.key,
       unsupported: 'does not support KIP-848 consumer groups; they require Gregor or Kafka 4.0'
     })
     this.id = session.newId()
-    session.stopping.addEventListener('abort', this.#wake, { once: true })
+    session.stopping.addEventListener('abort', this.#alarm.ring, { once: true })
   }
 
   /** Sends heartbeats until `leave`. Resolves early if the context stops. Throws if the group rejects the member. */
@@ -93,7 +91,7 @@ export class GroupMember {
   }
 
   heartbeatNow(): void {
-    this.#wake()
+    this.#alarm.ring()
   }
 
   check(): void {
@@ -112,7 +110,7 @@ export class GroupMember {
   own({ incarnation, topics }: Assignment): void {
     if (incarnation !== this.#assignment.incarnation) return
     this.#owned = topics
-    this.#wake()
+    this.#alarm.ring()
   }
 
   /**
@@ -133,7 +131,7 @@ export class GroupMember {
       const identity = { memberId: this.id, memberEpoch: this.#epoch }
       const { errorCode: code, value } = await send(await this.#coordinator.connection(), identity)
       if (code === ErrorCode.NONE) return value
-      if (isRemoved(code) || code === ErrorCode.STALE_MEMBER_EPOCH) this.#wake()
+      if (isRemoved(code) || code === ErrorCode.STALE_MEMBER_EPOCH) this.#alarm.ring()
       else this.#coordinator.forget()
       if (isRemoved(code)) return undefined
       const retriable = errorInfo(code).retriable || code === ErrorCode.STALE_MEMBER_EPOCH
@@ -153,14 +151,11 @@ export class GroupMember {
     }
   }
 
-  /**
-   * Leaves the group, freeing the partitions immediately. A failure is reported but not thrown, because the session
-   * timeout frees them anyway.
-   */
+  /** Frees the partitions immediately. A failure is only reported, because the session timeout frees them anyway. */
   async leave(): Promise<void> {
     this.#ended = true
-    this.#session.stopping.removeEventListener('abort', this.#wake)
-    this.#wake()
+    this.#session.stopping.removeEventListener('abort', this.#alarm.ring)
+    this.#alarm.ring()
     await this.#heartbeatLoop
     if (this.#epoch === JOINING) return
     const message = { groupId: this.#group, memberId: this.id, memberEpoch: LEAVING }
@@ -185,10 +180,9 @@ export class GroupMember {
     const isOver = (): boolean => done() || this.#failure !== undefined
     while (!isOver()) {
       const dueMs = this.#session.clock.monotonicMs() + delayMs
-      if (delayMs > 0 && !this.#heartbeatSoon) await this.#session.pause(delayMs, this.#alarm.signal)
+      await this.#alarm.sleep(delayMs)
       if (isOver()) break
-      this.#heartbeatSoon = false
-      this.#alarm = new AbortController()
+      this.#alarm.reset()
       const wasSuspended = delayMs > 0 && this.#session.clock.monotonicMs() - dueMs > delayMs
       const heartbeat = this.#heartbeat().catch((error: unknown) => {
         this.#failure = error
@@ -198,11 +192,6 @@ export class GroupMember {
       delayMs = await heartbeat
     }
     return delayMs
-  }
-
-  readonly #wake = (): void => {
-    this.#heartbeatSoon = true
-    this.#alarm.abort()
   }
 
   /** Returns the delay until the next heartbeat, in milliseconds. */
@@ -249,7 +238,7 @@ export class GroupMember {
 
   #onHeartbeatError(
     { errorCode, errorMessage }: ConsumerGroupHeartbeatResponse,
-    { joins }: { readonly joins: boolean }
+    { joins }: { joins: boolean }
   ): number {
     const why = responseText(errorCode, errorMessage)
     if (isRemoved(errorCode) && !joins) return this.#onRemoved(why)
@@ -257,9 +246,7 @@ export class GroupMember {
     throw new KafkaError(`cannot join group ${this.#group}: ${why}`, { code: errorCode })
   }
 
-  /**
-   * Handles removal from the group, which happens if the member misses heartbeats or is too slow to release partitions.
-   */
+  /** The group removes a member that misses heartbeats or is too slow to release partitions. */
   #onRemoved(why: string): number {
     this.#session.remark(
       `this member was removed from group ${this.#group}: ${why}; rejoining, so records since its last commit may be delivered again`

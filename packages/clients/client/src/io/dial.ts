@@ -26,11 +26,12 @@ export interface DialOptions {
   readonly advice?: { readonly timeout: string; readonly tls: string }
 }
 
-export function dialWith({ timeoutMs, tls, sasl, advice }: DialOptions): Dial {
+export function dialWith(options: DialOptions): Dial {
+  const { timeoutMs, tls, sasl } = options
   return async (address) => {
     const tcp = await openSocket(address, timeoutMs)
     const socket = tls === undefined ? tcp : await tls.secure(tcp, address, timeoutMs)
-    const wire = new SocketWire({ socket, address, timeoutMs, tls: tls !== undefined, advice })
+    const wire = new SocketWire(socket, address, options)
     try {
       const versions = await handshake(wire, address)
       const connection = new BrokerConnection(wire, address, versions)
@@ -47,14 +48,12 @@ export async function openSocket(address: Address, timeoutMs: number): Promise<S
   return new Promise((resolve, reject) => {
     const socket = connect({ host: address.host, port: address.port, noDelay: true })
     const fail = (cause?: NodeJS.ErrnoException): void => {
+      clearTimeout(timer)
       socket.destroy()
       reject(new KafkaError(connectFailure(address, timeoutMs, cause?.code), { cause }))
     }
     const timer = setTimeout(fail, timeoutMs)
-    socket.once('error', (error) => {
-      clearTimeout(timer)
-      fail(error)
-    })
+    socket.once('error', fail)
     socket.once('connect', () => {
       clearTimeout(timer)
       socket.removeAllListeners('error')
@@ -82,27 +81,16 @@ class SocketWire implements Wire {
   readonly clientId = 'gregor-cli'
   readonly #socket: Socket
   readonly #place: string
-  readonly #timeoutMs: number
-  readonly #tls: boolean
-  readonly #advice: DialOptions['advice']
+  readonly #options: DialOptions
   readonly #waiting = new Map<number, Waiting>()
   #correlationId = 0
   #ended = false
   #hasResponded = false
 
-  constructor(options: {
-    readonly socket: Socket
-    readonly address: Address
-    readonly timeoutMs: number
-    readonly tls: boolean
-    readonly advice: DialOptions['advice']
-  }) {
-    const { socket, address, timeoutMs } = options
-    this.#tls = options.tls
-    this.#advice = options.advice
+  constructor(socket: Socket, address: Address, options: DialOptions) {
     this.#socket = socket
     this.#place = addressText(address)
-    this.#timeoutMs = timeoutMs
+    this.#options = options
     const frames = new FrameSplitter()
     socket.on('data', (chunk) => {
       try {
@@ -123,9 +111,9 @@ class SocketWire implements Wire {
     const correlationId = ++this.#correlationId
     return new Promise((resolve, reject) => {
       if (this.#ended) return reject(new KafkaError(this.#closed()))
-      const timeoutMs = this.#timeoutMs + extraMs
+      const timeoutMs = this.#options.timeoutMs + extraMs
       const timer = setTimeout(() => {
-        const advice = this.#advice === undefined ? '' : `; ${this.#advice.timeout}`
+        const advice = this.#options.advice === undefined ? '' : `; ${this.#options.advice.timeout}`
         this.#fail(`${this.#place} did not respond within ${timeoutMs} ms${advice}`)
       }, timeoutMs)
       this.#waiting.set(correlationId, { resolve, reject, timer })
@@ -153,9 +141,9 @@ class SocketWire implements Wire {
    */
   #closed(): string {
     if (this.#hasResponded) return `${this.#place} closed the connection; see its log`
-    const why = this.#tls
+    const why = this.#options.tls
       ? 'does it accept the certificate in ssl.keystore.location?'
-      : `is that a port for Kafka clients, without TLS and SASL? ${this.#advice?.tls ?? ''}`.trimEnd()
+      : `is that a port for Kafka clients, without TLS and SASL? ${this.#options.advice?.tls ?? ''}`.trimEnd()
     return `${this.#place} closed the connection without a response (${why}); see its log`
   }
 

@@ -2,6 +2,7 @@
 export interface HoldLimits {
   readonly bytesMax: number
   readonly quietMs: number
+  readonly pause: (delayMs: number, until: AbortSignal) => Promise<void>
 }
 
 /**
@@ -11,7 +12,7 @@ export interface HoldLimits {
 export async function* holdBack<Piece>(
   source: AsyncIterable<Piece>,
   sizeOf: (piece: Piece) => number,
-  limits: HoldLimits & { readonly pause: (delayMs: number, until: AbortSignal) => Promise<void> }
+  limits: HoldLimits
 ): AsyncGenerator<Piece> {
   const pieces = source[Symbol.asyncIterator]()
   const held: Piece[] = []
@@ -34,10 +35,7 @@ export async function* holdBack<Piece>(
   for (let result = await next; result.done !== true; result = await pieces.next()) yield result.value
 }
 
-async function before<Value>(
-  next: Promise<Value>,
-  { quietMs, pause }: HoldLimits & { readonly pause: (delayMs: number, until: AbortSignal) => Promise<void> }
-): Promise<Value | undefined> {
+async function before<Value>(next: Promise<Value>, { quietMs, pause }: HoldLimits): Promise<Value | undefined> {
   const result = new AbortController()
   try {
     return await Promise.race([next, pause(quietMs, result.signal).then(() => undefined)])

@@ -51,10 +51,7 @@ const marks = [
 ] as const
 const MARK_BYTES_MAX = 4
 
-/**
- * Strips the byte-order mark. If the mark indicates UTF-16 (as written by PowerShell's `>`), converts the text to
- * UTF-8.
- */
+/** Strips the byte-order mark, and converts UTF-16 (as written by PowerShell's `>`) to UTF-8. */
 async function* withoutByteOrderMark(stream: AsyncIterable<Buffer | string>): AsyncGenerator<Buffer> {
   let head: Buffer | undefined = Buffer.alloc(0)
   let decoder: TextDecoder | undefined
@@ -82,11 +79,8 @@ const isMarkPrefix = (head: Buffer): boolean =>
 function begin(head: Buffer): { readonly decoder: TextDecoder | undefined; readonly chunk: Buffer } {
   const mark = marks.find(({ bytes }) => head.subarray(0, bytes.length).equals(bytes))
   if (mark === undefined) return { decoder: undefined, chunk: head }
-  if (mark.encoding === 'utf-32') {
-    throw new KafkaError(
-      'the input is UTF-32, which is not supported: convert it to UTF-8 (`iconv -f UTF-32 -t UTF-8`)'
-    )
-  }
+  if (mark.encoding === 'utf-32')
+    throw new KafkaError('the input is UTF-32, which is not supported: convert it with `iconv -f UTF-32 -t UTF-8`')
   const chunk = head.subarray(mark.bytes.length)
   return { decoder: mark.encoding === 'utf-8' ? undefined : new TextDecoder(mark.encoding, { fatal: true }), chunk }
 }

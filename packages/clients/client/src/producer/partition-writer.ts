@@ -11,10 +11,7 @@ import { advance, type BatchIdentity, type IdentitySource } from './producer-ids
 const IN_FLIGHT_MAX = 5
 /** Approximate encoded size of a record without key, value and headers. */
 const RECORD_OVERHEAD_BYTES = 16
-/**
- * A broker closes the connection if a request is far above its size limit, so records above this size go straight to a
- * fallback codec.
- */
+/** Larger records go straight to a fallback codec, because a broker disconnects if a request is far above its limit. */
 const UNCOMPRESSED_BYTES_MAX = 8_000_000
 
 /** The log has lost the producer's state, for example after an unclean election. The batch was not written. */

@@ -36,8 +36,8 @@ export interface ProducerOptions {
 export interface ProducerRecord extends NewRecord, TopicPartition {}
 
 /**
- * Writes records, keeping their order within each partition. `send` returns a result for every record, and a rejected record does
- * not block the others. `append` is for streams: it keeps no state per record, pipelines batches, and stops at the first failure.
+ * Writes records in order within each partition. `send` returns a result per record, and a rejected record does not
+ * block the others. `append` is for streams: it keeps no per-record state, pipelines batches, and stops on a failure.
  */
 export class Producer {
   /** Rejects after an appended record first fails, as soon as no batches are in flight. */
@@ -117,10 +117,7 @@ export class Producer {
     this.#manager.begin()
   }
 
-  /**
-   * Commits offsets as part of the transaction. The offsets are rejected if `member` is given and has been fenced
-   * (KIP-447).
-   */
+  /** Commits offsets as part of the transaction. They are rejected if `member` has been fenced (KIP-447). */
   sendOffsets(group: string, offsets: readonly CommittedOffset[], member?: GroupIdentity): Promise<void> {
     return this.#track(this.#manager.sendOffsets(group, offsets, member))
   }

@@ -5,7 +5,7 @@ import { InitProducerIdApi } from '@gregor/protocol/messages/init-producer-id'
 import { TxnOffsetCommitApi } from '@gregor/protocol/messages/txn-offset-commit'
 import { checked } from '../checked.ts'
 import type { Connection } from '../connection.ts'
-import { type CommittedOffset, type GroupIdentity, noMember, offsetTopics } from '../consumer/group-offsets.ts'
+import { type CommittedOffset, noMember, offsetTopics } from '../consumer/group-offsets.ts'
 import type { ClientContext } from '../context.ts'
 import { KafkaError } from '../errors.ts'
 import { retry } from '../retry.ts'
@@ -22,8 +22,8 @@ export interface TransactionOptions {
 }
 
 /**
- * The transaction state of a producer. It requires transaction.version 2 (KIP-890): brokers add partitions and groups to the
- * transaction implicitly, and each transaction has its own producer epoch, so a delayed request cannot affect the next one.
+ * The transaction state of a producer. With transaction.version 2 (KIP-890), which is required, brokers add partitions
+ * and groups implicitly. Each transaction has its own epoch, so a delayed request cannot affect the next transaction.
  */
 export class TransactionManager implements IdentitySource {
   readonly #context: ClientContext
@@ -71,11 +71,7 @@ export class TransactionManager implements IdentitySource {
     this.#abortCause ??= cause
   }
 
-  async sendOffsets(
-    group: string,
-    offsets: readonly CommittedOffset[],
-    member: GroupIdentity = noMember
-  ): Promise<void> {
+  async sendOffsets(group: string, offsets: readonly CommittedOffset[], member = noMember): Promise<void> {
     this.checkOpen()
     if (offsets.length === 0) return
     this.#isEmpty = false

@@ -11,19 +11,14 @@ import { KafkaError } from '../errors.ts'
 
 /** The client side of a SCRAM exchange (RFC 5802). `send` sends a message to the broker and returns its response. */
 export async function logInByScram(
-  {
-    mechanism,
-    user,
-    password
-  }: { readonly mechanism: ScramMechanism; readonly user: string; readonly password: string },
+  { mechanism, user, password }: Readonly<{ mechanism: ScramMechanism; user: string; password: string }>,
   nonce: string,
   send: (message: Buffer) => Promise<Buffer>
 ): Promise<void> {
   const { header, bare } = formatClientFirst(user, nonce)
   const response = (await send(Buffer.from(header + bare))).toString()
   const first = parseServerFirst(response)
-  // Otherwise an attacker impersonating the broker could request a low iteration count and brute-force the password
-  // from the proof.
+  // A fake broker could request a low iteration count, and then brute-force the password from the proof.
   if (first === undefined || !first.nonce.startsWith(nonce) || first.iterations < scramIterations.min) {
     throw new KafkaError(`the broker sent an invalid ${mechanism} message`)
   }

@@ -136,29 +136,19 @@ export class LeaderLink {
     const budget = new UnpackBudget(this.#unpack)
     for (const { topicId, partitions } of responses) {
       const topic = pending.find((known) => known.topicId === topicId)?.topic ?? topicId
-      for (const {
-        partitionIndex: partition,
-        errorCode,
-        errorMessage,
-        records: bytes,
-        acquiredRecords
-      } of partitions) {
+      for (const response of partitions) {
+        const { partitionIndex: partition, errorCode: code, errorMessage, records: bytes, acquiredRecords } = response
         const at = { topicId, topic, partition }
-        if (errorCode !== ErrorCode.NONE)
-          faults.push(
-            new KafkaError(`${partitionText(at)}: ${responseText(errorCode, errorMessage)}`, { code: errorCode })
-          )
+        if (code !== ErrorCode.NONE)
+          faults.push(new KafkaError(`${partitionText(at)}: ${responseText(code, errorMessage)}`, { code }))
         const { records, gaps, unreadable } = readAcquired(bytes, acquiredRecords, budget)
         for (const record of records) {
-          const lock = this.#locks.add({ ...at, offset: record.offset }, this.#leader, {
-            lockMs,
-            isKeyed: record.key !== null
-          })
+          const isKeyed = record.key !== null
+          const lock = this.#locks.add({ ...at, offset: record.offset }, this.#leader, { lockMs, isKeyed })
           deliveries.push({ ...record, topic, partition, lock, lockMs })
         }
         for (const offset of gaps) skipped.push({ ...at, offset, type: 'gap' })
-        // Release these records, because another client may be able to decode them. If none can, they are archived at
-        // the delivery limit.
+        // Another client may be able to decode these records. If none can, they are archived at the delivery limit.
         for (const offset of unreadable) skipped.push({ ...at, offset, type: 'release' })
         if (unreadable.length > 0)
           this.#session.remark(`${partitionText(at)}: the batch at offset ${unreadable[0]} cannot be decoded`)
@@ -167,10 +157,7 @@ export class LeaderLink {
     return { deliveries, faults, skipped, hasGaps: skipped.some(({ type }) => type === 'gap') }
   }
 
-  /**
-   * Sends at most one acknowledgement per lock. Any second acknowledgement goes in the next request, which is already
-   * scheduled.
-   */
+  /** Sends at most one acknowledgement per lock. A second one goes in the next request, which is already scheduled. */
   async #sendWaiting(): Promise<void> {
     const ofLocks = [...groupBy(this.#waiting, ({ lock }) => lock).values()]
     this.#waiting = ofLocks.flatMap((all) => all.slice(1))
@@ -190,8 +177,7 @@ export class LeaderLink {
     if (!share.open) for (const { lock } of sent) if (this.#locks.get(lock)?.isKeyed === true) this.#locks.detach(lock)
     for (const own of groupBy(sent, ({ topicId, partition }) => `${topicId}:${partition}`).values()) {
       const outcome = outcomeAt(own[0]!)
-      // One lost lock fails all acknowledgements for its partition. The response does not say which lock was lost, so
-      // bisect.
+      // One lost lock fails all acknowledgements for its partition. The response does not identify it, so bisect.
       if (outcome.status === 'lost' && own.length > 1) await this.#sendHalves(own)
       else for (const one of own) this.#settle(one, outcome)
     }
@@ -204,8 +190,7 @@ export class LeaderLink {
   }
 
   #settle({ lock, type, resolve }: Waiting, outcome: Outcome): void {
-    // Keep the lock after a failed renewal. If the group has renewals disabled, the error is the same as for a lost
-    // lock.
+    // Keep the lock after a failed renewal, because disabled renewals cause the same error as a lost lock.
     if (type === 'renew' && outcome.status === 'done') this.#locks.renew(lock, outcome.lockMs)
     if (outcome.status !== 'done' && movedCodes.has(outcome.errorCode)) this.#locks.detach(lock)
     else if (type !== 'renew' && outcome.status !== 'failed') this.#locks.remove(lock)

@@ -37,11 +37,7 @@ export class Locks {
   }
 
   /** Returns the number of the new lock, which replaces any earlier lock on the record. */
-  add(
-    place: RecordPlace,
-    leader: number,
-    { lockMs, isKeyed }: { readonly lockMs: number; readonly isKeyed: boolean }
-  ): number {
+  add(place: RecordPlace, leader: number, { lockMs, isKeyed }: Pick<Lock, 'lockMs' | 'isKeyed'>): number {
     const earlier = this.#byPlace.get(keyOf(place))
     if (earlier !== undefined) this.remove(earlier)
     const lock = ++this.#last

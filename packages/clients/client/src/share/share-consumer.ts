@@ -31,9 +31,7 @@ const finalCodes: ReadonlySet<number | undefined> = new Set([
 export interface ConsumerOptions extends ShareSubscription {
   /** Fetches from all partitions of the topics, regardless of the subscription and assignment. Leaders allow this. */
   readonly everyPartition?: boolean
-  /**
-   * How long the acknowledgement of a keyed record waits for the partition to get a new leader. 0 disables the wait.
-   */
+  /** How long the acknowledgement of a keyed record waits for a new partition leader. 0 disables the wait. */
   readonly newLeaderWaitMs?: () => number
   /** Records beyond these limits are released. */
   readonly unpack?: UnpackLimits
@@ -146,10 +144,7 @@ export class ShareConsumer {
     await this.#member.leave()
   }
 
-  /**
-   * With key ordering, a new leader keeps the record locked for the same worker, so resend the acknowledgement to that
-   * leader.
-   */
+  /** Resends the acknowledgement to a new leader, which keeps the worker's lock if the group has key ordering. */
   async #followLeader(lock: number, verdict: Verdict, first: Outcome): Promise<Outcome> {
     const { clock, pause } = this.#session
     const timeoutMs = this.#options.newLeaderWaitMs?.() ?? 0
@@ -265,27 +260,19 @@ export class ShareConsumer {
 
   #linkTo(leader: number): LeaderLink {
     const member = { groupId: this.#options.group, memberId: this.#member.id }
-    const link =
-      this.#links.get(leader) ??
-      new LeaderLink(this.#session, {
-        leader,
-        member,
-        locks: this.#locks,
-        unpack: this.#options.unpack
-      })
+    const options = { leader, member, locks: this.#locks, unpack: this.#options.unpack }
+    const link = this.#links.get(leader) ?? new LeaderLink(this.#session, options)
     this.#links.set(leader, link)
     return link
   }
 
   /** Records a failure instead of throwing, so that one failed broker does not block the others. */
-  async #recordingFailure<Result>(pending: Promise<Result>): Promise<Result | undefined> {
-    try {
-      return await pending
-    } catch (error) {
+  #recordingFailure<Result>(pending: Promise<Result>): Promise<Result | undefined> {
+    return pending.catch((error: unknown) => {
       if (!(error instanceof KafkaError)) throw error
       this.#faults.push(error)
       return undefined
-    }
+    })
   }
 
   #handleFaults({ mayThrow, hasPolledAll }: { readonly mayThrow: boolean; readonly hasPolledAll: boolean }): void {

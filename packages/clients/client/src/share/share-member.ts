@@ -12,10 +12,7 @@ import type { ConsumerSession } from './deliveries.ts'
 /** Special values of the member epoch. */
 const JOINING = 0
 const LEAVING = -1
-/**
- * The initial backoff when polling for the first assignment. A new group has no assignment until its state is
- * initialized.
- */
+/** The initial backoff when polling for an assignment. A new group has none until its state is initialized. */
 const FIRST_ASSIGNMENT_POLL_MS = 50
 
 export type ShareAssignment = readonly { readonly topicId: string; readonly partitions: readonly number[] }[]

@@ -34,10 +34,8 @@ function previewText({ broker: id, up, lost }: ResultOf<typeof previewRemoval>):
   if (up)
     return `Broker ${id} is running. \`gregor brokers drain ${id}\` moves all its replicas without losing records.`
   if (lost.length === 0) return `Nothing would be lost without broker ${id}. Nothing was changed.`
-  const partitions = count(lost.length, 'partition')
-  return [`Without broker ${id}, ${partitions} would lose records. Nothing was changed.`, ...lost.map(listed)].join(
-    '\n'
-  )
+  const head = `Without broker ${id}, ${count(lost.length, 'partition')} would lose records. Nothing was changed.`
+  return [head, ...lost.map(listed)].join('\n')
 }
 
 function removedText({ removed: id, voters }: ResultOf<typeof removeBroker>): string {

@@ -1,15 +1,11 @@
 import type { Command } from 'commander'
 import { bashScript } from './bash.ts'
 import { fishScript } from './fish.ts'
-import { type CommandNode, commandNodes } from './nodes.ts'
+import { commandNodes } from './nodes.ts'
 import { zshScript } from './zsh.ts'
 
-export type Shell = 'bash' | 'zsh' | 'fish'
+const scripts = { bash: bashScript, zsh: zshScript, fish: fishScript }
 
-const scripts: Readonly<Record<Shell, (nodes: readonly CommandNode[]) => string>> = {
-  bash: bashScript,
-  zsh: zshScript,
-  fish: fishScript
-}
+export type Shell = keyof typeof scripts
 
 export const completionScript = (program: Command, shell: Shell): string => scripts[shell](commandNodes(program))

@@ -1,5 +1,12 @@
-import { Consumer, endOffsets, InvalidInputError, KafkaError, partitionText, type TopicPartition } from '@gregor/client'
-import type { MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
+import {
+  Consumer,
+  endOffsets,
+  InvalidInputError,
+  KafkaError,
+  partitionText,
+  selectPartitions,
+  type TopicPartition
+} from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { GroupCommitter } from './group-committer.ts'
 import type { PrintOptions } from './print-record.ts'
@@ -25,7 +32,7 @@ export async function consume(session: TerminalSession, topic: string, options: 
   if (group !== undefined && options.partition !== undefined)
     throw new InvalidInputError('--group and --partition cannot be combined: the group assigns the partitions')
   const metadata = await session.cluster.topic(topic)
-  const partitions = wantedPartitions(metadata, topic, options.partition)
+  const partitions = selectPartitions(topic, metadata, options.partition)
   const from = options.from ?? (options.follow === true ? 'end' : 'beginning')
   const isolation = { readCommitted: options.isolation === 'read_committed' }
   const start = await startOffsets(session, partitions, from, isolation)
@@ -90,17 +97,4 @@ async function printAll(session: TerminalSession, reading: Reading, options: Con
       if (!session.terminal) session.progress(progress.done, progress.total)
     }
   }
-}
-
-export function wantedPartitions(
-  { partitions }: MetadataResponseTopic,
-  topic: string,
-  wanted: number | undefined
-): TopicPartition[] {
-  const all = partitions.map(({ partitionIndex }) => partitionIndex).toSorted((a, b) => a - b)
-  if (wanted !== undefined && !all.includes(wanted))
-    throw new KafkaError(`topic ${topic} has no partition ${wanted}; valid partitions are 0 to ${all.length - 1}`)
-  return all
-    .filter((partition) => wanted === undefined || partition === wanted)
-    .map((partition) => ({ topic, partition }))
 }

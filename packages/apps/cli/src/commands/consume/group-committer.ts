@@ -56,10 +56,7 @@ export class GroupCommitter {
     })
   }
 
-  /**
-   * Applies rebalances and commits if a commit is due. Returns false when there is nothing left to read. A member
-   * without partitions keeps waiting.
-   */
+  /** Applies rebalances and due commits. Returns false if the member has partitions and has read them to the end. */
   async sync(): Promise<boolean> {
     await this.#subscription!.sync()
     if (this.#context.clock.monotonicMs() - this.#committedAtMs >= COMMIT_INTERVAL_MS) await this.#commit()

@@ -24,7 +24,10 @@ export function recordPrinter(options: PrintOptions): PrintRecord {
 }
 
 function partsOf({ json, keys, headers, format, terminal }: PrintOptions): readonly Part[] {
-  if (json === true) return [(place, record) => Buffer.from(`${JSON.stringify(recordJson(place, record))}\n`)]
+  if (json === true)
+    return [
+      ({ topic, partition }, record) => Buffer.from(`${JSON.stringify({ topic, partition, ...recordJson(record) })}\n`)
+    ]
   const show = terminal ? shownInTerminal : shown
   const lineBreak = constant('\n')
   if (format !== undefined) return [...templateParts(format, show), lineBreak]
@@ -43,17 +46,15 @@ function constant(text: string): Part {
 }
 
 /** The `--json` form of a record. Data that is not valid UTF-8 becomes `{"base64": …}`. */
-export function recordJson({ topic, partition }: TopicPartition, record: KafkaRecord): object {
-  const { offset, timestamp, key, value, headers } = record
-  return {
-    topic,
-    partition,
-    offset,
-    timestamp,
-    key: jsonOf(key),
-    value: jsonOf(value),
-    headers: headersJson(headers)
-  }
+export function recordJson({ offset, timestamp, key, value, headers }: KafkaRecord) {
+  return { offset, timestamp, key: jsonOf(key), value: jsonOf(value), headers: headersJson(headers) }
+}
+
+/** A record's fields are views into the buffer that it was read from, and keep that whole buffer in memory. */
+export function copyRecord({ offset, timestamp, key, value, headers }: KafkaRecord): KafkaRecord {
+  const copy = (bytes: Buffer | null): Buffer | null => bytes && Buffer.from(bytes)
+  const own = headers.map((header) => ({ key: header.key, value: copy(header.value) }))
+  return { offset, timestamp, key: copy(key), value: copy(value), headers: own }
 }
 
 type Show = (bytes: Buffer | null) => Buffer

@@ -11,32 +11,32 @@ import {
 } from '@gregor/client'
 import { meaningOf, SMALL_OFFSET_MAX } from './offset-or-time.ts'
 
-/** `from` is `beginning`, `end`, a time, or an offset with an optional `offset:` prefix. */
 export async function startOffsets(
   { cluster }: { readonly cluster: Cluster },
   partitions: readonly TopicPartition[],
   from: string,
   isolation: Isolation = {}
 ): Promise<FetchPosition[]> {
-  const offset = await offsetIn(cluster, partitions, from)
-  if (offset !== undefined) return partitions.map((partition) => ({ ...partition, offset }))
-  const timestamp = from === 'beginning' ? logPlace.earliest : from === 'end' ? logPlace.latest : requireTime(from)
-  return offsetsAt(cluster, partitions, timestamp, isolation)
+  const { kind, value } = await parsePosition(cluster, partitions, from)
+  if (kind === 'offset') return partitions.map((partition) => ({ ...partition, offset: value }))
+  return offsetsAt(cluster, partitions, value, isolation)
 }
 
-/** Returns undefined if the argument is not an offset. */
-async function offsetIn(
+/** `text` is `beginning`, `end`, a time, or an offset with an optional `offset:` prefix. */
+export async function parsePosition(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
   text: string
-): Promise<number | undefined> {
+): Promise<{ readonly kind: 'edge' | 'offset' | 'time'; readonly value: number }> {
+  if (text === 'beginning' || text === 'end')
+    return { kind: 'edge', value: text === 'end' ? logPlace.latest : logPlace.earliest }
   const [, prefix, digits] = /^(offset:)?(\d+)$/.exec(text) ?? []
-  if (digits === undefined) return undefined
-  const number = Number(digits)
-  if (!Number.isSafeInteger(number)) throw new InvalidInputError(`${text} is too large for an offset or a time`)
-  if (prefix !== undefined || number <= SMALL_OFFSET_MAX) return number
+  if (digits === undefined) return { kind: 'time', value: requireTime(text) }
+  const value = Number(digits)
+  if (!Number.isSafeInteger(value)) throw new InvalidInputError(`${text} is too large for an offset or a time`)
+  if (prefix !== undefined || value <= SMALL_OFFSET_MAX) return { kind: 'offset', value }
   const starts = await offsetsAt(cluster, partitions, logPlace.earliest)
   const ends = await endOffsets(cluster, partitions)
   const spans = starts.map(({ offset }, index) => ({ start: offset, end: ends[index]!.offset }))
-  return meaningOf(number, spans) === 'offset' ? number : undefined
+  return meaningOf(value, spans) === 'offset' ? { kind: 'offset', value } : { kind: 'time', value: requireTime(text) }
 }

@@ -1,8 +1,15 @@
 import { count, duration, sizeText } from '@gregor/base/format'
-import { Consumer, endOffsets, type FetchPosition, partitionText, type TopicPartition } from '@gregor/client'
+import {
+  Consumer,
+  endOffsets,
+  type FetchPosition,
+  InvalidInputError,
+  partitionText,
+  selectPartitions,
+  type TopicPartition
+} from '@gregor/client'
 import { CommandError } from '../../errors.ts'
-import { wantedPartitions } from '../consume/consume.ts'
-import { startOffsets } from '../consume/start-offsets.ts'
+import { parsePosition, startOffsets } from '../consume/start-offsets.ts'
 import { type Destination, type ExportedFile, isFileOf, PartitionFiles } from './partition-files.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
 import type { Report } from '../../report.ts'
@@ -35,7 +42,7 @@ export async function exportTopic(
   let done = 0
   const onProgress = (offsets: number): void => session.progress((done += offsets), total)
   try {
-    await prepareFolder(destination, ranges)
+    await prepareDirectory(destination, ranges)
     for (const range of ranges) files.push(...(await exportRange(session, range, { destination, onProgress })))
   } catch (cause) {
     const { code, syscall } = cause as NodeJS.ErrnoException
@@ -52,7 +59,11 @@ export async function exportTopic(
 
 async function rangesOf(session: TerminalSession, topic: string, options: ExportOptions): Promise<Range[]> {
   const { from = 'beginning', to = 'end' } = options
-  const places = wantedPartitions(await session.cluster.topic(topic), topic, options.partition)
+  const places = selectPartitions(topic, await session.cluster.topic(topic), options.partition)
+  const [first, last] = await Promise.all([from, to].map((text) => parsePosition(session.cluster, places, text)))
+  // An offset and a time can be in a different order in each partition, so they are not compared.
+  if (first!.kind === last!.kind && first!.value > last!.value)
+    throw new InvalidInputError(`--from ${from} is after --to ${to}`)
   const isolation = { readCommitted: options.uncommitted !== true }
   const starts = await startOffsets(session, places, from, isolation)
   const limits = await startOffsets(session, places, to, isolation)
@@ -63,7 +74,7 @@ async function rangesOf(session: TerminalSession, topic: string, options: Export
 }
 
 /** Query engines treat all files in a directory as one table, so a second export into it would duplicate records. */
-async function prepareFolder({ fileSystem, folder }: Destination, places: readonly TopicPartition[]): Promise<void> {
+async function prepareDirectory({ fileSystem, folder }: Destination, places: readonly TopicPartition[]): Promise<void> {
   if (places.length === 0) return
   await fileSystem.makeDirectory(folder)
   const earlier = (await fileSystem.list(folder)).find((name) => places.some((place) => isFileOf(place, name)))

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import type { FileHandle, FileSystem } from '@gregor/base'
 import { partitionText, type TopicPartition } from '@gregor/client'
 import type { KafkaRecord } from '@gregor/protocol'
+import { copyRecord } from '../consume/print-record.ts'
 import { ParquetEncoder } from './parquet-encoder.ts'
 
 /** Approximate memory overhead of the objects for one record or header. */
@@ -14,7 +15,7 @@ export interface Destination {
   readonly limits?: { readonly rowGroupBytes: number; readonly fileBytes: number }
 }
 
-const usualLimits = { rowGroupBytes: 16 << 20, fileBytes: 256 << 20 }
+const defaultLimits = { rowGroupBytes: 16 << 20, fileBytes: 256 << 20 }
 
 export interface ExportedFile {
   readonly name: string
@@ -45,7 +46,7 @@ export class PartitionFiles {
 
   constructor(place: TopicPartition, destination: Destination) {
     this.#place = place
-    this.#destination = { limits: usualLimits, ...destination }
+    this.#destination = { limits: defaultLimits, ...destination }
   }
 
   /** Adds the records with offsets below `endOffset`. */
@@ -53,7 +54,7 @@ export class PartitionFiles {
     const { rowGroupBytes, fileBytes } = this.#destination.limits
     for (const record of records) {
       if (record.offset >= endOffset) return
-      this.#rows.push(copyOf(record))
+      this.#rows.push(copyRecord(record))
       this.#rowBytes += weightOf(record)
       if (this.#rowBytes < rowGroupBytes) continue
       await this.#writeRows()
@@ -110,16 +111,6 @@ export class PartitionFiles {
 async function append(open: OpenFile, bytes: Uint8Array): Promise<void> {
   await open.handle.write([bytes], open.file.bytes)
   open.file = { ...open.file, bytes: open.file.bytes + bytes.length }
-}
-
-/**
- * A record's fields are views into the fetch buffer. Without a copy, a single record could keep the entire buffer in
- * memory, even if all other records in the buffer were aborted.
- */
-function copyOf({ offset, timestamp, key, value, headers }: KafkaRecord): KafkaRecord {
-  const copy = (bytes: Buffer | null): Buffer | null => bytes && Buffer.from(bytes)
-  const own = headers.map((header) => ({ key: header.key, value: copy(header.value) }))
-  return { offset, timestamp, key: copy(key), value: copy(value), headers: own }
 }
 
 function weightOf({ key, value, headers }: KafkaRecord): number {

@@ -6,18 +6,8 @@ import type { Report } from '../../report.ts'
 export async function list(session: Session): Promise<Report> {
   const json = await listGroups.run(session, {})
   for (const message of json.missing) session.remark(`some groups may be missing: ${message}`)
-  const rows = json.groups.map(({ id, state, type, protocolType, coordinator, lag }) => [
-    id,
-    state,
-    type,
-    protocolType,
-    `broker ${coordinator}`,
-    lag
-  ])
+  const rows = json.groups.map((it) => [it.id, it.state, it.type, it.protocolType, `broker ${it.coordinator}`, it.lag])
   const heads = ['group', 'state', 'type', 'protocol', 'coordinator', 'lag']
-  return {
-    json,
-    text: rows.length === 0 ? 'There are no groups.' : table(heads, rows),
-    healthy: json.missing.length === 0
-  }
+  const text = rows.length === 0 ? 'There are no groups.' : table(heads, rows)
+  return { json, text, healthy: json.missing.length === 0 }
 }

@@ -72,16 +72,13 @@ async function dumpIndex<Entry>(file: DumpedFile, form: IndexForm<Entry>): Promi
   for (let at = 0; at + entryBytes <= used; at += entryBytes) entries.push(form.read(bytes, at))
   const falls = entries.findIndex((entry, index) => index > 0 && !form.rises(entries[index - 1]!, entry))
   const torn = used % entryBytes
-  const verdicts = [
-    count(entries.length, 'entry', 'entries'),
-    ...(bytes.length > used ? [`${bytes.length - used} bytes are preallocated`] : []),
-    ...(falls < 0
-      ? []
-      : [
-          `entry ${falls} is NOT ASCENDING: the index is damaged; when it is deleted, the broker rebuilds it at its next start`
-        ]),
-    ...(torn === 0 ? [] : [`${torn} bytes at the end are an incomplete entry`])
-  ]
+  const verdicts = [count(entries.length, 'entry', 'entries')]
+  if (bytes.length > used) verdicts.push(`${bytes.length - used} bytes are preallocated`)
+  if (falls >= 0)
+    verdicts.push(
+      `entry ${falls} is NOT ASCENDING: the index is damaged; if you delete it, the broker rebuilds it at its next start`
+    )
+  if (torn > 0) verdicts.push(`${torn} bytes at the end are an incomplete entry`)
   const rows = entries.map((entry, index) => [index, ...form.row(entry)])
   return {
     json: { file: file.path, kind, sizeBytes: bytes.length, ascending: falls < 0, tornBytes: torn, entries },

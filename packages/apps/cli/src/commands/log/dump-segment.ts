@@ -17,7 +17,7 @@ import {
   readBatchHeader,
   recordsOf
 } from '@gregor/protocol'
-import { recordJson } from '../consume/print-record.ts'
+import { copyRecord, recordJson } from '../consume/print-record.ts'
 import type { DumpedFile } from './dumped-file.ts'
 import type { Report } from '../../report.ts'
 
@@ -26,29 +26,7 @@ const DECOMPRESSED_BYTES_MAX = 1 << 30
 
 const codecNames = Object.fromEntries(Object.entries(CompressionCodec).map(([name, id]) => [id, name.toLowerCase()]))
 
-interface DumpedBatch {
-  readonly position: number
-  readonly sizeBytes: number
-  readonly baseOffset: number
-  readonly lastOffset: number
-  readonly count: number
-  readonly leaderEpoch: number
-  readonly compression: string
-  readonly timestampType: 'create' | 'append'
-  readonly baseTimestamp: number
-  readonly maxTimestamp: number
-  readonly transactional: boolean
-  readonly control: boolean
-  readonly producerId: number
-  readonly producerEpoch: number
-  readonly baseSequence: number
-  readonly crc: number
-  readonly crcValid: boolean
-  /** Present with --records. Null if the records cannot be decoded. */
-  readonly records?: readonly DumpedRecord[] | null
-}
-
-type DumpedRecord = Pick<KafkaRecord, 'offset' | 'timestamp' | 'key' | 'value' | 'headers'>
+type DumpedBatch = ReturnType<typeof batchAt>
 
 export async function dumpSegment(dumped: DumpedFile, options: { readonly records: boolean }): Promise<Report> {
   await prepareZstd()
@@ -57,7 +35,7 @@ export async function dumpSegment(dumped: DumpedFile, options: { readonly record
     from: 0,
     to: dumped.sizeBytes,
     visit: (buffer, at, position) => {
-      batches.push(batchAt(buffer, { at, position, records: options.records }))
+      batches.push(batchAt(buffer, at, position, options))
       return true
     }
   })
@@ -67,15 +45,14 @@ export async function dumpSegment(dumped: DumpedFile, options: { readonly record
   const left = dumped.sizeBytes - end.position
   const verdicts = [
     `${count(batches.length, 'batch', 'batches')} with ${count(records, 'record')} in ${dumped.sizeBytes} bytes`,
-    ...(bad === 0
-      ? ['every CRC is correct']
-      : [`${count(bad, 'CRC')} WRONG: the segment is damaged, and Gregor stops using such a replica`]),
-    ...(broken
-      ? [
-          `no complete batch begins at position ${end.position}: the ${left} bytes there are an incomplete write or are corrupt (a batch has at least ${BATCH_HEADER_BYTES} bytes)`
-        ]
-      : [])
+    bad === 0
+      ? 'every CRC is correct'
+      : `${count(bad, 'CRC')} WRONG: the segment is damaged, and Gregor stops using such a replica`
   ]
+  if (broken)
+    verdicts.push(
+      `no complete batch begins at position ${end.position}: the ${left} bytes there are an incomplete write or are corrupt (a batch has at least ${BATCH_HEADER_BYTES} bytes)`
+    )
   return {
     json: {
       file: dumped.path,
@@ -92,10 +69,8 @@ export async function dumpSegment(dumped: DumpedFile, options: { readonly record
   }
 }
 
-function batchAt(
-  buffer: Buffer,
-  { at, position, records }: { readonly at: number; readonly position: number; readonly records: boolean }
-): DumpedBatch {
+/** `records` is present with --records, and is null if the records cannot be decoded. */
+function batchAt(buffer: Buffer, at: number, position: number, { records }: { readonly records: boolean }) {
   const header = readBatchHeader(buffer, at)
   const { attributes } = header
   return {
@@ -116,35 +91,25 @@ function batchAt(
     baseSequence: header.baseSequence,
     crc: crcOf(buffer, at),
     crcValid: hasValidCrc(buffer, at),
-    ...(records ? { records: recordsAt(buffer, at) } : {})
+    records: records ? recordsAt(buffer, at) : undefined
   }
 }
 
 /** The records are copied, because the buffer is reused for the next part of the file. */
-function recordsAt(buffer: Buffer, at: number): DumpedRecord[] | null {
+function recordsAt(buffer: Buffer, at: number): KafkaRecord[] | null {
   try {
-    return Array.from(recordsOf(buffer, { at, decompressedBytesMax: DECOMPRESSED_BYTES_MAX }), (record) => ({
-      ...record,
-      key: record.key === null ? null : Buffer.from(record.key),
-      value: record.value === null ? null : Buffer.from(record.value),
-      headers: record.headers.map(({ key, value }) => ({ key, value: value === null ? null : Buffer.from(value) }))
-    }))
+    return Array.from(recordsOf(buffer, { at, decompressedBytesMax: DECOMPRESSED_BYTES_MAX }), copyRecord)
   } catch (error) {
     if (error instanceof ProtocolError) return null
     throw error
   }
 }
 
-function jsonOf(record: DumpedRecord, control: boolean): object {
-  const {
-    topic: _,
-    partition: __,
-    ...fields
-  } = recordJson({ topic: '', partition: 0 }, record) as Record<string, unknown>
-  return control ? { ...fields, marker: markerOf(record) } : fields
+function jsonOf(record: KafkaRecord, control: boolean): object {
+  return { ...recordJson(record), ...(control && { marker: markerOf(record) }) }
 }
 
-const markerOf = ({ key }: DumpedRecord): string => {
+const markerOf = ({ key }: KafkaRecord): string => {
   const type = controlRecordTypeOf(key)
   return type === ControlRecordType.COMMIT ? 'commit' : type === ControlRecordType.ABORT ? 'abort' : 'other'
 }
@@ -159,7 +124,7 @@ function batchLines(batch: DumpedBatch): string[] {
   return [line, ...batch.records.map((record) => recordText(record, batch.control))]
 }
 
-function recordText(record: DumpedRecord, control: boolean): string {
+function recordText(record: KafkaRecord, control: boolean): string {
   const { offset, timestamp, key, value, headers } = record
   const shown = (bytes: Buffer | null): string => (bytes === null ? 'null' : printable(bytes.toString('utf8')))
   const place = `    ${offset} ${time(timestamp) ?? 'no time'}`

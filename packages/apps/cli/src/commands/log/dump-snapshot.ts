@@ -12,15 +12,8 @@ export async function dumpSnapshot(file: DumpedFile): Promise<Report> {
       `${file.path} is not a valid producer snapshot: it is incomplete, damaged, or of another version`
     )
   const rows = producers.map(({ producerId, producerEpoch, batches, lastTimestampMs, transactionStartOffset }) => {
-    const last = batches.at(-1)
-    return [
-      producerId,
-      producerEpoch,
-      last?.lastSequence,
-      last?.lastOffset,
-      time(lastTimestampMs),
-      transactionStartOffset
-    ]
+    const { lastSequence, lastOffset } = batches.at(-1) ?? {}
+    return [producerId, producerEpoch, lastSequence, lastOffset, time(lastTimestampMs), transactionStartOffset]
   })
   const heads = ['producer', 'epoch', 'last sequence', 'last offset', 'last written', 'transaction from']
   return {

@@ -22,14 +22,12 @@ const neverCopied = [
   'unclean.leader.election.enable'
 ]
 
-/**
- * Returns the configs to exclude. If Gregor rejected one of a topic's configs, MirrorMaker could not create the topic.
- */
+/** Includes the configs that Gregor would reject, because MirrorMaker could not create a topic that has one. */
 export function excludedConfigs(topics: readonly KafkaTopic[]): string[] {
-  const refused = topics
+  const rejected = topics
     .flatMap(({ configs }) => configs)
     .filter(({ name, value }) => value !== null && !checkTopicConfigs(new Map([[name, value]])).ok)
-  return [...new Set([...neverCopied, ...refused.map(({ name }) => name)])].toSorted()
+  return [...new Set([...neverCopied, ...rejected.map(({ name }) => name)])].toSorted()
 }
 
 /** MirrorMaker translates only the offsets of consumer groups. */
@@ -47,14 +45,13 @@ export function leftBehind(
   )
   const renamed = topics.filter(({ name }) => copyName(name) !== name).map(({ name }) => copyName(name))
   const queues = groups.filter((group) => !hasOffsets(group)).map(({ id }) => id)
+  const listed = (what: string, names: string[]) => (names.length > 0 ? [`${what} ${some(names)}.`] : [])
   return [
     'Users, ACLs, quotas, and broker and group configs: set them in Gregor before you move the clients.',
     'Offsets and topic ids: records get new offsets, so an offset that is stored outside a consumer group is not valid in Gregor.',
     'Transactions: committed records are copied as non-transactional records, and some are duplicated if MirrorMaker crashes.',
-    ...(configs.length > 0 ? [`These topic configs, which you can set after the migration: ${some(configs)}.`] : []),
-    ...(renamed.length > 0 ? [`Topic names that end in "heartbeats": the copies are called ${some(renamed)}.`] : []),
-    ...(queues.length > 0
-      ? [`The progress of share groups, which should finish their work in Kafka: ${some(queues)}.`]
-      : [])
+    ...listed('These topic configs, which you can set after the migration:', configs),
+    ...listed('Topic names that end in "heartbeats": the copies are called', renamed),
+    ...listed('The progress of share groups, which should finish their work in Kafka:', queues)
   ]
 }

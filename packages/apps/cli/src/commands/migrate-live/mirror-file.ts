@@ -17,9 +17,7 @@ export interface MirrorSettings {
   readonly excludedConfigs: readonly string[]
 }
 
-/**
- * The Gregor topic in which MirrorMaker stores its source offsets. `kafka` is the cluster alias in `mm2.properties`.
- */
+/** The Gregor topic in which MirrorMaker stores its source offsets. `kafka` is the alias in `mm2.properties`. */
 export const positionsTopic = 'mm2-offsets.kafka.internal'
 
 const flow = 'kafka->gregor.'
@@ -28,14 +26,6 @@ const internalGroups = 'console-consumer-.*,connect-.*,__.*'
 
 /** Returns the contents of `mm2.properties` (KIP-382). */
 export function mirrorFile({ kafka, gregor, replicas, batchBytesMax, excludedConfigs }: MirrorSettings): string {
-  const ownTopics = [
-    'checkpoints.topic',
-    'heartbeats.topic',
-    'offset-syncs.topic',
-    'offset.storage',
-    'status.storage',
-    'config.storage'
-  ]
   return `# MirrorMaker 2, from Kafka to Gregor. You may edit this file, but keep the names "kafka" and "gregor".
 clusters=kafka,gregor
 ${endLines('kafka', kafka)}
@@ -75,7 +65,12 @@ sync.topic.acls.enabled=false
 
 # The replication factor in Gregor, for the copied topics and for MirrorMaker's own topics.
 replication.factor=${replicas}
-${ownTopics.map((topic) => `${topic}.replication.factor=${replicas}`).join('\n')}
+checkpoints.topic.replication.factor=${replicas}
+heartbeats.topic.replication.factor=${replicas}
+offset-syncs.topic.replication.factor=${replicas}
+offset.storage.replication.factor=${replicas}
+status.storage.replication.factor=${replicas}
+config.storage.replication.factor=${replicas}
 offset.storage.partitions=1
 status.storage.partitions=1
 `

@@ -22,39 +22,31 @@ const REPLICAS_MAX = 3
 /** The default of `max.request.size` in Java's producer. */
 const REQUEST_BYTES_MIN = 1 << 20
 
-/**
- * Prepares MirrorMaker 2's configuration, and reports progress once MirrorMaker has run. Does not write to either
- * cluster.
- */
+/** Writes MirrorMaker 2's config file, and reports progress once MirrorMaker has run. Changes neither cluster. */
 export async function migrateLive(sides: Sides, options: MirrorOptions): Promise<Report> {
   const { kafka, gregor } = sides
   const { path, existing, create } = options
-  await refuseOneCluster(sides)
+  await rejectSameCluster(sides)
   const topics = await topicsOf(kafka, selection(existing ?? '', 'topics'))
   const isChosen = selection(existing ?? '', 'groups')
   const groups = (await groupsOf(kafka)).filter(({ id }) => isChosen(id))
   const copies = await partitionCounts(gregor, () => true)
-  if (existing === undefined) await create?.(mirrorFile({ ...options, ...(await fitted(gregor, topics)) }))
+  if (existing === undefined) await create?.(mirrorFile({ ...options, ...(await derivedSettings(gregor, topics)) }))
 
   const file = existing === undefined ? (create === undefined ? 'dry-run' : 'written') : 'kept'
   const notes = leftBehind(topics, groups)
-  const head = [
-    `Kafka at ${options.kafka.bootstrap} has ${count(topics.length, 'topic')} and ${count(groups.length, 'group')} to copy to Gregor at ${options.gregor.bootstrap}.`,
-    {
-      written: `Wrote ${path}.`,
-      kept: `${path} already exists and was not changed.`,
-      'dry-run': `Would write ${path}.`
-    }[file]
-  ].join('\n')
+  const outcomes = {
+    written: `Wrote ${path}.`,
+    kept: `${path} already exists and was not changed.`,
+    'dry-run': `Would write ${path}.`
+  }
+  const head = `Kafka at ${options.kafka.bootstrap} has ${count(topics.length, 'topic')} and ${count(groups.length, 'group')} to copy to Gregor at ${options.gregor.bootstrap}.\n${outcomes[file]}`
   const left = `MirrorMaker does not copy:\n${notes.map((note) => `- ${note}`).join('\n')}`
   const json = { path, file, leftBehind: notes }
   if (!copies.has(positionsTopic)) {
     const taken = topics.map(({ name }) => copyName(name)).filter((name) => copies.has(name))
-    const warning =
-      taken.length > 0
-        ? [`These topics already exist in Gregor, so the copied records will be appended to them: ${some(taken)}.`]
-        : []
-    const text = [head, ...warning, left, steps(path)].join('\n\n')
+    const warning = `These topics already exist in Gregor, so the copied records will be appended to them: ${some(taken)}.`
+    const text = [head, ...(taken.length > 0 ? [warning] : []), left, steps(path)].join('\n\n')
     return { json: { ...json, started: false, caughtUp: false, existingTopics: taken }, text }
   }
   const gregorGroups = await groupsOf(gregor)
@@ -76,7 +68,7 @@ const steps = (path: string): string => `Next:
  * Mirroring a cluster to itself would copy each record endlessly. This is an easy mistake to make, because on a Kafka
  * host the default --bootstrap address points to Kafka.
  */
-async function refuseOneCluster({ kafka, gregor }: Sides): Promise<void> {
+async function rejectSameCluster({ kafka, gregor }: Sides): Promise<void> {
   const sources = new Set(Array.from((await kafka.brokers()).values(), addressText))
   const shared = Array.from((await gregor.brokers()).values(), addressText).find((address) => sources.has(address))
   if (shared !== undefined)
@@ -85,10 +77,7 @@ async function refuseOneCluster({ kafka, gregor }: Sides): Promise<void> {
     )
 }
 
-async function fitted(
-  gregor: Cluster,
-  topics: readonly KafkaTopic[]
-): Promise<Omit<MirrorSettings, 'kafka' | 'gregor'>> {
+async function derivedSettings(gregor: Cluster, topics: readonly KafkaTopic[]) {
   const limits = topics.flatMap(({ configs }) => configs.filter(({ name }) => name === 'max.message.bytes'))
   return {
     replicas: Math.min(REPLICAS_MAX, (await gregor.brokers()).size),

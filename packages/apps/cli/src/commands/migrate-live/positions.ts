@@ -1,35 +1,20 @@
+import { offsetsByPartition } from '@gregor/admin/groups'
 import {
-  checked,
   type Cluster,
   fetchAt,
   type FetchPosition,
-  KafkaError,
-  listOffsets,
   logPlace,
+  offsetsAt,
   partitionText,
   type TopicPartition
 } from '@gregor/client'
 import type { KafkaRecord } from '@gregor/protocol'
 import { positionsTopic } from './mirror-file.ts'
 
-/** Throws if any offset is unknown, because the progress report needs all of them. */
-export async function offsetsAt(
-  cluster: Cluster,
-  partitions: readonly TopicPartition[],
-  place: keyof typeof logPlace
-): Promise<ReadonlyMap<string, number>> {
-  const responses = await listOffsets(cluster, partitions, logPlace[place])
-  return new Map(
-    partitions.map(partitionText).map((name) => {
-      const response = responses.get(name)
-      if (response === undefined) throw noLeader(name)
-      checked(response.errorCode, `the offsets of ${name}`)
-      return [name, response.offset]
-    })
-  )
+/** Keyed by `partitionText`. Throws if any offset is unknown, because the progress report needs all of them. */
+export async function offsetMap(cluster: Cluster, partitions: readonly TopicPartition[], place: keyof typeof logPlace) {
+  return offsetsByPartition(await offsetsAt(cluster, partitions, logPlace[place]))
 }
-
-const noLeader = (name: string): KafkaError => new KafkaError(`${name} has no leader; try again in a moment`)
 
 /** Returns the offset that was reached, which is before `end` if a transaction is open. */
 async function* committedRecords(
@@ -56,8 +41,8 @@ export async function isNothingLeft(cluster: Cluster, from: FetchPosition, end: 
 /** Maps the `partitionText` of each Kafka partition to the offset after the last record that Gregor acknowledged. */
 export async function mirrorPositions(gregor: Cluster, partitionCount: number): Promise<ReadonlyMap<string, number>> {
   const partitions = Array.from({ length: partitionCount }, (_, partition) => ({ topic: positionsTopic, partition }))
-  const starts = await offsetsAt(gregor, partitions, 'earliest')
-  const ends = await offsetsAt(gregor, partitions, 'latest')
+  const starts = await offsetMap(gregor, partitions, 'earliest')
+  const ends = await offsetMap(gregor, partitions, 'latest')
   const positions = new Map<string, number>()
   for (const partition of partitions) {
     const name = partitionText(partition)
@@ -68,9 +53,7 @@ export async function mirrorPositions(gregor: Cluster, partitionCount: number): 
   return positions
 }
 
-/**
- * Kafka Connect stores the key `[connector, {topic, partition}]` with the value `{offset}`. A reset writes a tombstone.
- */
+/** Kafka Connect stores `{offset}` under the key `[connector, {topic, partition}]`. A reset writes a tombstone. */
 function notePosition(positions: Map<string, number>, { key, value }: KafkaRecord): void {
   const [connector, place] = JSON.parse(String(key)) as [string, TopicPartition]
   if (connector !== 'MirrorSourceConnector') return

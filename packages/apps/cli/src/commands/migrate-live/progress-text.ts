@@ -11,12 +11,7 @@ export const isCaughtUp = ({ topics, groups }: Progress): boolean =>
 export function progressText(progress: Progress): string {
   const { topics, groups } = progress
   const open = topics.filter((topic) => !isCopied(topic))
-  const topicRows = open.map(({ name, partitions, missingPartitions, behind }) => [
-    name,
-    partitions,
-    missingPartitions,
-    behind
-  ])
+  const topicRows = open.map((topic) => [topic.name, topic.partitions, topic.missingPartitions, topic.behind])
   const groupRows = groups.map((group) => [group.id, group.lagInKafka, group.lagInGregor, nextStep(group)])
   return [
     `Gregor has all committed records for ${topics.length - open.length} of ${count(topics.length, 'topic')}.`,

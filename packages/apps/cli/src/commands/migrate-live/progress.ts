@@ -3,15 +3,13 @@ import { committedOffsets, type ListedGroup, offsetsByPartition } from '@gregor/
 import { type Cluster, type CommittedOffset, partitionText, type TopicPartition } from '@gregor/client'
 import type { KafkaTopic } from './left-behind.ts'
 import { copyName, positionsTopic } from './mirror-file.ts'
-import { isNothingLeft, mirrorPositions, offsetsAt } from './positions.ts'
+import { isNothingLeft, mirrorPositions, offsetMap } from './positions.ts'
 
 export interface TopicProgress {
   readonly name: string
   readonly partitions: number
   readonly missingPartitions: number
-  /**
-   * The number of Kafka offsets that may still need copying, including markers, aborted records and compaction gaps.
-   */
+  /** The number of Kafka offsets that may still need copying, including markers, aborted records and gaps. */
   readonly behind: number
 }
 
@@ -55,8 +53,8 @@ export async function mirrorProgress(sides: Sides, inventory: Inventory): Promis
   const originals = inventory.topics.flatMap(({ name, partitions }) => partitionsOf(name, partitions))
   // Read the positions before the end offsets, so that a record that arrives in between counts as not copied.
   const positions = await mirrorPositions(gregor, copies.get(positionsTopic) ?? 0)
-  const starts = await offsetsAt(kafka, originals, 'earliest')
-  const ends = await offsetsAt(kafka, originals, 'latest')
+  const starts = await offsetMap(kafka, originals, 'earliest')
+  const ends = await offsetMap(kafka, originals, 'latest')
   const topics: TopicProgress[] = []
   for (const { name, partitions } of inventory.topics) {
     let behind = 0
@@ -79,7 +77,7 @@ async function groupsProgress(
   { starts, ends }: { readonly starts: Offsets; readonly ends: Offsets }
 ): Promise<GroupProgress[]> {
   const copied = topics.flatMap(({ name }) => partitionsOf(copyName(name), copies.get(copyName(name)) ?? 0))
-  const copyEnds = await offsetsAt(gregor, copied, 'latest')
+  const copyEnds = await offsetMap(gregor, copied, 'latest')
   const hasRecords = (key: string): boolean => ends.get(key) !== starts.get(key)
   const found: GroupProgress[] = []
   for (const { id, state } of groups) {

@@ -17,9 +17,7 @@ export function membersOf(text: string): ReadonlyMap<string, string> {
   }
 }
 
-/**
- * Returns the source text of each item of a JSON array. The array must be non-empty and have no surrounding whitespace.
- */
+/** Returns the source text of each item of a JSON array, which must be non-empty and have no whitespace around it. */
 export function itemsOf(text: string): string[] {
   const inner = text.slice(1, -1)
   const items: string[] = []

@@ -1,6 +1,14 @@
 import { configsOfOne } from '@gregor/admin/configs'
 import { count } from '@gregor/base/format'
-import { DEFAULT_BATCH_BYTES_MAX, holdBack, ifAllowed, LongLineError, partitionOfKey, Producer } from '@gregor/client'
+import {
+  DEFAULT_BATCH_BYTES_MAX,
+  holdBack,
+  ifAllowed,
+  LongLineError,
+  partitionOfKey,
+  Producer,
+  unknownPartition
+} from '@gregor/client'
 import { CompressionCodec } from '@gregor/protocol'
 import { CommandError, isExpected } from '../../errors.ts'
 import { type LineForm, LineParser } from './record-lines.ts'
@@ -10,16 +18,9 @@ import type { Report } from '../../report.ts'
 export interface ProduceOptions extends LineForm {
   readonly partition?: number
   readonly acks: 'all' | '1' | '0'
-  readonly compression: 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd'
+  readonly compression: Lowercase<keyof typeof CompressionCodec>
 }
 
-const codecs = {
-  none: CompressionCodec.NONE,
-  gzip: CompressionCodec.GZIP,
-  snappy: CompressionCodec.SNAPPY,
-  lz4: CompressionCodec.LZ4,
-  zstd: CompressionCodec.ZSTD
-} as const
 const acksNumbers = { all: -1, '1': 1, '0': 0 } as const
 
 /** Input up to this size is fully validated before the first record is written. */
@@ -29,10 +30,10 @@ const READ_BYTES_MAX = 512 << 20
 
 interface Written {
   readonly partition: number
-  records: number
+  readonly records: number
   /** Null with acks=0. */
   readonly firstOffset: number | null
-  lastOffset: number | null
+  readonly lastOffset: number | null
 }
 
 /** Records with the same key keep their order. */
@@ -43,21 +44,15 @@ export async function produce(session: TerminalSession, topic: string, options: 
   const messageBytesMax = await messageBytesMaxOf(session, topic)
   const producer = new Producer(session, {
     acks: acksNumbers[options.acks],
-    compression: codecs[options.compression],
+    compression: CompressionCodec[options.compression.toUpperCase() as keyof typeof CompressionCodec],
     batchBytesMax: Math.min(DEFAULT_BATCH_BYTES_MAX, messageBytesMax),
     onWritten: ({ partition }, records, baseOffset) => note(written, partition, records, baseOffset)
   })
   try {
     // Race against `failed` so that a write failure is reported immediately, not when the next line arrives.
-    await Promise.race([
-      writeLines(session, { topic, partitions, messageBytesMax, producer, options }),
-      producer.failed
-    ])
-    return report(
-      topic,
-      recordsIn(written),
-      [...written.values()].toSorted((a, b) => a.partition - b.partition)
-    )
+    const writing = writeLines(session, { topic, partitions, messageBytesMax, producer, options })
+    await Promise.race([writing, producer.failed])
+    return report(topic, written)
   } catch (caught) {
     const error = caught instanceof LongLineError ? explained(caught, topic, options) : caught
     const before = recordsIn(written)
@@ -108,17 +103,17 @@ async function* queued(session: TerminalSession, writing: Writing): AsyncGenerat
   const { topic, partitions, producer, options } = writing
   const parser = new LineParser(options)
   // Records without a key stick to one partition per block of input, and then move to the next partition.
-  let turn = session.clock.wallMs() % partitions
+  let sticky = session.clock.wallMs() % partitions
   for await (const lines of session.lines(lineBytesMax(writing))) {
     const records = parser.recordsOf(lines, session.clock.wallMs())
     if (options.lines === 'json') for (const { partition } of records) checkPartition(topic, partition, partitions)
     let bytes = 0
     for (const record of records) {
-      const byKey = record.key === null ? turn : partitionOfKey(record.key, partitions)
+      const byKey = record.key === null ? sticky : partitionOfKey(record.key, partitions)
       bytes += producer.append(topic, record.partition ?? options.partition ?? byKey, record)
     }
     if (records.length > 0) yield { records: records.length, bytes }
-    turn = (turn + 1) % partitions
+    sticky = (sticky + 1) % partitions
   }
 }
 
@@ -136,25 +131,21 @@ async function messageBytesMaxOf({ cluster }: TerminalSession, topic: string): P
 }
 
 function checkPartition(topic: string, partition: number | undefined, partitions: number): void {
-  if (partition === undefined || partition < partitions) return
-  throw new CommandError(`topic ${topic} has no partition ${partition}; valid partitions are 0 to ${partitions - 1}`)
+  if (partition !== undefined && partition >= partitions) throw unknownPartition({ topic, partition }, partitions)
 }
 
 const recordsIn = (written: ReadonlyMap<number, Written>): number =>
   [...written.values()].reduce((sum, { records }) => sum + records, 0)
 
 function note(written: Map<number, Written>, partition: number, records: number, baseOffset: number): void {
-  const last = baseOffset < 0 ? null : baseOffset + records - 1
-  const known = written.get(partition)
-  if (known === undefined) {
-    written.set(partition, { partition, records, firstOffset: baseOffset < 0 ? null : baseOffset, lastOffset: last })
-    return
-  }
-  known.records += records
-  known.lastOffset = last
+  const [first, lastOffset] = baseOffset < 0 ? [null, null] : [baseOffset, baseOffset + records - 1]
+  const { records: before = 0, firstOffset = first } = written.get(partition) ?? {}
+  written.set(partition, { partition, records: before + records, firstOffset, lastOffset })
 }
 
-function report(topic: string, records: number, partitions: readonly Written[]): Report {
+function report(topic: string, written: ReadonlyMap<number, Written>): Report {
+  const records = recordsIn(written)
+  const partitions = [...written.values()].toSorted((a, b) => a.partition - b.partition)
   const where = partitions.map(({ partition, firstOffset, lastOffset }) =>
     firstOffset === null ? `${partition} (not acknowledged)` : `${partition} (offsets ${firstOffset} to ${lastOffset})`
   )

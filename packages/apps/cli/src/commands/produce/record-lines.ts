@@ -35,10 +35,8 @@ export class LineParser {
 
   recordsOf(lines: readonly Buffer[], nowMs: number): LineRecord[] {
     const { header = [], headersAt } = this.#form
-    this.#headers = [...header, ...(headersAt?.(nowMs) ?? [])].map(([key, value]) => ({
-      key,
-      value: Buffer.from(value)
-    }))
+    const pairs = [...header, ...(headersAt?.(nowMs) ?? [])]
+    this.#headers = pairs.map(([key, value]) => ({ key, value: Buffer.from(value) }))
     const records: LineRecord[] = []
     for (const line of lines) {
       this.#line++
@@ -46,14 +44,14 @@ export class LineParser {
         this.#blankLine ??= this.#line
         continue
       }
-      if (this.#blankLine !== undefined) this.#refuseBlank(this.#blankLine)
+      if (this.#blankLine !== undefined) this.#rejectBlank(this.#blankLine)
       records.push(this.#form.lines === 'json' ? this.#jsonRecord(line, nowMs) : this.#textRecord(line, nowMs))
     }
     return records
   }
 
   /** Empty lines are ignored in JSON input, but are probably a mistake in key-value input. */
-  #refuseBlank(line: number): void {
+  #rejectBlank(line: number): void {
     if (this.#separator !== undefined && this.#form.lines === 'text') throw this.#withoutSeparator(line)
     this.#blankLine = undefined
   }
@@ -88,16 +86,10 @@ export class LineParser {
       if (bytes === undefined) throw wrong(field, 'valid Unicode, or {"base64": …} with valid base64')
       return bytes
     }
+    const member = (field: string, parsed: unknown) => bytesOf(parsed, () => membersOf(text).get(field)!)
     return {
-      key:
-        checked(
-          'key',
-          bytesOf(key, () => membersOf(text).get('key')!)
-        ) ?? this.#key,
-      value: checked(
-        'value',
-        bytesOf(value, () => membersOf(text).get('value')!)
-      ),
+      key: checked('key', member('key', key)) ?? this.#key,
+      value: checked('value', member('value', value)),
       headers: [
         ...this.#headers,
         ...own.map((header) => ({ key: header.key, value: checked(`header ${header.key}`, header.value) }))
@@ -113,10 +105,7 @@ const isCount = (value: unknown): value is number => Number.isSafeInteger(value)
 /** The fields that `gregor consume --json` prints. `topic` and `offset` are accepted but ignored. */
 const fields = new Set(['key', 'value', 'headers', 'partition', 'timestamp', 'topic', 'offset'])
 
-function parseObject(
-  text: string,
-  line: number
-): Record<'key' | 'value' | 'headers' | 'partition' | 'timestamp', unknown> {
+function parseObject(text: string, line: number): Record<string, unknown> {
   let parsed: unknown
   try {
     parsed = JSON.parse(text)
@@ -132,7 +121,7 @@ function parseObject(
     throw new CommandError(
       `line ${line} has an unknown field ${JSON.stringify(unknown)} (allowed: key, value, headers, partition, timestamp); without --lines json each line is written as a value`
     )
-  return parsed as ReturnType<typeof parseObject>
+  return parsed as Record<string, unknown>
 }
 
 /**

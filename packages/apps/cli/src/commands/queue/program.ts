@@ -29,7 +29,7 @@ export function verdictOf(ending: Ending): Exclude<Verdict, 'renew'> {
 }
 
 /** Shells and `env` exit with these statuses if they cannot run a program. */
-export const saysNotRunnable = (ending: Ending): boolean =>
+export const isNotRunnable = (ending: Ending): boolean =>
   ending.kind === 'exit' && (ending.status === 126 || ending.status === 127)
 
 export function endingText(ending: Ending): string {

@@ -28,42 +28,40 @@ const NO_OFFSET = -1
 export class RedriveProgress {
   readonly sentBefore = new Set<string>()
   readonly #session: Session
-  readonly #mailbox: DeadLetterReader
+  readonly #deadLetters: DeadLetterReader
   readonly #checkpoints: Map<string, FetchPosition>
 
-  private constructor(session: Session, mailbox: DeadLetterReader) {
+  private constructor(session: Session, deadLetters: DeadLetterReader) {
     this.#session = session
-    this.#mailbox = mailbox
-    this.#checkpoints = new Map(mailbox.checkpoints.map((at) => [partitionText(at), at]))
+    this.#deadLetters = deadLetters
+    this.#checkpoints = new Map(deadLetters.checkpoints.map((at) => [partitionText(at), at]))
   }
 
-  static async load(session: Session, mailbox: DeadLetterReader): Promise<RedriveProgress> {
-    const progress = new RedriveProgress(session, mailbox)
-    if (mailbox.checkpoints.length > 0) await progress.#findSentJobs()
+  static async load(session: Session, deadLetters: DeadLetterReader): Promise<RedriveProgress> {
+    const progress = new RedriveProgress(session, deadLetters)
+    if (deadLetters.checkpoints.length > 0) await progress.#findSentJobs()
     return progress
   }
 
   /** Saves checkpoints. Call this before sending jobs to these partitions. */
   async begin(places: readonly TopicPartition[]): Promise<void> {
-    const fresh = new Map(
-      places.map(({ topic, partition }) => [partitionText({ topic, partition }), { topic, partition }])
-    )
+    const fresh = new Map(places.map((place) => [partitionText(place), place]))
     for (const name of this.#checkpoints.keys()) fresh.delete(name)
     if (fresh.size === 0) return
     const ends = await endOffsets(this.#session.cluster, [...fresh.values()])
-    await this.#mailbox.save(ends)
+    await this.#deadLetters.save(ends)
     for (const end of ends) this.#checkpoints.set(partitionText(end), end)
   }
 
   /** Removes the checkpoints. Call this once every sent job is marked as redriven, including jobs from earlier runs. */
   async finish(): Promise<void> {
     const cleared = Array.from(this.#checkpoints.values(), (at) => ({ ...at, offset: NO_OFFSET }))
-    if (cleared.length > 0) await this.#mailbox.save(cleared)
+    if (cleared.length > 0) await this.#deadLetters.save(cleared)
   }
 
   async #findSentJobs(): Promise<void> {
     const { cluster } = this.#session
-    const { checkpoints } = this.#mailbox
+    const { checkpoints } = this.#deadLetters
     const starts = offsetsByPartition(await offsetsAt(cluster, checkpoints, logPlace.earliest))
     const ends = new Map<string, number>()
     for (const at of checkpoints) ends.set(partitionText(at), await settledEnd(this.#session, at))

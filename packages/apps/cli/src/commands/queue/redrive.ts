@@ -43,65 +43,55 @@ interface Planned {
   readonly retentionMs: number
 }
 
-interface Sums extends Record<NonNullable<Planned['skipped']> | 'sent', number> {
+interface Totals extends Record<NonNullable<Planned['skipped']> | 'sent', number> {
   readonly topics: Set<string>
   readonly shown: Planned[]
   /** The error for the first rejected job. */
-  refusal: string | undefined
+  rejection?: string
 }
 
-/** Dead letters are sent in groups of this size, and marked as redriven after each group. */
-const lotMax = { letters: 500, bytes: 8 << 20 }
+/** Dead letters are sent in chunks of this size, and marked as redriven after each chunk. */
+const chunkMax = { letters: 500, bytes: 8 << 20 }
 const SHOWN_MAX = 20
 
 export async function redrive(session: Session, group: string, options: RedriveOptions): Promise<Report> {
-  const mailbox = await DeadLetterReader.open(session, group)
+  const deadLetters = await DeadLetterReader.open(session, group)
   const executed = options.execute === true
-  const run = new Redrive(session, mailbox, await RedriveProgress.load(session, mailbox))
-  const { sums } = run
+  const run = new Redrive(session, deadLetters, await RedriveProgress.load(session, deadLetters))
+  const { totals } = run
   try {
     await (executed ? run.execute(options.count ?? Infinity) : run.preview(options.count ?? Infinity))
   } catch (error) {
-    if (!(error instanceof KafkaError) || !executed || sums.sent === 0) throw error
-    throw new KafkaError(`${error.message} (${count(sums.sent, 'job')} resent before the failure)`, {
-      cause: error
-    })
+    if (!(error instanceof KafkaError) || !executed || totals.sent === 0) throw error
+    const message = `${error.message} (${count(totals.sent, 'job')} resent before the failure)`
+    throw new KafkaError(message, { cause: error })
   }
-  const { sent: jobs, gone, twice, sentBefore, refused, shown } = sums
+  const { sent: jobs, gone, twice, sentBefore, refused, shown } = totals
   const letters = shown.map((one) => ({ ...letterJson(one.letter, one.job), skipped: one.skipped ?? null }))
-  const topics = [...sums.topics]
+  const topics = [...totals.topics]
   return {
-    json: { group, topic: mailbox.topic, executed, jobs, gone, twice, sentBefore, refused, topics, letters },
+    json: { group, topic: deadLetters.topic, executed, jobs, gone, twice, sentBefore, refused, topics, letters },
     text:
       shown.length === 0
-        ? `Group ${group} has no pending dead letters in ${mailbox.topic}.`
-        : sumsText(sums, { executed, nowMs: session.clock.wallMs() }),
+        ? `Group ${group} has no pending dead letters in ${deadLetters.topic}.`
+        : totalsText(totals, { executed, nowMs: session.clock.wallMs() }),
     healthy: refused === 0
   }
 }
 
 class Redrive {
-  readonly sums: Sums = {
-    sent: 0,
-    gone: 0,
-    twice: 0,
-    sentBefore: 0,
-    refused: 0,
-    topics: new Set(),
-    shown: [],
-    refusal: undefined
-  }
+  readonly totals: Totals = { sent: 0, gone: 0, twice: 0, sentBefore: 0, refused: 0, topics: new Set(), shown: [] }
   readonly #session: Session
-  readonly #mailbox: DeadLetterReader
+  readonly #deadLetters: DeadLetterReader
   readonly #progress: RedriveProgress
   readonly #sources: SourceRecords
   readonly #producer: Producer
   readonly #retentions = new Map<string, number>()
   #hasSeenAll = false
 
-  constructor(session: Session, mailbox: DeadLetterReader, progress: RedriveProgress) {
+  constructor(session: Session, deadLetters: DeadLetterReader, progress: RedriveProgress) {
     this.#session = session
-    this.#mailbox = mailbox
+    this.#deadLetters = deadLetters
     this.#progress = progress
     this.#sources = new SourceRecords(session)
     // A job that is too large uncompressed must have been compressed by its original producer.
@@ -109,30 +99,30 @@ class Redrive {
   }
 
   async preview(jobsMax: number): Promise<void> {
-    for await (const one of this.#plan(jobsMax)) add(this.sums, [one])
+    for await (const one of this.#plan(jobsMax)) add(this.totals, [one])
   }
 
   async execute(jobsMax: number): Promise<void> {
     const { stopping } = this.#session
     let isMarking = true
-    for await (const lot of lotsOf(this.#plan(jobsMax))) {
+    for await (const chunk of chunksOf(this.#plan(jobsMax))) {
       if (stopping.aborted) break
-      if (this.sums.shown.length === 0) await this.#mailbox.checkMarking()
-      await this.#send(lot)
-      add(this.sums, lot)
+      if (this.totals.shown.length === 0) await this.#deadLetters.checkMarking()
+      await this.#send(chunk)
+      add(this.totals, chunk)
       // Stop marking if the dead letter of a rejected job cannot be requeued, because marking would skip that dead
       // letter. From then on, only the checkpoints record what was sent.
-      isMarking &&= await this.#keepRefused(lot)
-      if (isMarking) await this.#mailbox.markRedriven(lot.map(({ letter }) => letter))
+      isMarking &&= await this.#requeueRejected(chunk)
+      if (isMarking) await this.#deadLetters.markRedriven(chunk.map(({ letter }) => letter))
     }
-    const coversEarlierRuns = this.#mailbox.checkpoints.length === 0 || (this.#hasSeenAll && !stopping.aborted)
+    const coversEarlierRuns = this.#deadLetters.checkpoints.length === 0 || (this.#hasSeenAll && !stopping.aborted)
     if (isMarking && coversEarlierRuns) await this.#progress.finish()
   }
 
   async *#plan(jobsMax: number): AsyncGenerator<Planned> {
     // A broker that fails while writing a dead letter may write it twice.
     const seen = new Set<string>()
-    for await (const letter of this.#mailbox.letters({ withRedriven: false })) {
+    for await (const letter of this.#deadLetters.letters({ withRedriven: false })) {
       const job = jobOf(letter, await this.#sources.at(letter.source))
       const name = jobName(recordText(letter.source), job)
       const repeated = this.#progress.sentBefore.has(name) ? 'sentBefore' : seen.has(name) ? 'twice' : undefined
@@ -152,30 +142,26 @@ class Redrive {
     return this.#retentions.get(topic) ?? Infinity
   }
 
-  async #send(lot: readonly Planned[]): Promise<void> {
+  async #send(chunk: readonly Planned[]): Promise<void> {
     const timestamp = this.#session.clock.wallMs()
     const outgoing = []
-    for (const planned of lot) {
+    for (const planned of chunk) {
       const { letter, job, skipped, retentionMs } = planned
       if (job === undefined || skipped !== undefined) continue
       const record = { ...redriven(job, letter.source, timestamp, retentionMs), timestamp }
-      outgoing.push({
-        ...record,
-        topic: letter.source.topic,
-        partition: await this.#partitionFor(letter, job.key),
-        planned
-      })
+      const partition = await this.#partitionFor(letter, job.key)
+      outgoing.push({ ...record, topic: letter.source.topic, partition, planned })
     }
     await this.#progress.begin(outgoing)
     for (const [{ planned }, why] of await this.#write(outgoing)) {
       planned.skipped = 'refused'
-      this.sums.refusal ??= why
+      this.totals.rejection ??= why
     }
   }
 
   /** Requeues the dead letters of rejected jobs, so that they remain pending. Returns whether that succeeded. */
-  async #keepRefused(lot: readonly Planned[]): Promise<boolean> {
-    const letters = lot
+  async #requeueRejected(chunk: readonly Planned[]): Promise<boolean> {
+    const letters = chunk
       .filter(({ skipped }) => skipped === 'refused')
       .map(({ letter: { place, record, diedMs } }) => ({ ...record, ...place, timestamp: diedMs }))
     return (await ifAllowed(this.#write(letters)))?.size === 0
@@ -201,25 +187,25 @@ class Redrive {
   }
 }
 
-async function* lotsOf(planned: AsyncIterable<Planned>): AsyncGenerator<Planned[]> {
-  let lot: Planned[] = []
+async function* chunksOf(planned: AsyncIterable<Planned>): AsyncGenerator<Planned[]> {
+  let chunk: Planned[] = []
   let bytes = 0
   for await (const one of planned) {
-    lot.push(one)
+    chunk.push(one)
     bytes += one.job?.value?.length ?? 0
-    if (lot.length < lotMax.letters && bytes < lotMax.bytes) continue
-    yield lot
-    lot = []
+    if (chunk.length < chunkMax.letters && bytes < chunkMax.bytes) continue
+    yield chunk
+    chunk = []
     bytes = 0
   }
-  if (lot.length > 0) yield lot
+  if (chunk.length > 0) yield chunk
 }
 
-function add(sums: Sums, lot: readonly Planned[]): void {
-  for (const one of lot) {
-    sums[one.skipped ?? 'sent']++
-    if (one.skipped === undefined) sums.topics.add(one.letter.source.topic)
-    if (sums.shown.length < SHOWN_MAX) sums.shown.push(one)
+function add(totals: Totals, chunk: readonly Planned[]): void {
+  for (const one of chunk) {
+    totals[one.skipped ?? 'sent']++
+    if (one.skipped === undefined) totals.topics.add(one.letter.source.topic)
+    if (totals.shown.length < SHOWN_MAX) totals.shown.push(one)
   }
 }
 
@@ -230,14 +216,15 @@ const skipNotes = {
   refused: 'refused'
 }
 
-function sumsText(sums: Sums, { executed, nowMs }: { readonly executed: boolean; readonly nowMs: number }): string {
-  const { sent, gone, twice, sentBefore, refused, topics, shown } = sums
+function totalsText(
+  totals: Totals,
+  { executed, nowMs }: { readonly executed: boolean; readonly nowMs: number }
+): string {
+  const { sent, gone, twice, sentBefore, refused, topics, shown } = totals
   const more = sent + gone + twice + sentBefore + refused - shown.length
   const noteOf = ({ job, skipped, retentionMs }: Planned): string => {
     if (skipped !== undefined) return skipNotes[skipped]
-    return [job!.from === 'copy' ? 'from the copy' : '', ...timeNotes(job!, nowMs, retentionMs)]
-      .filter(Boolean)
-      .join(', ')
+    return [...(job!.from === 'copy' ? ['from the copy'] : []), ...timeNotes(job!, nowMs, retentionMs)].join(', ')
   }
   const to = [...topics].join(', ')
   return [
@@ -252,7 +239,7 @@ function sumsText(sums: Sums, { executed, nowMs }: { readonly executed: boolean;
       `${count(gone, 'job')} cannot be sent: the original record was deleted, and the dead letter does not contain a copy.`,
     sentBefore > 0 && `${count(sentBefore, 'job')} already sent by an earlier run.`,
     refused > 0 &&
-      `${count(refused, 'job')} not sent: ${sums.refusal}. The next run will retry. If a job is too large, first raise the topic's max.message.bytes.`,
+      `${count(refused, 'job')} not sent: ${totals.rejection}. The next run will retry. If a job is too large, first raise the topic's max.message.bytes.`,
     !executed && 'Nothing was changed: add --execute to send.'
   ]
     .filter((line) => line !== false)

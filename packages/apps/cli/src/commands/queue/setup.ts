@@ -1,16 +1,13 @@
-import type { InputOf, Session } from '@gregor/admin'
+import { ConflictError, type InputOf, type Session } from '@gregor/admin'
 import { copyKey, type Queue, queueKeys as keys, setUpQueue } from '@gregor/admin/queues'
 import { duration } from '@gregor/base/format'
+import { InvalidInputError } from '@gregor/client'
 import type { Report } from '../../report.ts'
 
 type Input = InputOf<typeof setUpQueue>
 type Values = Readonly<Record<string, string>>
 
-export interface SetupOptions extends Pick<
-  Input,
-  'partitions' | 'replicationFactor' | 'tries' | 'backoffMode' | 'order' | 'dryRun'
-> {
-  readonly group?: string
+export interface SetupOptions extends Omit<Input, 'topics' | 'priority' | 'deadLetters' | `${string}Ms`> {
   readonly lock?: number
   readonly backoff?: number
   readonly backoffMax?: number
@@ -20,7 +17,7 @@ export interface SetupOptions extends Pick<
 
 export async function setup(session: Session, topics: readonly string[], options: SetupOptions): Promise<Report> {
   const { priority, deadLetters } = options
-  const json = await setUpQueue.run(session, {
+  const input = {
     ...options,
     topics,
     lockMs: options.lock,
@@ -28,10 +25,20 @@ export async function setup(session: Session, topics: readonly string[], options
     backoffMaxMs: options.backoffMax,
     priority: priority === false ? [] : priority,
     deadLetters: deadLetters === false ? '' : deadLetters
-  })
+  }
+  const json = await setUpQueue.run(session, input).catch(withFlags)
   const { steps, settings, executed } = json
   const note = executed ? [] : ['', 'Nothing was changed. Run the command without --dry-run to apply this.']
   return { json, text: [...steps, ...(steps.length > 0 ? [''] : []), settingsText(json, settings), ...note].join('\n') }
+}
+
+/** The operation's errors name input fields. Replaces each name with its flag: "backoffMaxMs" becomes --backoff-max. */
+function withFlags(error: unknown): never {
+  if (error instanceof InvalidInputError || error instanceof ConflictError)
+    error.message = error.message
+      .replace('an empty "deadLetters"', '--no-dead-letters')
+      .replaceAll(/"(\w+?)(?:Ms)?"/g, (_, field: string) => `--${field.replaceAll(/(?=[A-Z])/g, '-').toLowerCase()}`)
+  throw error
 }
 
 function settingsText({ group, topics }: Queue, values: Values): string {

@@ -34,23 +34,14 @@ export async function work(
   for (const topic of topics) await partitionsOfQueue(session.cluster, topic)
   await retry(session, () => beginAtEarliest(session, queue))
   const settings = await ifAllowed(settingsOf(session.cluster, { kind: 'group', name: queue.group }))
-  if (settings !== undefined) await warnOfLosses(session, { queue, settings }, options)
+  if (settings !== undefined) await warnOfLosses(session, queue, settings, options)
   const priority = settings?.get(priorityKey)?.value?.match(/[^\s,]+/g) ?? []
   const ordering = settings?.get('share.ordering')?.value
-  // The user may not be allowed to read the group config, and the config may change while the worker runs.
-  const consumer = new ShareConsumer(session, {
-    ...queue,
-    newLeaderWaitMs: () => (ordering === 'none' ? 2000 : 30_000)
-  })
-  const parts = {
-    ...queue,
-    priority,
-    ordersByKey: ordering === 'key',
-    consumer,
-    program,
-    isEmpty: () => isEmpty(session, queue)
-  }
-  const worker = new Worker(session, parts, options)
+  // Wait for a new leader in any case, because the group config may be unreadable or may change while the worker runs.
+  const newLeaderWaitMs = () => (ordering === 'none' ? 2000 : 30_000)
+  const consumer = new ShareConsumer(session, { ...queue, newLeaderWaitMs })
+  const parts = { ...queue, priority, ordersByKey: ordering === 'key', consumer, program }
+  const worker = new Worker(session, { ...parts, isEmpty: () => isEmpty(session, queue) }, options)
   try {
     await consumer.join()
     if (options.quiet !== true)
@@ -67,7 +58,8 @@ export async function work(
 /** Warns before the first job if the group discards jobs that fail permanently. */
 async function warnOfLosses(
   { cluster, remark }: Session,
-  { queue, settings }: { readonly queue: Queue; readonly settings: Settings },
+  queue: Queue,
+  settings: Settings,
   { quiet }: WorkOptions
 ): Promise<void> {
   const { group } = queue

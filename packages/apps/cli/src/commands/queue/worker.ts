@@ -10,7 +10,7 @@ import {
   takeByPriority
 } from '@gregor/client'
 import { jobVariables } from './job-variables.ts'
-import { type Ending, endingText, type Program, saysNotRunnable, verdictOf } from './program.ts'
+import { type Ending, endingText, type Program, isNotRunnable, verdictOf } from './program.ts'
 
 /** Durations are in milliseconds. */
 export interface WorkerOptions {
@@ -69,15 +69,15 @@ export class Worker {
   /** Jobs that have started are always finished and acknowledged, even if this method throws. */
   async run(): Promise<void> {
     const { stopping, remark } = this.#session
-    const tellStop = (): void => {
+    const reportStop = (): void => {
       if (this.#running.size > 0) remark('stopping after the running jobs finish; a second signal kills them')
     }
-    stopping.addEventListener('abort', tellStop)
+    stopping.addEventListener('abort', reportStop)
     try {
       await this.#takeJobs()
     } finally {
       await Promise.all(this.#running)
-      stopping.removeEventListener('abort', tellStop)
+      stopping.removeEventListener('abort', reportStop)
     }
     this.#broken.signal.throwIfAborted()
   }
@@ -134,10 +134,7 @@ export class Worker {
     this.#report(delivery, { ending, tookMs }, await consumer.acknowledge(delivery.lock, verdictOf(ending)))
   }
 
-  /**
-   * After a lock is lost, the broker can deliver more jobs with the same key while the command is still running. Those
-   * jobs wait until it finishes.
-   */
+  /** After a lock is lost, the broker can deliver more jobs with the same key. They wait for the running command. */
   async #runInOrder(delivery: Delivery): Promise<Ending> {
     const { group, program, ordersByKey } = this.#parts
     const run = (): Promise<Ending> =>
@@ -163,14 +160,14 @@ export class Worker {
       if (ended.aborted) return
       const outcome = await this.#parts.consumer.acknowledge(delivery.lock, 'renew')
       if (outcome.status === 'done') ({ lockMs } = outcome)
-      else remark(`${tryText(delivery)}: its lock was not renewed, so another worker may get it: ${outcome.why}`)
+      else remark(`${attemptText(delivery)}: its lock was not renewed, so another worker may get it: ${outcome.why}`)
       if (outcome.status === 'lost') return
     }
   }
 
   /** A worker whose command cannot start would use up the delivery attempts of every job in the queue. */
   #checkProgram(ending: Ending): void {
-    const isBroken = ending.kind === 'not-started' || (saysNotRunnable(ending) && !this.#hasRun)
+    const isBroken = ending.kind === 'not-started' || (isNotRunnable(ending) && !this.#hasRun)
     if (!isBroken) this.#hasRun = true
     else
       this.#broken.abort(
@@ -186,11 +183,11 @@ export class Worker {
     this.tally[outcome.status === 'done' ? result : 'unconfirmed']++
     if (outcome.status !== 'done')
       this.#session.remark(
-        `${tryText(delivery)}: ended ${how}, but could not be ${result} and may be delivered again: ${outcome.why}`
+        `${attemptText(delivery)}: ended ${how}, but could not be ${result} and may be delivered again: ${outcome.why}`
       )
     else if (result !== 'accepted' || this.#options.quiet !== true)
-      this.#session.remark(`${tryText(delivery)}: ${result} ${how}`)
+      this.#session.remark(`${attemptText(delivery)}: ${result} ${how}`)
   }
 }
 
-const tryText = (delivery: Delivery): string => `${recordText(delivery)}, try ${delivery.deliveryCount}`
+const attemptText = (delivery: Delivery): string => `${recordText(delivery)}, try ${delivery.deliveryCount}`

@@ -27,11 +27,8 @@ function reportOf(json: Pick<Queue, 'findings' | 'missing'>, lines: readonly str
   const { findings, missing } = json
   const gaps = missing.map((why) => `The leaders' reports are incomplete: ${why}`)
   const advice = findings.length === 0 ? [] : ['What to do:', ...findings.map(({ what, todo }) => `- ${what}: ${todo}`)]
-  return {
-    json,
-    text: [...lines, ...gaps, ...advice].join('\n'),
-    healthy: findings.every(({ level }) => level !== 'problem')
-  }
+  const healthy = findings.every(({ level }) => level !== 'problem')
+  return { json, text: [...lines, ...gaps, ...advice].join('\n'), healthy }
 }
 
 function queueLines({ group, members, partitions, offsetReset }: Queue): string[] {
@@ -41,35 +38,23 @@ function queueLines({ group, members, partitions, offsetReset }: Queue): string[
     const { acquired, available, scheduled, backoff, blocked, archiving } = at.report?.counts ?? {}
     return [partitionText(at), at.startOffset, at.lag, acquired, available, scheduled, backoff, blocked, archiving]
   })
-  const heads = [
-    'partition',
-    'start',
-    'not done',
-    ...(partitions.every(({ report }) => report === null)
-      ? []
-      : ['held', 'ready', 'scheduled', 'backoff', 'blocked', 'archiving'])
-  ]
+  const heads = ['partition', 'start', 'not done']
+  if (partitions.some(({ report }) => report !== null))
+    heads.push('held', 'ready', 'scheduled', 'backoff', 'blocked', 'archiving')
   const oldest = partitions
     .toSorted((a, b) => (b.lagSeconds ?? 0) - (a.lagSeconds ?? 0))
     .flatMap((at) => at.report ?? [])
     .filter(({ startOffset, endOffset }) => startOffset >= 0 && startOffset < endOffset)
-  const skips = offsetReset === 'latest' && totalLag(partitions) === 0
-  return [
-    head,
-    table(heads, rows),
-    ...oldest.slice(0, EXPLAINED_MAX).map(oldestText),
-    ...(skips
-      ? [
-          'The group has share.auto.offset.reset=latest, so it skips records that were written before its first worker joined.'
-        ]
-      : [])
-  ]
+  const lines = [head, table(heads, rows), ...oldest.slice(0, EXPLAINED_MAX).map(oldestText)]
+  if (offsetReset === 'latest' && totalLag(partitions) === 0)
+    lines.push(
+      'The group has share.auto.offset.reset=latest, so it skips records that were written before its first worker joined.'
+    )
+  return lines
 }
 
 function oldestText(report: LeaderReport): string {
   const { status, details } = recordSentences(report)
-  return [
-    `${recordText({ ...report, offset: report.record.offset })} is the oldest unfinished record: ${status}.`,
-    ...details
-  ].join('\n  ')
+  const name = recordText({ ...report, offset: report.record.offset })
+  return [`${name} is the oldest unfinished record: ${status}.`, ...details].join('\n  ')
 }

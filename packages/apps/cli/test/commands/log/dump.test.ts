@@ -146,6 +146,6 @@ describe('dumping an invalid file', () => {
 
   test('rejects a missing file and a directory', async () => {
     await expect(openFile(join(directory, 'none.log'))).rejects.toThrow('none.log: the file does not exist')
-    await expect(openFile(directory)).rejects.toThrow('is a directory: name one of its files')
+    await expect(openFile(directory)).rejects.toThrow('is a directory: specify one of its files')
   })
 })

@@ -1,0 +1,19 @@
+import { afterEach, expect, jest, test } from '@jest/globals'
+import { ConflictError, type Session } from '@gregor/admin'
+import { setUpQueue } from '@gregor/admin/queues'
+import { InvalidInputError } from '@gregor/client'
+import { setup } from '../../../src/commands/queue/setup.ts'
+
+afterEach(() => void jest.restoreAllMocks())
+
+test.each([
+  [
+    new InvalidInputError('"backoffMs" is too long; raise "backoffMaxMs"'),
+    '--backoff is too long; raise --backoff-max'
+  ],
+  [new InvalidInputError('change "deadLetters" or "group"'), 'change --dead-letters or --group'],
+  [new ConflictError('use an empty "deadLetters"'), 'use --no-dead-letters']
+])('errors name flags instead of input fields (%#)', async (error, message) => {
+  jest.spyOn(setUpQueue, 'run').mockRejectedValue(error)
+  await expect(setup({} as Session, ['jobs'], {})).rejects.toMatchObject({ name: error.name, message })
+})

@@ -1,0 +1,16 @@
+import { afterEach, expect, jest, test } from '@jest/globals'
+import { previewRemoval, removeBroker } from '../../src/brokers/remove.ts'
+import type { Session } from '../../src/session.ts'
+
+afterEach(() => void jest.restoreAllMocks())
+
+test.each([
+  ['a flag on the command line', {}, '`gregor brokers remove 3 --accept-loss` (--dry-run lists them)'],
+  ['a route over HTTP', { nodeId: 1 }, 'POST /admin/v1/brokers/3/accept-loss']
+])('a removal that would lose records suggests %s', async (_, session, how) => {
+  const lost = [{ topic: 'orders', partition: 0, replicas: [3], incomplete: [], complete: [] }]
+  jest.spyOn(previewRemoval, 'run').mockResolvedValue({ broker: 3, up: false, lost })
+  await expect(removeBroker.run(session as Session, { id: 3 })).rejects.toMatchObject({
+    message: `without broker 3, 1 partition would lose records: orders-0: all records. Restart the broker, or discard the records with ${how}`
+  })
+})
