@@ -40,9 +40,7 @@ export interface ObservedNode {
   readonly metadataLosses: number
   /** Whether a bit was flipped in one of the node's logs. If so, the node may set a log aside and recreate it. */
   readonly damaged: boolean
-  /**
-   * Whether one of the node's log directories has failed. If so, the node recreates those logs in another directory.
-   */
+  /** Whether a log directory of the node has failed. If so, the node recreates those logs in another directory. */
   readonly lostDir: boolean
 }
 
@@ -74,7 +72,6 @@ export interface BucketChange {
  * be fast, have no side effects on the cluster, use no random numbers, and throw a Violation if an invariant is broken.
  */
 export interface Checker {
-  readonly name: string
   /** Called when the node's process has started and `running` is set. Subscribe to its components here. */
   started?(node: ObservedNode): void
   stopped?(node: ObservedNode): void
@@ -136,10 +133,6 @@ export interface Workload {
   stop(): void
   readonly idle: boolean
   counts(): Readonly<Record<string, number>>
-  /**
-   * Called after healing and `stop`. Throws a Violation if the final state contradicts a response that a client got.
-   */
+  /** Called after healing and `stop`. Throws a Violation if the final state contradicts an earlier response. */
   check(): Promise<void>
 }
-
-export type CreateWorkload = (world: ClientWorld, shape: WorkloadShape) => Workload

@@ -1,7 +1,6 @@
 import { BrokerId, LoggerTree } from '@gregor/base'
 import { type ApiRegistry, type ClientListener, createKafkaListener } from '@gregor/kafka-api'
-import { anonymousPrincipal } from '@gregor/metadata'
-import type { MetadataImage } from '@gregor/metadata'
+import { anonymousPrincipal, type MetadataImage } from '@gregor/metadata'
 import { type Api, Reader, Writer } from '@gregor/protocol'
 import { nodeRandom, type NodeConfig, type Platform, type RunningNode, runNode } from '@gregor/server/node'
 import { type PeerWorld, type SimDisk, SimProcess, worldPlatform } from '@gregor/simulator/world'
@@ -56,9 +55,7 @@ export class BrokerProcess {
     const { config, environment } = options
     this.#options = options
     this.#process = new SimProcess({ name: `broker ${config.nodeId}`, host: config.nodeId, time: environment.time })
-    this.ended = new Promise((resolve) => {
-      this.#onEnd = resolve
-    })
+    this.ended = new Promise((resolve) => (this.#onEnd = resolve))
   }
 
   get paused(): boolean {

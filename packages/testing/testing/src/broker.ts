@@ -19,10 +19,7 @@ export interface TestBroker {
   kill(): Promise<void>
   /** Performs a controlled shutdown, which transfers partition leadership first. */
   stop(): Promise<void>
-  /**
-   * Starts the broker, stopping it first if it is running. Resolves when it is serving clients and its replicas are in
-   * sync.
-   */
+  /** Starts the broker, stopping it first if needed. Resolves when it serves clients and its replicas are in sync. */
   restart(): Promise<void>
   /** Simulates kill -STOP. Connections stay open, but requests get no response. */
   pause(): void

@@ -233,7 +233,7 @@ export class TestCluster implements AsyncDisposable {
     }
   }
 
-  /** Returns the group coordinators as a string, or undefined if any of them is not serving. */
+  /** Returns the leader epochs of the group coordinators as a string, or undefined if any of them is not serving. */
   #coordinators(call: string): string | undefined {
     const partitions = this.#serving(call).image.topicByName(internalTopics.consumerOffsets)?.partitions ?? []
     const isServed = partitions.every(({ leader }) => leader < 0 || this.#machines[leader - 1]?.serving !== undefined)
@@ -255,14 +255,14 @@ export class TestCluster implements AsyncDisposable {
       broker: BrokerProcess
     ) => Promise<readonly { errorCode: number; errorMessage?: string | null | undefined }[]>
   ): Promise<void> {
-    const asked = this.#serving(call)
-    const results = await keepAlive(change(asked))
+    const broker = this.#serving(call)
+    const results = await keepAlive(change(broker))
     const failed = results.find(({ errorCode }) => errorCode !== ErrorCode.NONE)
     if (failed !== undefined) {
       const { code, name, message } = errorInfo(failed.errorCode)
       throw new ProtocolError(code, `${call}: ${name}: ${failed.errorMessage ?? message}`)
     }
-    await keepAlive(this.#allKnow(asked.image))
+    await keepAlive(this.#allKnow(broker.image))
   }
 
   /** Resolves when every running broker has caught up to this metadata image. */

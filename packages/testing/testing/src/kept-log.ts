@@ -20,7 +20,7 @@ export class KeptLog {
     return this.#lines.slice(-LINES_MAX).join('\n')
   }
 
-  add(broker: number, level: Level, fields: object, message: string): void {
+  #add(broker: number, level: Level, fields: object, message: string): void {
     const seconds = (this.#nowMs() / 1000).toFixed(3)
     const line = `${seconds} broker ${broker} ${level}: ${message}${detailsOf(fields)}`
     this.#lines.push(line)
@@ -32,7 +32,7 @@ export class KeptLog {
     const at =
       (level: Level) =>
       (fields: object, message: string): void =>
-        this.add(broker, level, { ...always, ...fields }, message)
+        this.#add(broker, level, { ...always, ...fields }, message)
     return {
       trace: () => {},
       debug: at('debug'),

@@ -1,5 +1,4 @@
 import { basename } from 'node:path'
-import type { FileHandle } from '@gregor/base'
 import type { MemoryFileSystem } from '@gregor/log'
 import {
   BATCH,
@@ -44,7 +43,11 @@ async function flip(
   if (batch === undefined) return
   const position = positionIn(batch, where.fraction)
   const file = await disk.open(batch.path, 'write')
-  await flipAt(file, position, where.bit)
+  const byte = new Uint8Array(1)
+  await file.read(byte, position)
+  byte[0]! ^= where.bit
+  await file.write([byte], position)
+  await file.sync()
   await file.close()
 }
 
@@ -53,14 +56,6 @@ function positionIn({ path, from, to }: Batch, fraction: number): number {
   const leaderEpochBytes = BATCH.MAGIC - BATCH.LEADER_EPOCH
   const drawn = first + Math.floor(fraction * (to - from - first - leaderEpochBytes))
   return from + (drawn < BATCH.LEADER_EPOCH ? drawn : drawn + leaderEpochBytes)
-}
-
-async function flipAt(file: FileHandle, position: number, bit: number): Promise<void> {
-  const byte = new Uint8Array(1)
-  await file.read(byte, position)
-  byte[0] = byte[0]! ^ bit
-  await file.write([byte], position)
-  await file.sync()
 }
 
 async function logFiles(disk: MemoryFileSystem): Promise<string[]> {

@@ -1,44 +1,7 @@
 import type { SeededRandom } from '../world/random.ts'
 
-/** The kinds of faults that a run can have, each with its rate per simulated minute. */
-export const faultKinds = [
-  'kill',
-  'killLeader',
-  'killController',
-  'powerCut',
-  'clusterPowerCut',
-  'freeze',
-  'slow',
-  'stop',
-  'isolate',
-  'loneController',
-  'cutOneWay',
-  'cutPair',
-  'cutReplicaLink',
-  'islands',
-  'clog',
-  'diskFull',
-  'diskShort',
-  'diskErrors',
-  'slowDisk',
-  'bitFlip',
-  'wipe',
-  'clockJump',
-  'logDirFails',
-  'noDescriptors',
-  'strikeMove',
-  'strikeQueue',
-  'bucketFails',
-  'strikeTier',
-  'swapAddresses'
-] as const
-
-export type FaultKind = (typeof faultKinds)[number]
-
-/** Fault rates per simulated minute. Kinds that are not listed do not occur. */
-export type FaultRates = ReadonlyMap<FaultKind, number>
-
-const most: Record<FaultKind, number> = {
+/** The maximum rate of each kind of fault, per simulated minute. Reordering the kinds changes the run of every seed. */
+const maxRates = {
   kill: 40,
   killLeader: 40,
   killController: 40,
@@ -70,59 +33,38 @@ const most: Record<FaultKind, number> = {
   swapAddresses: 30
 }
 
-export function withLogDirFailures(faults: FaultRates, random: SeededRandom): FaultRates {
-  if (random.chance(0.2)) return faults
-  return new Map([...faults, ['logDirFails', random.between(1, most.logDirFails)]])
-}
+export type FaultKind = keyof typeof maxRates
+export const faultKinds = Object.keys(maxRates) as readonly FaultKind[]
 
-export function withSlowProcesses(faults: FaultRates, random: SeededRandom): FaultRates {
-  return new Map([...faults, ['slow', random.between(5, most.slow)]])
-}
+/** Fault rates per simulated minute. Kinds that are not listed do not occur. */
+export type FaultRates = ReadonlyMap<FaultKind, number>
 
-export function withDescriptorShortages(faults: FaultRates, random: SeededRandom): FaultRates {
-  if (random.chance(0.7)) return faults
-  return new Map([...faults, ['noDescriptors', random.between(1, most.noDescriptors)]])
-}
+/** The minimum rates of the kinds that `drawFaults` skips. Runs enable these kinds with `withFault`. */
+const minRates = {
+  cutReplicaLink: 10,
+  logDirFails: 1,
+  slow: 5,
+  noDescriptors: 1,
+  strikeMove: 30,
+  strikeQueue: 15,
+  bucketFails: 5,
+  strikeTier: 5,
+  swapAddresses: 5
+} satisfies Partial<Record<FaultKind, number>>
 
-/** In some runs the links between leaders and their followers are cut in one direction. */
-export function withReplicaLinkCuts(faults: FaultRates, random: SeededRandom): FaultRates {
-  if (random.chance(0.9)) return faults
-  return new Map([...faults, ['cutReplicaLink', random.between(10, most.cutReplicaLink)]])
+/** Enables one more kind of fault, at a random rate. */
+export function withFault(faults: FaultRates, kind: keyof typeof minRates, random: SeededRandom): FaultRates {
+  return new Map([...faults, [kind, random.between(minRates[kind], maxRates[kind])]])
 }
-
-export function withMoveFaults(faults: FaultRates, random: SeededRandom): FaultRates {
-  return new Map([...faults, ['strikeMove', random.between(30, most.strikeMove)]])
-}
-
-export function withQueueFaults(faults: FaultRates, random: SeededRandom): FaultRates {
-  return new Map([...faults, ['strikeQueue', random.between(15, most.strikeQueue)]])
-}
-
-export function withTierFaults(faults: FaultRates, random: SeededRandom): FaultRates {
-  const rates = (['bucketFails', 'strikeTier'] as const).map((kind) => [kind, random.between(5, most[kind])] as const)
-  return new Map([...faults, ...rates])
-}
-
-const drawnElsewhere: ReadonlySet<FaultKind> = new Set([
-  'cutReplicaLink',
-  'logDirFails',
-  'slow',
-  'noDescriptors',
-  'strikeMove',
-  'strikeQueue',
-  'bucketFails',
-  'strikeTier',
-  'swapAddresses'
-])
 
 /** Each kind of fault is disabled in most runs. Some runs use much higher rates for the enabled kinds. */
 export function drawFaults(random: SeededRandom): FaultRates {
   const rates = new Map<FaultKind, number>()
   const storm = random.chance(0.2) ? 3 : 1
   for (const kind of faultKinds) {
-    if (drawnElsewhere.has(kind)) continue
+    if (kind in minRates) continue
     const drawn = random.chance(0.3)
-    const rate = random.between(1, most[kind]) * storm
+    const rate = random.between(1, maxRates[kind]) * storm
     if (drawn) rates.set(kind, rate)
   }
   return rates

@@ -5,17 +5,17 @@ type Step = QueueStep | BucketStep
 
 /** Faults that trigger the next time a queue client or a bucket call reaches a given step. */
 export class Steps {
-  readonly #waiting = new Map<Step, (askedId: number) => void>()
+  readonly #waiting = new Map<Step, (nodeId: number) => void>()
 
   /** Replaces any fault that is still waiting for this step. */
-  atNext(step: Step, act: (askedId: number) => void): void {
+  atNext(step: Step, act: (nodeId: number) => void): void {
     this.#waiting.set(step, act)
   }
 
-  /** Reports that the step was reached in a request to the broker `askedId`. */
-  taken(step: Step, askedId: number): void {
+  /** Reports that the step was reached in a request to the broker `nodeId`. */
+  taken(step: Step, nodeId: number): void {
     const act = this.#waiting.get(step)
     this.#waiting.delete(step)
-    act?.(askedId)
+    act?.(nodeId)
   }
 }

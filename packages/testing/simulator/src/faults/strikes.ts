@@ -4,7 +4,7 @@ import { bucketSteps, bucketFaults } from '../world/sim-bucket.ts'
 import type { SimCluster } from '../world/sim-cluster.ts'
 import type { SimNode } from '../world/sim-node.ts'
 import type { SeededRandom } from '../world/random.ts'
-import { spareDir } from '../world/sim-disk.ts'
+import { type DiskFaults, spareDir, workingDisk } from '../world/sim-disk.ts'
 import { damageSomeBatch } from './bit-flip.ts'
 import type { FaultKind } from './rates.ts'
 import type { Steps } from './steps.ts'
@@ -51,47 +51,38 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
     const node = random.pick(cluster.nodes)!
     const clientsToo = random.chance(0.5)
     const others = cluster.hosts.filter((host) => host !== node.id && (clientsToo || host <= cluster.nodes.length))
-    return cutFor(
-      context,
-      others.flatMap((other) => bothWays(node.id, other))
-    )
+    const routes = others.flatMap((other) => bothWays(node.id, other))
+    return cutFor(context, routes)
   },
   loneController: (context) =>
     withNode(context, controllers(context), (node) => {
-      const others = context.cluster.nodes.filter((other) => other !== node)
-      const ways = others.flatMap((other) => bothWays(node.id, other.id))
-      cutFor(context, context.random.chance(0.7) ? ways : ways.filter(([from]) => from === node.id))
+      const routes = peerRoutes(context, node)
+      cutFor(context, context.random.chance(0.7) ? routes : routes.filter(([from]) => from === node.id))
     }),
-  cutOneWay: (context) => {
-    const [from, to] = twoHosts(context)
-    return cutFor(context, [[from, to]])
-  },
-  cutPair: (context) => {
-    const [one, other] = twoHosts(context)
-    return cutFor(context, bothWays(one, other))
-  },
+  cutOneWay: (context) => cutFor(context, [twoHosts(context)]),
+  cutPair: (context) => cutFor(context, bothWays(...twoHosts(context))),
   cutReplicaLink: (context) => {
     const { cluster, random, later } = context
     const topics = [...(cluster.active?.controller.image.topics.values() ?? [])]
     const links = topics
       .flatMap(({ partitions }) => partitions)
       .flatMap(({ leader, isr }) => isr.flatMap((id) => (id === leader || leader < 0 ? [] : bothWays(leader, id))))
-    const way = random.pick(links)
-    if (way === undefined) return false
-    cluster.network.cut(...way)
+    const route = random.pick(links)
+    if (route === undefined) return false
+    cluster.network.cut(...route)
     // Most cuts last until the leader has removed the follower from the ISR.
-    later(random.between(1_500, 6_000), () => cluster.network.heal(...way))
+    later(random.between(1_500, 6_000), () => cluster.network.heal(...route))
     return true
   },
   islands: (context) => {
     const { cluster, random } = context
     const island = new Map(cluster.hosts.map((host) => [host, random.int(3)]))
-    const ways = cluster.hosts.flatMap((from) =>
-      cluster.hosts.filter((to) => island.get(to) !== island.get(from)).map((to): Way => [from, to])
+    const routes = cluster.hosts.flatMap((from) =>
+      cluster.hosts.filter((to) => island.get(to) !== island.get(from)).map((to): Route => [from, to])
     )
-    return cutFor(context, ways)
+    return cutFor(context, routes)
   },
-  swapAddresses,
+  swapAddresses: ({ cluster, random, later }) => swapAddresses(cluster, random, later),
   clog: (context) => {
     const { cluster, random, later } = context
     const [from, to] = twoHosts(context)
@@ -99,42 +90,22 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
     later(random.skewed(500, 10_000), () => cluster.network.clog(from, to, 0))
     return true
   },
-  diskFull: (context) =>
-    withNode(context, context.cluster.nodes, (node) => {
-      node.storage.faults.full = true
-      context.later(context.random.skewed(300, 8_000), () => {
-        node.storage.faults.full = false
-      })
-    }),
+  diskFull: (context) => withNode(context, context.cluster.nodes, (node) => failDisk(context, node, 'full', true)),
   noDescriptors: (context) =>
-    withNode(context, context.cluster.nodes, (node) => {
-      node.storage.faults.noDescriptors = true
-      context.later(context.random.skewed(100, 5_000), () => {
-        node.storage.faults.noDescriptors = false
-      })
-    }),
+    withNode(context, context.cluster.nodes, (node) => failDisk(context, node, 'noDescriptors', true)),
   diskShort: (context) =>
     withNode(context, context.cluster.nodes, (node) => {
-      node.storage.faults.freeBytes = reservedBytesDefault * context.random.pick([0, 0.3, 0.7])!
-      context.later(context.random.skewed(300, 8_000), () => {
-        node.storage.faults.freeBytes = Infinity
-      })
+      failDisk(context, node, 'freeBytes', reservedBytesDefault * context.random.pick([0, 0.3, 0.7])!)
     }),
   diskErrors: (context) =>
     withNode(context, disksAtRisk(context), (node) => {
-      node.storage.faults.errors = context.random.chance(0.5) ? 0.02 : 1
+      failDisk(context, node, 'errors', context.random.chance(0.5) ? 0.02 : 1)
       // With two log directories, the first write error takes the affected directory offline.
       if (context.cluster.logDirs.includes(spareDir)) node.lostDir = true
-      context.later(context.random.skewed(50, 3_000), () => {
-        node.storage.faults.errors = 0
-      })
     }),
   slowDisk: (context) =>
     withNode(context, context.cluster.nodes, (node) => {
-      node.storage.faults.slowMs = context.random.skewed(20, 2_000)
-      context.later(context.random.skewed(500, 10_000), () => {
-        node.storage.faults.slowMs = 0
-      })
+      failDisk(context, node, 'slowMs', context.random.skewed(20, 2_000))
     }),
   bitFlip: (context) =>
     withLossyNode(context, (node) => {
@@ -190,10 +161,10 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
   },
   strikeQueue: (context) => {
     const { cluster, random, later } = context
-    context.steps.atNext(random.pick(queueSteps)!, (askedId) =>
+    context.steps.atNext(random.pick(queueSteps)!, (nodeId) =>
       later(random.skewed(0, 60), () => {
         const topic = random.pick([undefined, undefined, ...topicsBehindQueues])
-        const nodes = topic === undefined ? [cluster.node(askedId)] : leaders(context, topic)
+        const nodes = topic === undefined ? [cluster.node(nodeId)] : leaders(context, topic)
         withNode(context, nodes, (node) => random.pick([killAndBoot, powerCutAndBoot, cutOffFromNodes])!(context, node))
       })
     )
@@ -216,22 +187,41 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
   }
 }
 
+/** The shortest and longest duration of each temporary disk fault. */
+const diskFaultMs = {
+  full: [300, 8_000],
+  noDescriptors: [100, 5_000],
+  freeBytes: [300, 8_000],
+  errors: [50, 3_000],
+  slowMs: [500, 10_000]
+} as const
+
+function failDisk<Key extends keyof typeof diskFaultMs>(
+  { random, later }: FaultContext,
+  { storage }: SimNode,
+  key: Key,
+  value: DiskFaults[Key]
+): void {
+  const [leastMs, mostMs] = diskFaultMs[key]
+  storage.faults[key] = value
+  later(random.skewed(leastMs, mostMs), () => (storage.faults[key] = workingDisk()[key]))
+}
+
 /** The leaders of these topics act as share coordinators or group coordinators, or receive dead letters. */
 const topicsBehindQueues = ['__share_group_state', '__share_group_state', '__consumer_offsets', queueTopics.deadLetters]
 
 /** Clients can still reach the node, so it keeps acting as leader until it learns that it was replaced. */
 function cutOffFromNodes(context: FaultContext, node: SimNode): void {
-  const others = context.cluster.nodes.filter((other) => other !== node)
-  cutFor(
-    context,
-    others.flatMap((other) => bothWays(node.id, other.id))
-  )
+  cutFor(context, peerRoutes(context, node))
 }
+
+const peerRoutes = ({ cluster }: FaultContext, node: SimNode): Route[] =>
+  cluster.nodes.flatMap((other) => (other === node ? [] : bothWays(node.id, other.id)))
 
 /** Waits for a step of a reassignment, and then calls `act` with the participating brokers and the controller. */
 function whenMoving(context: FaultContext, act: (nodes: readonly SimNode[]) => void): void {
   const { cluster, random, later } = context
-  const look = (pollsLeft: number): void =>
+  const poll = (pollsLeft: number): void =>
     later(2, () => {
       const image = cluster.active?.controller.image
       const [topicId, moving] = [...(image?.reassignments ?? [])][0] ?? []
@@ -239,9 +229,9 @@ function whenMoving(context: FaultContext, act: (nodes: readonly SimNode[]) => v
       if (partition !== undefined) {
         const nodes = [...partition.replicas.map((id) => cluster.node(id)), ...controllers(context)]
         later(random.between(0, 50), () => act(nodes))
-      } else if (pollsLeft > 0) look(pollsLeft - 1)
+      } else if (pollsLeft > 0) poll(pollsLeft - 1)
     })
-  look(1_000)
+  poll(1_000)
 }
 
 function up({ cluster }: FaultContext): SimNode[] {
@@ -317,25 +307,25 @@ function bootWhenDown(context: FaultContext, node: SimNode, delayMs: number): vo
 
 const reservedBytesDefault = brokerKeys['log.dir.reserved.bytes'].defaultValue
 
-type Way = readonly [from: number, to: number]
+type Route = readonly [from: number, to: number]
 
-function bothWays(one: number, other: number): Way[] {
+function bothWays(one: number, other: number): Route[] {
   return [
     [one, other],
     [other, one]
   ]
 }
 
-function twoHosts({ cluster, random }: FaultContext): Way {
+function twoHosts({ cluster, random }: FaultContext): Route {
   const one = random.pick(cluster.nodes)!.id
   const other = random.pick(cluster.hosts.filter((host) => host !== one))!
   return random.chance(0.5) ? [one, other] : [other, one]
 }
 
-function cutFor({ cluster, random, later }: FaultContext, ways: readonly Way[]): boolean {
-  for (const [from, to] of ways) cluster.network.cut(from, to)
+function cutFor({ cluster, random, later }: FaultContext, routes: readonly Route[]): boolean {
+  for (const [from, to] of routes) cluster.network.cut(from, to)
   later(random.skewed(200, 15_000), () => {
-    for (const [from, to] of ways) cluster.network.heal(from, to)
+    for (const [from, to] of routes) cluster.network.heal(from, to)
   })
   return true
 }

@@ -1,25 +1,15 @@
 import type { SeededRandom } from '../world/random.ts'
 import type { SimCluster } from '../world/sim-cluster.ts'
-import type { FaultRates } from './rates.ts'
-
-/** In some runs, nodes restart with each other's addresses, as pods do. */
-export function withAddressSwaps(faults: FaultRates, random: SeededRandom): FaultRates {
-  return random.chance(0.15) ? new Map([...faults, ['swapAddresses', random.between(5, 30)]]) : faults
-}
 
 /**
- * Restarts two or more nodes and rotates their addresses. Every host keeps resolving the nodes' names to the old
- * addresses until its own DNS cache expires.
+ * Restarts two or more nodes with each other's addresses, as can happen to pods. Every host keeps resolving the
+ * nodes' names to the old addresses until its own DNS cache expires.
  */
-export function swapAddresses({
-  cluster,
-  random,
-  later
-}: {
-  readonly cluster: SimCluster
-  readonly random: SeededRandom
-  readonly later: (delayMs: number, run: () => void) => void
-}): boolean {
+export function swapAddresses(
+  cluster: SimCluster,
+  random: SeededRandom,
+  later: (delayMs: number, run: () => void) => void
+): boolean {
   const { nodes, network } = cluster
   if (nodes.length < 2) return false
   const first = random.int(nodes.length)

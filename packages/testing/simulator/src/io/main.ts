@@ -9,6 +9,8 @@ const usage = `npm run simulate -- --seed N [--log] [--trace]       run one seed
 
 const SEEDS_PER_PROGRESS_LINE = 1_000
 
+type Flags = Readonly<Record<'log' | 'trace' | 'queues' | 'tier' | 'stop', boolean>>
+
 async function main(): Promise<number> {
   const { values } = parseArgs({
     options: {
@@ -24,7 +26,7 @@ async function main(): Promise<number> {
       stop: { type: 'boolean', default: false }
     }
   })
-  const { seed, first, seeds, minutes, jobs, stop, queues, tier } = values
+  const { seed, first, seeds, minutes, jobs } = values
   if (seed !== undefined) return one(whole('seed', seed), values)
   if (seeds === undefined && minutes === undefined) {
     console.error(usage)
@@ -32,17 +34,14 @@ async function main(): Promise<number> {
   }
   const count = seeds === undefined ? Number.POSITIVE_INFINITY : whole('seeds', seeds)
   const forMs = minutes === undefined ? Number.POSITIVE_INFINITY : whole('minutes', minutes) * 60_000
-  return many({ first: whole('first', first), count, forMs, jobs: whole('jobs', jobs), stop, queues, tier })
+  return many({ first: whole('first', first), count, forMs, jobs: whole('jobs', jobs) }, values)
 }
 
-async function one(
-  seed: number,
-  options: { readonly log: boolean; readonly trace: boolean; readonly queues: boolean; readonly tier: boolean }
-): Promise<number> {
+async function one(seed: number, options: Flags): Promise<number> {
   const report = await runSeed(seed, {
     queues: options.queues,
     tier: options.tier,
-    ...(options.log ? { logger: (nowMs: () => number) => consoleLogger(nowMs) } : {}),
+    ...(options.log ? { logger: consoleLogger } : {}),
     ...(options.trace ? { onTrace: (line: string) => void process.stdout.write(line) } : {})
   })
   if (report.failure !== undefined) console.log(report.notes.join('\n'))
@@ -55,16 +54,10 @@ async function one(
   return report.failure === undefined ? 0 : 1
 }
 
-async function many(options: {
-  readonly first: number
-  readonly count: number
-  readonly forMs: number
-  readonly jobs: number
-  readonly stop: boolean
-  readonly queues: boolean
-  readonly tier: boolean
-}): Promise<number> {
-  const { first, count, forMs, jobs, stop, queues, tier } = options
+async function many(
+  { first, count, forMs, jobs }: Readonly<Record<'first' | 'count' | 'forMs' | 'jobs', number>>,
+  { stop, queues, tier }: Flags
+): Promise<number> {
   const tally = new Tally()
   const startMs = performance.now()
   let given = 0
@@ -106,9 +99,7 @@ function commit(): string {
 }
 
 main().then(
-  (code) => {
-    process.exitCode = code
-  },
+  (code) => (process.exitCode = code),
   (error: unknown) => {
     console.error(error instanceof Error ? error.message : error)
     console.error(usage)

@@ -32,7 +32,7 @@ export function inCallback<Value>(task: () => Value): Promise<Value> {
 function microtaskCheckpoint(): () => void {
   setFlagsFromString('--allow-natives-syntax')
   try {
-    // oxlint-disable-next-line typescript/no-implied-eval -- V8 has no other way to this than its own syntax
+    // oxlint-disable-next-line typescript/no-implied-eval -- V8 exposes this only through its natives syntax
     return new Function('%PerformMicrotaskCheckpoint()') as () => void
   } finally {
     setFlagsFromString('--no-allow-natives-syntax')

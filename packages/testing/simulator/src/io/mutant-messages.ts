@@ -9,9 +9,8 @@ export interface MutantTask {
   readonly lastSeed: number
 }
 
-/** Messages from a worker: the start and end of each seed, or an error that prevents it from running. */
+/** Messages from a worker: the start of each seed, a failure, or an error that prevents it from running. */
 export type MutantProgress =
   | { readonly type: 'begins'; readonly seed: number }
-  | { readonly type: 'passed'; readonly seed: number }
   | { readonly type: 'failed'; readonly seed: number; readonly invariant: string; readonly message: string }
   | { readonly type: 'unusable'; readonly message: string }

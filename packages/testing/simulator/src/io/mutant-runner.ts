@@ -49,19 +49,17 @@ export class MutantRunner {
 
   #passes(seed: number, forced: MutantTask['forced']): Promise<boolean> {
     const run = `${seed} ${JSON.stringify(forced)}`
-    const known = this.#passesClean.get(run)
-    if (known !== undefined) return known
-    const order = { mutant: undefined, forced, firstSeed: seed, lastSeed: seed }
-    const passes = this.#run(order).then(({ kind }) => kind === 'passed')
+    const task = { mutant: undefined, forced, firstSeed: seed, lastSeed: seed }
+    const passes = this.#passesClean.get(run) ?? this.#run(task).then(({ kind }) => kind === 'passed')
     this.#passesClean.set(run, passes)
     return passes
   }
 
-  #run(order: MutantTask): Promise<End> {
+  #run(task: MutantTask): Promise<End> {
     const { seedMsMax } = this.#options
-    const worker = fork(fileURLToPath(new URL('mutant-worker.js', import.meta.url)), [JSON.stringify(order)])
+    const worker = fork(fileURLToPath(new URL('mutant-worker.js', import.meta.url)), [JSON.stringify(task)])
     return new Promise((resolve, reject) => {
-      let seed = order.firstSeed
+      let seed = task.firstSeed
       let end: End = { kind: 'passed' }
       const giveUp = (): void => {
         end = { kind: 'hung', seed }

@@ -6,8 +6,8 @@ import { plant } from '../mutants/plant.ts'
 import { compiledCode, root } from './compiled-code.ts'
 import type { MutantProgress, MutantTask } from './mutant-messages.ts'
 
-const order = JSON.parse(process.argv[2] ?? '{}') as MutantTask
-let seed = order.firstSeed
+const task = JSON.parse(process.argv[2] ?? '{}') as MutantTask
+let seed = task.firstSeed
 
 process.on('uncaughtException', (error) => notify(failed(error.name, error.stack ?? error.message)))
 try {
@@ -19,9 +19,9 @@ try {
 
 /** Loads the mutated file up front, so that a load error is reported before any seed runs. */
 async function plantMutant(): Promise<void> {
-  const mutant = allMutants.find(({ name }) => name === order.mutant)
-  if (order.mutant === undefined) return
-  if (mutant === undefined) throw new Error(`there is no mutant named ${order.mutant}`)
+  const mutant = allMutants.find(({ name }) => name === task.mutant)
+  if (task.mutant === undefined) return
+  if (mutant === undefined) throw new Error(`there is no mutant named ${task.mutant}`)
   const { path, code } = plant(mutant, compiledCode())
   const url = pathToFileURL(join(root, path)).href
   register('./mutant-loader.js', import.meta.url, { data: { url, code } })
@@ -30,11 +30,10 @@ async function plantMutant(): Promise<void> {
 
 async function runSeeds(): Promise<void> {
   const { runSeed } = await import('../index.ts')
-  for (; seed <= order.lastSeed; seed++) {
+  for (; seed <= task.lastSeed; seed++) {
     notify({ type: 'begins', seed })
-    const { failure } = await runSeed(seed, order.forced)
+    const { failure } = await runSeed(seed, task.forced)
     if (failure !== undefined) return notify(failed(failure.invariant, failure.message))
-    notify({ type: 'passed', seed })
   }
   process.disconnect()
 }

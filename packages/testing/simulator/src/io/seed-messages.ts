@@ -1,17 +1,11 @@
-export interface SeedTask {
+import type { DrawOptions } from '../run/draw.ts'
+import type { RunReport } from '../run/run-seed.ts'
+
+export interface SeedTask extends DrawOptions {
   readonly seed: number
-  /** Use share groups regardless of the seed. */
-  readonly queues: boolean
-  /** Use tiered storage regardless of the seed. */
-  readonly tier: boolean
 }
 
-export interface SeedResult {
-  readonly seed: number
-  readonly failure: { readonly invariant: string; readonly message: string } | undefined
-  readonly traceHash: string
-  readonly simulatedMs: number
-  readonly events: number
+export interface SeedResult extends Omit<RunReport, 'notes' | 'faults' | 'counts'> {
   readonly faults: Readonly<Record<string, number>>
   readonly counts: Readonly<Record<string, number>>
 }

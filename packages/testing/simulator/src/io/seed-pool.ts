@@ -8,24 +8,20 @@ const worker = fileURLToPath(new URL('./seed-worker.js', import.meta.url))
 /** Runs allocate millions of short-lived objects, so a larger young generation saves 10% of the time. */
 const execArgv = ['--max-semi-space-size=64', '--single-threaded-gc']
 
-export async function runSeeds(options: {
+interface SeedPoolOptions {
   readonly jobs: number
   readonly next: () => SeedTask | undefined
   readonly onResult: (result: SeedResult) => void
-}): Promise<void> {
+}
+
+export async function runSeeds(options: SeedPoolOptions): Promise<void> {
   await Promise.all(Array.from({ length: options.jobs }, () => runOne(options)))
 }
 
-async function runOne({
-  next,
-  onResult
-}: {
-  readonly next: () => SeedTask | undefined
-  readonly onResult: (result: SeedResult) => void
-}): Promise<void> {
+async function runOne({ next, onResult }: SeedPoolOptions): Promise<void> {
   let child = fork(worker, { execArgv })
   for (let task = next(); task !== undefined; task = next()) {
-    const result = await ask(child, task)
+    const result = await runInWorker(child, task)
     onResult(result)
     if (child.exitCode !== null || child.signalCode !== null || child.killed) child = fork(worker, { execArgv })
   }
@@ -33,7 +29,7 @@ async function runOne({
 }
 
 /** A worker that exits or hangs is also reported as a failure. */
-function ask(child: ChildProcess, task: SeedTask): Promise<SeedResult> {
+function runInWorker(child: ChildProcess, task: SeedTask): Promise<SeedResult> {
   return new Promise((resolve) => {
     const end = (result: SeedResult): void => {
       clearTimeout(timer)

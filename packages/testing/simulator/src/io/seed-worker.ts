@@ -6,9 +6,7 @@ const REPEAT_EVERY = 50
 
 // Exit if the parent process dies.
 process.on('disconnect', () => process.exit(1))
-process.on('message', (task: SeedTask) => {
-  void work(task)
-})
+process.on('message', (task: SeedTask) => void work(task))
 
 async function work({ seed, ...forced }: SeedTask): Promise<void> {
   const report = await runSeed(seed, forced)

@@ -31,23 +31,21 @@ export class SuiteRunner {
   }
 
   #passes(suite: string): Promise<boolean> {
-    const known = this.#passesClean.get(suite)
-    if (known !== undefined) return known
-    const passes = this.#failedTest({ suite, mutant: undefined }).then((failed) => failed === undefined)
+    const passes = this.#passesClean.get(suite) ?? this.#failedTest({ suite }).then((failed) => failed === undefined)
     this.#passesClean.set(suite, passes)
     return passes
   }
 
   /** Returns the full name of the first failing test, or undefined if all pass. */
-  async #failedTest(order: SuiteTask): Promise<string | undefined> {
+  async #failedTest(task: SuiteTask): Promise<string | undefined> {
     const directory = await mkdtemp(join(tmpdir(), 'gregor-mutant-'))
     try {
-      const report = await runJest(order, directory)
+      const report = await runJest(task, directory)
       const results = report.testResults.flatMap(({ assertionResults }) => assertionResults)
       const failed = results.find(({ status }) => status === 'failed')
       if (failed !== undefined) return failed.fullName
       if (report.numPassedTests > 0) return undefined
-      throw new MutantError(`${order.suite} ran no tests: ${report.testResults[0]?.message ?? 'there is no such file'}`)
+      throw new MutantError(`${task.suite} ran no tests: ${report.testResults[0]?.message ?? 'there is no such file'}`)
     } finally {
       await rm(directory, { recursive: true, force: true })
     }
@@ -57,20 +55,20 @@ export class SuiteRunner {
 interface SuiteTask {
   /** The test file, relative to the project root. */
   readonly suite: string
-  readonly mutant: Mutant | undefined
+  readonly mutant?: Mutant
 }
 
-async function runJest(order: SuiteTask, directory: string): Promise<JestReport> {
+async function runJest(task: SuiteTask, directory: string): Promise<JestReport> {
   const config = join(directory, 'config.json')
   const output = join(directory, 'report.json')
-  await writeFile(config, JSON.stringify(jestConfig(order)))
+  await writeFile(config, JSON.stringify(jestConfig(task)))
   const args = ['--config', config, '--json', '--outputFile', output, '--silent']
   const nodeArgs = ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning', jest, ...args]
   const stderr = await new Promise<string>((resolve) => {
     execFile(process.execPath, nodeArgs, { cwd: root, timeout: SUITE_MS_MAX }, (_error, _stdout, text) => resolve(text))
   })
   const text = await readFile(output, 'utf8').catch(() => undefined)
-  if (text === undefined) throw new MutantError(`${order.suite} did not finish: ${stderr.slice(-2_000)}`)
+  if (text === undefined) throw new MutantError(`${task.suite} did not finish: ${stderr.slice(-2_000)}`)
   return JSON.parse(text) as JestReport
 }
 

@@ -8,5 +8,5 @@ const suiteTransformer = {
     code: transformerConfig.code
   })
 }
-// oxlint-disable-next-line import/no-default-export -- jest looks for it
+// oxlint-disable-next-line import/no-default-export -- jest requires a default export
 export default suiteTransformer

@@ -30,7 +30,7 @@ export function plant(mutant: Mutant, files: readonly CodeFile[]): CodeFile {
   const matches = matchesOf(mutant, files, mutant.in)
   const kept = Math.max(...matches.map((place) => place.kept))
   const [place, ...others] = matches.filter((each) => each.kept === kept)
-  if (place === undefined || others.length > 0) throw new MutantError(refusal(mutant, files, others.length))
+  if (place === undefined || others.length > 0) throw new MutantError(mismatchText(mutant, files, others.length))
   const { file, start, end, names } = place
   return { path: file.path, code: file.code.slice(0, start) + renamed(mutant.replace, names) + file.code.slice(end) }
 }
@@ -112,7 +112,7 @@ function renamed(code: string, names: ReadonlyMap<string, string>): string {
 }
 
 /** Explains which function was removed or changed, and where similar code is now. */
-function refusal(mutant: Mutant, files: readonly CodeFile[], others: number): string {
+function mismatchText(mutant: Mutant, files: readonly CodeFile[], others: number): string {
   const { name, in: where, find } = mutant
   const problem = others > 0 ? `occurs ${others + 1} times in` : 'does not occur in'
   const known = files.some((file) => declares(file, where))

@@ -1,5 +1,5 @@
 import { CompressionCodec } from '@gregor/protocol'
-import { withQueueFaults } from '../faults/rates.ts'
+import { withFault } from '../faults/rates.ts'
 import type { Backoff, GroupSettings, QueueSettings } from '../workloads/queues/settings.ts'
 import { SeededRandom } from '../world/random.ts'
 import type { Draw } from './drawn.ts'
@@ -22,7 +22,7 @@ export function withQueues(draw: Draw, seed: number): Draw {
     queues: drawQueues(random, safetyMs),
     groups: { classic: false, consumer: undefined },
     transactions: undefined,
-    faults: withQueueFaults(random.chance(0.4) ? new Map() : draw.faults, random),
+    faults: withFault(random.chance(0.4) ? new Map() : draw.faults, 'strikeQueue', random),
     properties: [...draw.properties, ...drawProperties(random)],
     clockErrors: draw.clockErrors.map(({ rate, wallOffsetMs }) => {
       return { rate, wallOffsetMs: wallOffsetMs * CLOCK_ERROR_SHARE }
@@ -36,7 +36,7 @@ function drawQueues(random: SeededRandom, safetyMs: number): QueueSettings {
   return {
     partitions: 1 + random.int(3),
     deadLetterPartitions: 1 + random.int(2),
-    groups: groupIds.map((groupId) => drawGroup(random, { groupId, safetyMs })),
+    groups: groupIds.map((groupId) => drawGroup(random, groupId, safetyMs)),
     workersPerGroup: 2 + random.int(3),
     intervalMs: random.pick([20, 50, 100])!,
     keys: random.pick([2, 5, 20])!,
@@ -46,10 +46,7 @@ function drawQueues(random: SeededRandom, safetyMs: number): QueueSettings {
   }
 }
 
-function drawGroup(
-  random: SeededRandom,
-  { groupId, safetyMs }: { readonly groupId: string; readonly safetyMs: number }
-): GroupSettings {
+function drawGroup(random: SeededRandom, groupId: string, safetyMs: number): GroupSettings {
   return {
     groupId,
     offsetReset: random.chance(0.85) ? 'earliest' : 'latest',

@@ -1,4 +1,4 @@
-import { withMoveFaults } from '../faults/rates.ts'
+import { withFault } from '../faults/rates.ts'
 import { SeededRandom } from '../world/random.ts'
 import { perfectClock } from '../world/sim-process.ts'
 import type { Draw } from './drawn.ts'
@@ -16,11 +16,10 @@ export function withScaling(draw: Draw, seed: number): Draw {
     ...draw,
     addedAfterMs: random.between(0, draw.safetyMs / 2),
     clockErrors: [...draw.clockErrors, perfectClock()],
-    // Disable the balancer. A minute after the new broker starts, it would move replicas during the final log
-    // comparison.
+    // The balancer would move replicas to the new broker after a minute, during the final log comparison.
     properties: [...draw.properties, 'gregor.balance.enable=false']
   }
   if (draw.moves !== undefined) return grown
   const drain = { brokerId: 1 + random.int(draw.nodeCount), afterMs: random.between(0, draw.safetyMs / 2) }
-  return { ...grown, drain, faults: withMoveFaults(draw.faults, random) }
+  return { ...grown, drain, faults: withFault(draw.faults, 'strikeMove', random) }
 }

@@ -1,11 +1,11 @@
-import { withReplicaLinkCuts } from '../faults/rates.ts'
+import { withFault } from '../faults/rates.ts'
 import { SeededRandom } from '../world/random.ts'
 import type { Distance, Draw } from './drawn.ts'
 
 /** In one run in five, one or two nodes have high latency. In one run in ten, links between replicas are cut. */
 export function withDistances(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x517e)
-  const faults = withReplicaLinkCuts(draw.faults, random)
+  const faults = random.chance(0.9) ? draw.faults : withFault(draw.faults, 'cutReplicaLink', random)
   if (!random.chance(0.2)) return { ...draw, faults }
   const far = Array.from({ length: 1 + random.int(2) }, () => 1 + random.int(draw.nodeCount))
   return { ...draw, faults, distances: far.flatMap((id) => distancesOf(id, draw.nodeCount, random.between(5, 60))) }

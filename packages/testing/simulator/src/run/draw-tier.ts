@@ -1,4 +1,4 @@
-import { withTierFaults } from '../faults/rates.ts'
+import { withFault } from '../faults/rates.ts'
 import { SeededRandom } from '../world/random.ts'
 import { bucketSettings } from '../world/sim-bucket.ts'
 import type { Draw } from './drawn.ts'
@@ -23,7 +23,7 @@ export function withTier(draw: Draw, seed: number): Draw {
     topicConfigs: drawConfigs(random),
     // Most faults should hit partitions that have records in both tiers.
     warmUpMs: Math.max(draw.warmUpMs, random.chance(0.7) ? 600 : 0),
-    faults: withTierFaults(draw.faults, random),
+    faults: withFault(withFault(draw.faults, 'bucketFails', random), 'strikeTier', random),
     properties: [...draw.properties, ...Object.entries(settings).map(([key, value]) => `${key}=${value}`)]
   }
 }

@@ -5,16 +5,8 @@ import { SeededRandom } from '../world/random.ts'
 import { type DiskProfile, mainDir, spareDir } from '../world/sim-disk.ts'
 import { type ClockError, perfectClock } from '../world/sim-process.ts'
 import { transactionTopics } from '../workloads/transactions/transactions-workload.ts'
-import {
-  type FaultRates,
-  drawFaults,
-  withDescriptorShortages,
-  withLogDirFailures,
-  withSlowProcesses,
-  withMoveFaults
-} from '../faults/rates.ts'
+import { type FaultRates, drawFaults, withFault } from '../faults/rates.ts'
 import { drawRestores } from '../faults/restore-backup.ts'
-import { withAddressSwaps } from '../faults/swap-addresses.ts'
 import { hasQueues, withQueues } from './draw-queues.ts'
 import { withScaling } from './draw-scaling.ts'
 import { hasSteadyLoad, withDistances, withSteadyLoad } from './draw-sites.ts'
@@ -32,11 +24,11 @@ export interface DrawOptions {
 export function drawRun(seed: number, { queues = false, tier = false }: DrawOptions = {}): Draw {
   const random = new SeededRandom(seed ^ 0x510e)
   const basic = drawFaultyRun(seed)
-  const hasFailed = hasSteadyLoad(seed) ? withSteadyLoad(basic, seed) : withDistances(basic, seed)
-  const local = queues || hasQueues(seed) ? withQueues(hasFailed, seed) : hasFailed
+  const placed = hasSteadyLoad(seed) ? withSteadyLoad(basic, seed) : withDistances(basic, seed)
+  const local = queues || hasQueues(seed) ? withQueues(placed, seed) : placed
   const draw = tier || hasTier(seed) ? withTier(local, seed) : local
   if (random.chance(0.02)) return withOnlySlowProcesses(draw, random)
-  const faults = random.chance(0.1) ? withSlowProcesses(draw.faults, random) : draw.faults
+  const faults = random.chance(0.1) ? withFault(draw.faults, 'slow', random) : draw.faults
   return withScaling({ ...draw, faults, restores: drawRestores(seed, tier || hasTier(seed)) }, seed)
 }
 
@@ -55,8 +47,8 @@ function drawFaultyRun(seed: number): Draw {
   const dirsRandom = new SeededRandom(seed ^ 0xd125)
   const twoDirs = dirsRandom.chance(0.25)
   const groups = drawGroups(seed)
-  const withShortages = (faults: FaultRates): FaultRates =>
-    withDescriptorShortages(withAddressSwaps(faults, new SeededRandom(seed ^ 0xadd2)), new SeededRandom(seed ^ 0xf11e))
+  const withDirFailures = (faults: FaultRates): FaultRates =>
+    !twoDirs || dirsRandom.chance(0.2) ? faults : withFault(faults, 'logDirFails', dirsRandom)
   const intervalMs = drawMovesInterval(seed)
   const nodeCount = drawNodeCount(random, intervalMs !== undefined)
   const draw = {
@@ -70,7 +62,7 @@ function drawFaultyRun(seed: number): Draw {
     topicConfigs: {},
     network: drawNetwork(random),
     disk: drawDisk(random),
-    faults: withShortages(twoDirs ? withLogDirFailures(drawFaults(random), dirsRandom) : drawFaults(random)),
+    faults: withHostFaults(withDirFailures(drawFaults(random)), seed),
     warmUpMs: 0,
     safetyMs: random.between(1_000, 4_500),
     properties: [
@@ -83,8 +75,15 @@ function drawFaultyRun(seed: number): Draw {
   }
   if (intervalMs === undefined) return { ...draw, moves: undefined }
   const disksAtRisk = draw.faults.has('wipe') || draw.faults.has('bitFlip')
-  const faults = withMoveFaults(draw.faults, new SeededRandom(seed ^ 0x30f6))
+  const faults = withFault(draw.faults, 'strikeMove', new SeededRandom(seed ^ 0x30f6))
   return { ...draw, faults, moves: { intervalMs, disksAtRisk } }
+}
+
+/** In some runs, nodes swap addresses or run out of file descriptors. */
+function withHostFaults(faults: FaultRates, seed: number): FaultRates {
+  const [swaps, shortages] = [new SeededRandom(seed ^ 0xadd2), new SeededRandom(seed ^ 0xf11e)]
+  const withSwaps = swaps.chance(0.15) ? withFault(faults, 'swapAddresses', swaps) : faults
+  return shortages.chance(0.7) ? withSwaps : withFault(withSwaps, 'noDescriptors', shortages)
 }
 
 /** Most clusters have as many nodes as replicas. Runs with reassignments usually have more. */

@@ -2,7 +2,8 @@ import { type Logger, silentLogger } from '@gregor/base'
 import { drainMicrotasks, inCallback } from '../io/microtasks.ts'
 import { allCheckers } from '../checkers/all-checkers.ts'
 import { createWorkloads, wholeShape } from '../workloads/all-workloads.ts'
-import { createTopicsWorkload } from '../workloads/topics.ts'
+import { sumCounts } from '../workloads/sum-counts.ts'
+import { TopicsWorkload } from '../workloads/topics.ts'
 import { FaultInjector } from '../faults/fault-injector.ts'
 import type { FaultKind } from '../faults/rates.ts'
 import { restoreBackup } from '../faults/restore-backup.ts'
@@ -97,11 +98,8 @@ class Run {
   }
 
   counts(): ReadonlyMap<string, number> {
-    const counts = new Map(this.#bucketCalls)
-    for (const workload of this.#workloads) {
-      for (const [name, count] of Object.entries(workload.counts())) counts.set(name, (counts.get(name) ?? 0) + count)
-    }
-    return counts
+    const counts = [Object.fromEntries(this.#bucketCalls), ...this.#workloads.map((workload) => workload.counts())]
+    return new Map(Object.entries(sumCounts(counts)))
   }
 
   async live(): Promise<void> {
@@ -111,16 +109,14 @@ class Run {
     const voters = cluster.nodes.slice(0, this.#draw.nodeCount)
     for (const node of voters) node.boot()
     await this.#until(
-      'L1',
       limitsMs.boot,
       () => voters.every(({ running }) => running?.readiness.ready === true),
       () => `the cluster does not start: ${this.#state()}`
     )
 
-    const topics = createTopicsWorkload(cluster.clientWorld('admin'), wholeShape(this.#draw))
+    const topics = new TopicsWorkload(cluster.clientWorld('admin'), wholeShape(this.#draw))
     topics.start()
     await this.#until(
-      'L1',
       limitsMs.topics,
       () => topics.idle,
       () => 'the topics are not created'
@@ -160,27 +156,16 @@ class Run {
         .map(({ name }) => name)
         .join()
     await this.#until(
-      'L1',
       limitsMs.idle,
       () => this.#workloads.every(({ idle }) => idle),
       () => `clients get no responses: ${busy()}`
     )
-    await this.#until(
-      'L1',
-      limitsMs.heal,
-      () => this.#cluster.isSettled(),
-      () => `did not recover again: ${this.#state()}`
-    )
+    await this.#untilSettled('again')
 
     // A flipped bit in data that is never read is found only by the scrubber, so wait for a full pass.
     if (cluster.nodes.some(({ damaged }) => damaged)) {
       await cluster.run(SCRUB_MS)
-      await this.#until(
-        'L1',
-        limitsMs.heal,
-        () => this.#cluster.isSettled(),
-        () => `did not recover after the scrub: ${this.#state()}`
-      )
+      await this.#untilSettled('after the scrub')
     }
 
     cluster.note('checks')
@@ -188,9 +173,7 @@ class Run {
     await this.#await(() => cluster.watch.atEnd(), 'check of checkers')
   }
 
-  /**
-   * L3: every replica rejoins the ISR under load. A replica that stays out even after the producers stop violates L1.
-   */
+  /** L3: every replica rejoins the ISR under load. Staying out even after the producers stop violates L1. */
   async #healUnderLoad(): Promise<void> {
     const cluster = this.#cluster
     const writing = this.#workloads.filter((workload) => workload.stopAllButProducers !== undefined)
@@ -219,24 +202,26 @@ class Run {
     if (this.#cluster.watch.failure !== undefined) return
     let over = false
     task().then(
-      () => {
-        over = true
-      },
+      () => (over = true),
       (error: unknown) => this.#cluster.watch.fail(error)
     )
     await this.#until(
-      'L1',
       limitsMs.check,
       () => over,
       () => `the ${name} does not finish`
     )
   }
 
-  async #until(invariant: string, limitMs: number, done: () => boolean, message: () => string): Promise<void> {
+  #untilSettled(when: string): Promise<void> {
+    const message = (): string => `did not recover ${when}: ${this.#state()}`
+    return this.#until(limitsMs.heal, () => this.#cluster.isSettled(), message)
+  }
+
+  async #until(limitMs: number, done: () => boolean, message: () => string): Promise<void> {
     const cluster = this.#cluster
     if (cluster.watch.failure !== undefined) return
     const reached = await cluster.run(limitMs, done)
-    if (!reached) cluster.watch.fail(new Violation(invariant, `${message()} within ${limitMs / 1_000} s`))
+    if (!reached) cluster.watch.fail(new Violation('L1', `${message()} within ${limitMs / 1_000} s`))
   }
 
   #state(): string {

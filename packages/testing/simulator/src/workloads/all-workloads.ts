@@ -1,14 +1,11 @@
 import type { Workload, WorkloadShape } from '../types.ts'
 import { createConfigsWorkload } from './configs/configs-workload.ts'
-import {
-  type ConsumerGroupsSettings,
-  createConsumerGroupsWorkload
-} from './consumer-groups/consumer-groups-workload.ts'
+import { type ConsumerGroupsSettings, ConsumerGroupsWorkload } from './consumer-groups/consumer-groups-workload.ts'
 import { createGroupsWorkload } from './groups/groups-workload.ts'
 import { createLogWorkload } from './log/log-workload.ts'
 import type { LogWorkloadSettings } from './log/settings.ts'
 import { type DrainSettings, DrainWorkload } from './moves/drain-workload.ts'
-import { createMovesWorkload, type MovesSettings } from './moves/moves-workload.ts'
+import { type MovesSettings, MovesWorkload } from './moves/moves-workload.ts'
 import { createQueuesWorkload } from './queues/queues-workload.ts'
 import { type QueueSettings, queueShape, type QueueEnvironment } from './queues/settings.ts'
 import { createTransactionsWorkload } from './transactions/transactions-workload.ts'
@@ -47,13 +44,14 @@ export function createWorkloads(worldOf: WorldOf, draw: WorkloadDraw, environmen
   const { shape, transactions, groups, queues, moves } = draw
   const workloads = [createLogWorkload(worldOf, shape, draw.log), createConfigsWorkload(worldOf, shape)]
   if (groups.classic) workloads.push(createGroupsWorkload(worldOf, shape))
-  if (groups.consumer !== undefined) workloads.push(createConsumerGroupsWorkload(worldOf, shape, groups.consumer))
+  if (groups.consumer !== undefined)
+    workloads.push(new ConsumerGroupsWorkload(worldOf('consumers'), shape, groups.consumer))
   if (transactions !== undefined) workloads.push(createTransactionsWorkload(worldOf, transactions))
   if (queues !== undefined) workloads.push(createQueuesWorkload(worldOf, queues, environment))
   if (moves !== undefined) {
     const topics = [...wholeShape(draw).topics.map(({ name }) => name), ...internalTopics]
     if (queues !== undefined) topics.push('__share_group_state')
-    workloads.push(createMovesWorkload(worldOf, topics, moves))
+    workloads.push(new MovesWorkload(worldOf('moves'), topics, moves))
   }
   if (draw.drain !== undefined) workloads.push(new DrainWorkload(worldOf('drain'), draw.drain))
   return workloads

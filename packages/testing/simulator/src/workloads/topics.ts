@@ -1,6 +1,6 @@
 import { ErrorCode } from '@gregor/protocol'
 import { CreateTopicsApi, type CreateTopicsResponse } from '@gregor/protocol/messages/create-topics'
-import { Violation, type ClientWorld, type CreateWorkload, type Workload, type WorkloadShape } from '../types.ts'
+import { Violation, type ClientWorld, type Workload, type WorkloadShape } from '../types.ts'
 import { MetadataApi, type MetadataResponse } from '@gregor/protocol/messages/metadata'
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { Client } from './client/client.ts'
@@ -19,9 +19,7 @@ const SILENCES_MAX = 10
  * Creates the topics in `shape`, retrying until they exist. The workload is idle once a majority of brokers report
  * leaders for all topics. At the end, every topic whose creation was acknowledged must still exist (B9).
  */
-export const createTopicsWorkload: CreateWorkload = (world, shape) => new TopicsWorkload(world, shape)
-
-class TopicsWorkload implements Workload {
+export class TopicsWorkload implements Workload {
   readonly name = 'topics'
   readonly #client: Client
   readonly #world: ClientWorld
@@ -31,7 +29,7 @@ class TopicsWorkload implements Workload {
   readonly #configs: readonly { readonly name: string; readonly value: string }[]
   #started = false
   #stopped = false
-  #asking = 0
+  #inFlight = 0
 
   constructor(world: ClientWorld, shape: WorkloadShape) {
     this.#world = world
@@ -41,7 +39,7 @@ class TopicsWorkload implements Workload {
   }
 
   get idle(): boolean {
-    return this.#started && (this.#stopped ? this.#asking === 0 : this.#isComplete)
+    return this.#started && (this.#stopped ? this.#inFlight === 0 : this.#isComplete)
   }
 
   start(): void {
@@ -63,7 +61,7 @@ class TopicsWorkload implements Workload {
 
   #create(): void {
     const missing = this.#shape.topics.filter(({ name }) => !this.#created.has(name))
-    if (missing.length === 0) return this.#look()
+    if (missing.length === 0) return this.#poll()
     if (this.#stopped) return
     const topics = missing.map(({ name, partitions, replicationFactor, minInsyncReplicas, configs = {} }) => ({
       name,
@@ -77,9 +75,9 @@ class TopicsWorkload implements Workload {
       ]
     }))
     const options = { api: CreateTopicsApi, version: 7, message: { topics, timeoutMs: 1500 }, timeoutMs: 3000 }
-    this.#asking++
+    this.#inFlight++
     this.#client.request(this.#client.anyBroker(), options, (response) => {
-      this.#asking--
+      this.#inFlight--
       if (response !== undefined) this.#takeCreated(response)
       this.#client.pause(() => this.#create())
     })
@@ -93,23 +91,23 @@ class TopicsWorkload implements Workload {
     }
   }
 
-  #look(): void {
+  #poll(): void {
     if (this.#stopped || this.#isComplete) return
     for (const nodeId of this.#world.brokerIds) {
       if (this.#complete.has(nodeId)) continue
-      this.#askFor(nodeId, (response) => {
+      this.#fetchMetadata(nodeId, (response) => {
         if (response !== undefined && this.#missing(response).length === 0) this.#complete.add(nodeId)
       })
     }
-    this.#client.pause(() => this.#look())
+    this.#client.pause(() => this.#poll())
   }
 
-  #askFor(nodeId: number, done: (response: MetadataResponse | undefined) => void): void {
+  #fetchMetadata(nodeId: number, done: (response: MetadataResponse | undefined) => void): void {
     const topics = this.#shape.topics.map(({ name }) => ({ name, topicId: ZERO_TOPIC_ID }))
     const message = { topics, allowAutoTopicCreation: false }
-    this.#asking++
+    this.#inFlight++
     this.#client.request(nodeId, { api: MetadataApi, version: 12, message, timeoutMs: 1000 }, (response) => {
-      this.#asking--
+      this.#inFlight--
       if (response !== undefined) checkMetadataCodes('topics', response)
       done(response)
     })
@@ -117,7 +115,7 @@ class TopicsWorkload implements Workload {
 
   #missing({ topics }: MetadataResponse): string[] {
     const wanted = this.#shape.topics.filter(({ name, partitions }) => {
-      const topic = topics.find((answer) => answer.name === name)
+      const topic = topics.find((each) => each.name === name)
       if (topic === undefined || topic.errorCode !== ErrorCode.NONE) return true
       return topic.partitions.length !== partitions || topic.partitions.some(({ leaderId }) => leaderId < 0)
     })
@@ -135,18 +133,18 @@ class TopicsWorkload implements Workload {
     let attemptsLeft = ATTEMPTS_MAX
     let silencesLeft = SILENCES_MAX
     return new Promise((resolve, reject) => {
-      const look = (): void =>
-        this.#askFor(nodeId, (response) => {
+      const poll = (): void =>
+        this.#fetchMetadata(nodeId, (response) => {
           if (response === undefined && silencesLeft-- === 0) return resolve()
           const missing = response === undefined ? undefined : this.#missing(response)
           const gone = missing?.filter((name) => this.#created.has(name))
           if (gone?.length === 0) return resolve()
-          if (attemptsLeft-- > 0) return this.#client.pause(look)
+          if (attemptsLeft-- > 0) return this.#client.pause(poll)
           reject(
             new Violation('B9', `on node ${nodeId}, created topics are missing or have no leaders: ${gone?.join(', ')}`)
           )
         })
-      look()
+      poll()
     })
   }
 }

@@ -1,13 +1,11 @@
 import { type ClientListener, type ClientListenerOptions, ConnectionMemory, RequestPipeline } from '@gregor/kafka-api'
 import { anonymousPrincipal } from '@gregor/metadata'
-import type { ClientConnection } from '../types.ts'
+import { FRAME_SIZE_BYTES } from '@gregor/protocol'
+import type { ClientConnection, ClientWorld } from '../types.ts'
 import type { Conversation, Pipe, SimNetwork } from './network.ts'
 import type { SimProcess } from './sim-process.ts'
 
-interface ClientHandlers {
-  readonly onFrame: (frame: Buffer) => void
-  readonly onClosed: () => void
-}
+type ClientHandlers = Parameters<ClientWorld['connect']>[1]
 
 export class ClientConnections {
   readonly #network: SimNetwork
@@ -47,11 +45,7 @@ export class ClientConnections {
     for (const connection of this.#connections) {
       if (connection.listener.process !== process) continue
       if (hostRuns) connection.reset()
-      else
-        this.#network.afterKeepalive(
-          (other) => other === connection,
-          () => true
-        )
+      else this.#network.afterKeepalive((other) => other === connection)
     }
   }
 }
@@ -82,13 +76,13 @@ class SimListener implements ClientListener {
     for (const connection of this.connections) connection.drain()
     if (this.connections.size === 0) return
     await new Promise<void>((resolve) => {
-      const look = (leftMs: number): void => {
+      const poll = (leftMs: number): void => {
         if (this.connections.size === 0 || leftMs <= 0) resolve()
-        else this.process.after(20, () => look(leftMs - 20))
+        else this.process.after(20, () => poll(leftMs - 20))
       }
-      look(graceMs)
+      poll(graceMs)
     })
-    for (const connection of this.connections) connection.refuse()
+    for (const connection of this.connections) connection.closeFromServer()
   }
 }
 
@@ -143,10 +137,10 @@ class Connection implements ClientConnection, Conversation {
     this.#draining = true
     this.#frames.length = 0
     this.#pipeline?.resume()
-    if (this.#pipeline?.idle !== false) this.refuse()
+    if (this.#pipeline?.idle !== false) this.closeFromServer()
   }
 
-  refuse(): void {
+  closeFromServer(): void {
     if (this.#serverOver) return
     this.#toClient.send('server closes', () => this.#endClient())
     this.#endServer()
@@ -187,7 +181,7 @@ class Connection implements ClientConnection, Conversation {
       scheduler: options.scheduler,
       effects: {
         send: (chunks) => this.#respond(chunks),
-        close: () => this.refuse(),
+        close: () => this.closeFromServer(),
         ready: () => this.#pump()
       }
     })
@@ -207,7 +201,7 @@ class Connection implements ClientConnection, Conversation {
 
   #respond(chunks: readonly Buffer[]): void {
     if (this.#serverOver || this.listener.process.dead) return
-    const frame = Buffer.concat(chunks).subarray(SIZE_BYTES)
+    const frame = Buffer.concat(chunks).subarray(FRAME_SIZE_BYTES)
     this.#memory?.responseQueued(frame.length)
     // The simulated network accepts the response immediately, even if it later drops it.
     this.#memory?.responseSent(frame.length)
@@ -215,7 +209,7 @@ class Connection implements ClientConnection, Conversation {
       if (!this.#clientOver) this.#options.handlers.onFrame(frame)
     })
     const { process } = this.listener
-    if (this.#draining) process.defer(() => this.#pipeline?.idle === true && this.refuse())
+    if (this.#draining) process.defer(() => this.#pipeline?.idle === true && this.closeFromServer())
   }
 
   #endServer(): void {
@@ -242,5 +236,3 @@ class Connection implements ClientConnection, Conversation {
     this.#options.onFinished(this)
   }
 }
-
-const SIZE_BYTES = 4

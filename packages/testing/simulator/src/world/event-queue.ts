@@ -8,9 +8,7 @@ export interface EventOwner {
   readonly held: SimEvent[]
 }
 
-/**
- * An event at a point in simulated time. It belongs to one process, or to the environment if `process` is undefined.
- */
+/** An event in simulated time. It belongs to one process, or to the environment if `process` is undefined. */
 export interface SimEvent {
   atMs: number
   /** Events with the same time run in the order in which they were scheduled. */
@@ -23,10 +21,6 @@ export interface SimEvent {
 
 export class EventQueue {
   readonly #heap: SimEvent[] = []
-
-  get size(): number {
-    return this.#heap.length
-  }
 
   push(event: SimEvent): void {
     const heap = this.#heap

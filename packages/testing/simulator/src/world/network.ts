@@ -38,8 +38,8 @@ const RESEND_MS = 400
 
 export class SimNetwork {
   readonly profile: NetworkProfile
-  readonly #time: WorldTime
-  readonly #random: SeededRandom
+  readonly time: WorldTime
+  readonly random: SeededRandom
   readonly #routes = new Map<number, Route>()
   /** Stale DNS entries. Maps a connecting host and a node's name to the host that the connection actually reaches. */
   readonly staleNames = new Map<`${number}>${number}`, number>()
@@ -47,17 +47,9 @@ export class SimNetwork {
   readonly #conversations = new Set<Conversation>()
 
   constructor(options: { readonly time: WorldTime; readonly random: SeededRandom; readonly profile: NetworkProfile }) {
-    this.#time = options.time
-    this.#random = options.random
+    this.time = options.time
+    this.random = options.random
     this.profile = options.profile
-  }
-
-  get random(): SeededRandom {
-    return this.#random
-  }
-
-  get time(): WorldTime {
-    return this.#time
   }
 
   passes(from: number, to: number): boolean {
@@ -67,7 +59,7 @@ export class SimNetwork {
   delayMs(from: number, to: number): number {
     const { least, most } = this.profile.delayMs
     const { extraDelayMs, distanceMs } = this.#route(from, to)
-    return this.#random.skewed(least, most) + extraDelayMs + distanceMs
+    return this.random.skewed(least, most) + extraDelayMs + distanceMs
   }
 
   /** Adds permanent latency in both directions between two hosts. This is not a fault, so `healAll` keeps it. */
@@ -84,7 +76,7 @@ export class SimNetwork {
     route.cuts++
     const cuts = route.cuts
     this.afterKeepalive(
-      (conversation) => concerns(conversation, from, to),
+      ({ hosts }) => hosts.includes(from) && hosts.includes(to),
       () => route.cut && route.cuts === cuts
     )
   }
@@ -113,14 +105,12 @@ export class SimNetwork {
     this.#route(from, to).extraDelayMs = extraDelayMs
   }
 
-  /**
-   * Breaks each open connection that matches `concerned` when its keepalive times out, provided that `still()` is true.
-   */
-  afterKeepalive(concerned: (conversation: Conversation) => boolean, still: () => boolean): void {
+  /** Breaks each open connection that matches `concerned` when its keepalive times out, if `still()` is true. */
+  afterKeepalive(concerned: (conversation: Conversation) => boolean, still = (): boolean => true): void {
     const present = [...this.#conversations].filter(concerned)
     for (const conversation of present) {
-      this.#time.plan({
-        delayMs: this.#random.between(keepaliveMs.least, keepaliveMs.most),
+      this.time.plan({
+        delayMs: this.random.between(keepaliveMs.least, keepaliveMs.most),
         process: undefined,
         label: 'keepalive',
         run: () => {
@@ -153,22 +143,18 @@ export class SimNetwork {
   }
 
   /** Delivers a single message without ordering guarantees. The message is lost if the route is cut. */
-  carry(from: number, to: SimProcess, message: { readonly label: string; readonly deliver: () => void }): void {
+  carry(from: number, to: SimProcess, message: Message): void {
     if (!this.passes(from, to.host)) return
     const { label, deliver } = message
-    this.#time.plan({ delayMs: this.delayMs(from, to.host), process: to, label, run: deliver })
+    this.time.plan({ delayMs: this.delayMs(from, to.host), process: to, label, run: deliver })
   }
 
   /** Delivers a message that is resent until it arrives, like the TCP reset sent in reply to each new packet. */
-  carryEventually(
-    from: number,
-    to: SimProcess,
-    message: { readonly label: string; readonly deliver: () => void }
-  ): void {
+  carryEventually(from: number, to: SimProcess, message: Message): void {
     if (to.dead) return
     if (this.passes(from, to.host)) return this.carry(from, to, message)
     const again = (): void => this.carryEventually(from, to, message)
-    this.#time.plan({ delayMs: RESEND_MS, process: undefined, label: 'resend', run: again })
+    this.time.plan({ delayMs: RESEND_MS, process: undefined, label: 'resend', run: again })
   }
 
   #route(from: number, to: number): Route {
@@ -184,15 +170,12 @@ export class SimNetwork {
 
 const HOSTS_MAX = 1_000
 
-function concerns({ hosts }: Conversation, one: number, other: number): boolean {
-  return hosts.includes(one) && hosts.includes(other)
-}
-
-interface Packet {
-  readonly number: number
+interface Message {
   readonly label: string
   readonly deliver: () => void
 }
+
+type Packet = Message & { readonly number: number }
 
 /** One direction of a connection. Data arrives in order, possibly late, or not at all if the connection breaks. */
 export class Pipe {

@@ -16,10 +16,7 @@ interface EndOptions {
   readonly outgoing: Codec
   readonly incoming: Codec
   readonly windowBytes: number
-  /**
-   * Splits a message into parts that are lost, duplicated or delayed separately. Set only if the receiver tolerates
-   * this.
-   */
+  /** Splits a message into parts that are lost, duplicated or delayed separately, if the receiver tolerates that. */
   readonly scatter?: (message: unknown, deliver: (part: unknown, extraDelayMs: number | undefined) => void) => void
 }
 

@@ -30,6 +30,8 @@ import { SimProcess } from './sim-process.ts'
 /** How long to wait when connecting to an unresponsive host (rpc's connectTimeoutMs). */
 const CONNECT_TIMEOUT_MS = 2_000
 
+type StreamKind = 'raft' | 'session' | 'follow' | 'relay'
+
 const codecs = {
   raft: {
     request: { encode: encodeRaftBatch, decode: decodeRaftBatch },
@@ -38,12 +40,16 @@ const codecs = {
   session: { request: BrokerMessage, response: ControllerMessage },
   follow: { request: FollowerMessage, response: LeaderMessage },
   relay: { request: RelayRequest, response: RelayResponse }
-} as unknown as Record<'raft' | 'session' | 'follow' | 'relay', { readonly request: Codec; readonly response: Codec }>
+} as unknown as Record<StreamKind, { readonly request: Codec; readonly response: Codec }>
 
 interface Listening {
   readonly process: SimProcess
   readonly identity: LocalIdentity
   readonly handlers: Partial<PeerHandlers>
+}
+
+interface Dialer extends Omit<Listening, 'handlers'> {
+  readonly address: PeerAddress
 }
 
 export interface PeerWorldOptions {
@@ -84,29 +90,14 @@ export class PeerWorld {
   /** Called when a process has exited. If its host is still running, the host resets its connections. */
   gone(process: SimProcess, hostRuns: boolean): void {
     if (this.#servers.get(process.host)?.process === process) this.#servers.delete(process.host)
-    for (const stream of this.#streams) {
-      if (stream.near.process !== process && stream.far.process !== process) continue
-      if (hostRuns) stream.reset(process.host)
-    }
-    if (hostRuns) return
-    const { network } = this.#options
-    network.afterKeepalive(
-      (conversation) =>
-        conversation instanceof SimStream &&
-        [conversation.near, conversation.far].some((end) => end.process === process),
-      () => true
-    )
+    const isOwn = ({ near, far }: SimStream): boolean => near.process === process || far.process === process
+    if (!hostRuns) return this.#options.network.afterKeepalive((each) => each instanceof SimStream && isOwn(each))
+    for (const stream of this.#streams) if (isOwn(stream)) stream.reset(process.host)
   }
 
-  #connect(from: {
-    readonly process: SimProcess
-    readonly identity: LocalIdentity
-    readonly address: PeerAddress
-  }): PeerConnection {
+  #connect(from: Dialer): PeerConnection {
     const open = new Set<() => void>()
-    const stream = <Outgoing, Incoming>(
-      kind: 'raft' | 'session' | 'follow' | 'relay'
-    ): PeerStream<Outgoing, Incoming> => {
+    const stream = <Outgoing, Incoming>(kind: StreamKind): PeerStream<Outgoing, Incoming> => {
       const opened = this.#open(kind, from)
       open.add(() => opened.near.close())
       return opened.near
@@ -119,7 +110,7 @@ export class PeerWorld {
       relay: () => stream('relay'),
       call: (request, { deadlineMs }) => {
         const bytes = CallRequest.encode(request)
-        return this.#ask(from, {
+        return this.#exchange(from, {
           label: `call ${bytes.length}`,
           deadlineMs,
           answer: async ({ handlers }, peer) => {
@@ -129,7 +120,7 @@ export class PeerWorld {
         }).then((answer) => CallResponse.decode(answer))
       },
       ping: ({ deadlineMs }) =>
-        this.#ask(from, {
+        this.#exchange(from, {
           label: 'ping',
           deadlineMs,
           answer: async ({ identity }) => ({ nodeId: identity.nodeId, incarnationId: identity.incarnationId })
@@ -141,10 +132,7 @@ export class PeerWorld {
     }
   }
 
-  #open(
-    kind: 'raft' | 'session' | 'follow' | 'relay',
-    from: { readonly process: SimProcess; readonly identity: LocalIdentity; readonly address: PeerAddress }
-  ): SimStream {
+  #open(kind: StreamKind, from: Dialer): SimStream {
     const { network } = this.#options
     const { process, identity, address } = from
     const to = network.resolve(process.host, address.nodeId)
@@ -219,9 +207,9 @@ export class PeerWorld {
   }
 
   /** Delivers a request and its response. If either is lost, the call fails at its deadline. */
-  #ask<Reply>(
-    from: { readonly process: SimProcess; readonly identity: LocalIdentity; readonly address: PeerAddress },
-    question: {
+  #exchange<Reply>(
+    from: Dialer,
+    exchange: {
       readonly label: string
       readonly deadlineMs: number
       readonly answer: (server: Listening, peer: PeerIdentity) => Promise<Reply>
@@ -231,8 +219,8 @@ export class PeerWorld {
     const { process, identity, address } = from
     const to = network.resolve(process.host, address.nodeId)
     return new Promise((resolve, reject) => {
-      const timer = process.after(question.deadlineMs, () =>
-        reject(new PeerError('deadline', `node ${to} did not respond within ${question.deadlineMs} ms`))
+      const timer = process.after(exchange.deadlineMs, () =>
+        reject(new PeerError('deadline', `node ${to} did not respond within ${exchange.deadlineMs} ms`))
       )
       const back = (label: string, deliver: () => void): void =>
         network.carry(to, process, {
@@ -251,13 +239,13 @@ export class PeerWorld {
         return
       }
       network.carry(process.host, server.process, {
-        label: `${question.label} ${process.host}>${to}`,
+        label: `${exchange.label} ${process.host}>${to}`,
         deliver: () => {
           const admitted = checkGreeting(greetingOf(identity, address.nodeId), server.identity)
           if (!admitted.ok) return back('refused', () => reject(new PeerError('refused', admitted.error)))
-          question.answer(server, admitted.value).then(
+          exchange.answer(server, admitted.value).then(
             (answer) => {
-              if (!server.process.dead) back(`answer ${question.label} ${to}>${process.host}`, () => resolve(answer))
+              if (!server.process.dead) back(`answer ${exchange.label} ${to}>${process.host}`, () => resolve(answer))
             },
             (error: unknown) => {
               const failure = error instanceof PeerError ? error : new PeerError('broken', String(error))

@@ -83,17 +83,19 @@ export class SimBucket {
       }
       time.plan({ delayMs, process, label: 'bucket answers', run })
     }
-    const way = (): number =>
+    const oneWayMs = (): number =>
       fault === 'slow'
         ? random.between(latencyMs.most, latencyMs.slowest)
         : random.skewed(latencyMs.least, latencyMs.most)
     const giveUp = (): void => fail(new BucketError('unavailable', 'the bucket does not respond'))
     this.onStep(`${kind} sent`, process.host)
     if (fault === 'refused')
-      return respond(way(), () => fail(new BucketError('forbidden', 'the bucket rejected the request')))
+      return respond(oneWayMs(), () => fail(new BucketError('forbidden', 'the bucket rejected the request')))
     if (fault === 'late' || fault === 'twice') arrive(TIMEOUT_MS + random.between(1, latencyMs.slowest), true)
     if (fault === 'late' || fault === 'away') return respond(TIMEOUT_MS, giveUp)
-    arrive(way(), false, (notify) => (fault === 'unanswered' ? respond(TIMEOUT_MS, giveUp) : respond(way(), notify)))
+    arrive(oneWayMs(), false, (notify) =>
+      fault === 'unanswered' ? respond(TIMEOUT_MS, giveUp) : respond(oneWayMs(), notify)
+    )
   }
 }
 

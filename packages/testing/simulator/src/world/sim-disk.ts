@@ -149,9 +149,7 @@ export class SimDisk {
   }
 
   #pass(process: SimProcess, label: string, delayMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.#time.plan({ delayMs, process, label, run: resolve })
-    })
+    return new Promise((resolve) => void this.#time.plan({ delayMs, process, label, run: resolve }))
   }
 
   #failed(code: string, path: string): Error {

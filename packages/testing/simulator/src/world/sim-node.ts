@@ -42,7 +42,7 @@ export class SimNode implements ObservedNode {
   #process: SimProcess | undefined
   #running: RunningNode | undefined
   #stopping = false
-  /** Whether the operator wants the node to keep running from now on. */
+  /** Whether the node must be restarted after a clean shutdown, as it must once the faults have ended. */
   #keptUp = false
   damaged = false
   lostDir = false

@@ -31,10 +31,6 @@ export class SimTime implements WorldTime {
     this.#options = options
   }
 
-  get planned(): number {
-    return this.#queue.size
-  }
-
   plan(event: PlannedEvent): SimEvent {
     const { delayMs, process, label, run } = event
     const planned = { atMs: this.nowMs + delayMs, order: this.#order++, process, label, run, cancelled: false }

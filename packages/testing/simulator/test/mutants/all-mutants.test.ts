@@ -8,7 +8,7 @@ describe('the planted bugs', () => {
     expect(allMutants.filter(({ outside }) => outside === undefined).length).toBeGreaterThanOrEqual(45)
   })
 
-  test('each state what they break, which invariants detect them and, if applicable, why they need another test', () => {
+  test('describe what they break, which invariants detect them, and why some of them need a dedicated test', () => {
     for (const { breaks, violates, outside } of allMutants) {
       expect(breaks).toMatch(/^[^ ].*\.$/)
       expect(violates.length).toBeGreaterThan(0)

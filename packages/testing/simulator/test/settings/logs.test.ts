@@ -6,8 +6,8 @@ import { Stage } from '../support/stage.ts'
 const hour = 3_600_000
 
 /**
- * Topic settings that are inherited from the broker. Each test runs with a topic config, a setting in the config file,
- * and a dynamic broker config. A row gives the location, key and value.
+ * Tests topic settings that are inherited from the broker. Each test runs with a topic config, a setting in the config
+ * file, and a dynamic broker config. Each row gives the location, key and value.
  */
 type Setting = readonly [where: 'topic' | 'file' | 'running', key: string, value: string]
 

@@ -26,7 +26,7 @@ describe('a network cut between leader and follower, while the controller can re
       cuts[kind]!(sites, [leader!], [follower!])
       await sites.stage.pass(cutMs)
       expect(writer.longestPauseMs(nowMs)).toBeLessThan(3_000)
-      // The follower left the ISR once and did not rejoin in between.
+      // The follower left the ISR once and did not rejoin between the cuts.
       expect(sites.partition).toMatchObject({ leader, partitionEpoch: partition.partitionEpoch + 1 })
       await sites.heal()
     }

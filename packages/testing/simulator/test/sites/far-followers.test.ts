@@ -2,7 +2,7 @@ import { ConfigResourceType } from '@gregor/config'
 import { describe, expect, test } from '@jest/globals'
 import { Sites } from './sites.ts'
 
-/** The client's round trip, the local network's round trip, a sync, and the interval between two pushes. */
+/** The sum of the client's round trip, the local network's round trip, a sync, and the interval between two pushes. */
 const overheadMs = 2 + 2 + 2 + 5
 
 describe('a write to a partition with a distant follower', () => {
@@ -10,7 +10,7 @@ describe('a write to a partition with a distant follower', () => {
     [30, 7],
     [80, 3],
     [200, 20]
-  ])('takes one round trip of %i ms, with a record every %i ms', async (roundTripMs, gapMs) => {
+  ])('takes one round trip of %i ms when a record is written every %i ms', async (roundTripMs, gapMs) => {
     const sites = await Sites.start()
     sites.moveAway(3, roundTripMs)
     const writer = await sites.write([1, 2, 3], { gapMs, inFlightMax: 1_000 })
@@ -22,7 +22,7 @@ describe('a write to a partition with a distant follower', () => {
     expect(Math.max(...times)).toBeLessThanOrEqual(roundTripMs + overheadMs)
   })
 
-  test('is back to one round trip within four seconds of a latency increase', async () => {
+  test('takes only one round trip again within four seconds of a latency increase', async () => {
     const sites = await Sites.start()
     const writer = await sites.write([1, 2, 3], { gapMs: 40, inFlightMax: 1_000 })
     sites.moveAway(3, 100)

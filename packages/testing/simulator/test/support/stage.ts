@@ -15,7 +15,7 @@ const perfect = { rate: 1, wallOffsetMs: 0 }
 /** How long any response may take, in simulated time. */
 const waitLimitMs = 60_000
 
-/** Runs complete nodes from their config file text in simulated time, to test the effect of a setting. */
+/** Runs complete nodes in simulated time from the text of their config files, to test the effect of a setting. */
 export class Stage {
   readonly cluster: SimCluster
   readonly #client: Client

@@ -74,7 +74,7 @@ describe('a fetch', () => {
     expect((await consume(stage, 5)).flatMap(offsetsIn)).toEqual([0, 1, 2, 3, 4])
   })
 
-  test('is released from memory after its response, even if the bucket never responds', async () => {
+  test('releases its memory after the response, even if the bucket never responds', async () => {
     const stage = await twoTiers(await startTiered())
     await stage.createTopic('local')
     await fill(stage, 'local', [0])

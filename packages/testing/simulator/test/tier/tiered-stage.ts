@@ -38,7 +38,7 @@ export function startTiered(settings: Readonly<Record<string, string | number>> 
 export const partitionOf = (stage: Stage, topic: string, node = 1) =>
   stage.node(node).controller.image.topicByName(topic)!.partitions[0]!
 
-/** Writes one record of each age. */
+/** Writes one record for each of the given ages. */
 export async function fill(stage: Stage, topic: string, agesMs: readonly number[]): Promise<void> {
   await stage.pass(100)
   for (const ageMs of agesMs) {

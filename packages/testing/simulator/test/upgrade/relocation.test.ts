@@ -1,6 +1,6 @@
-// Tests the repair of a cluster that stores keys in its internal topics where Kafka does, but looks them up by masked
-// hashes. test/interop/placement.test.ts tests the same repair with real Kafka and the second release, on one node and
-// without faults.
+// Tests the repair of a cluster whose internal topics use Kafka's key placement, while its brokers look keys up by
+// masked hashes. test/interop/placement.test.ts tests the same repair with real Kafka and the second release, on one
+// node and without faults.
 import { LeaderEpoch, type Random } from '@gregor/base'
 import { partitionFor } from '@gregor/coordinator'
 import { coordinatorVersion, finalizedLevel, internalTopics } from '@gregor/metadata'
@@ -30,7 +30,7 @@ afterEach(() => {
 })
 
 const SEEDS = Number(process.env['RELOCATION_SEEDS'] ?? 1)
-/** With 6 partitions, as with 50, most partitions swap keys with a partner and two map to themselves. */
+/** With 6 partitions, as with 50, most partitions swap keys with another partition, and two keep their own keys. */
 const settings = {
   'offsets.topic.num.partitions': 6,
   'transaction.state.log.num.partitions': 6,

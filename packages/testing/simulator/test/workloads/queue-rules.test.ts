@@ -28,7 +28,7 @@ describe('Q1: nothing is lost', () => {
     ['none', 2, undefined],
     ['references', 2, 'Q1']
   ] as const)(
-    'with dead letters set to %s, a record with one delivery and %d lost fetch responses gives the violation %s',
+    'with dead letters set to %s, one delivery and %d lost fetch responses, the violation is %s',
     (deadLetters, lost, code) => {
       const outcome = broken({ deadLetters }, (scenario, job) => {
         scenario.deliver(job)
@@ -254,7 +254,7 @@ describe('Q9: dead letters', () => {
     ['references', {}, 2, 'Q9'],
     ['none', {}, 1, 'Q9']
   ] as const)(
-    'with dead letters set to %s, a dead letter %j with delivery count %d after one attempt gives the violation %s',
+    'with dead letters set to %s, a dead letter %j and delivery count %d after one attempt, the violation is %s',
     (deadLetters, how, count, code) => {
       const result = broken({ deadLetters }, (scenario, job) => {
         scenario.acknowledge(scenario.deliver(job), 'reject')

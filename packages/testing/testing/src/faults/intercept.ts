@@ -9,7 +9,7 @@ import type { MetadataImage } from '@gregor/metadata'
 import { type ApiName, errorInfo } from '@gregor/protocol'
 import type { SimProcess } from '@gregor/simulator/world'
 import type { PlannedFault } from './fault.ts'
-import { divide, join, type Message, topicsInRequest, topicsInResponse } from './topic-lists.ts'
+import { divide, inRequests, inResponses, join, type Message } from './topic-lists.ts'
 
 interface Call {
   readonly api: ApiName
@@ -33,8 +33,8 @@ export function interceptWith(faults: readonly PlannedFault[], process: SimProce
           const from = { api: name, broker: process.host, clientId: context.clientId }
           const awaiting = faults.filter((fault) => fault.awaits(from))
           if (awaiting.length === 0 && !process.frozen) {
-            const answer = handler.handle(request, context)
-            return answer instanceof Promise ? answer.then((response) => whenAwake(process, response)) : answer
+            const result = handler.handle(request, context)
+            return result instanceof Promise ? result.then((response) => whenAwake(process, response)) : result
           }
           const call = { api: name, handler, request: request as Message, context, image, process }
           return serve(call, awaiting)
@@ -46,24 +46,21 @@ export function interceptWith(faults: readonly PlannedFault[], process: SimProce
 
 async function serve(call: Call, faults: readonly PlannedFault[]): Promise<Response> {
   await whenAwake(call.process, undefined)
-  return whenAwake(call.process, await answer(call, faults))
+  return whenAwake(call.process, await applyFaults(call, faults))
 }
 
 /** A paused process neither handles requests nor sends responses that are already prepared. */
 function whenAwake<Value>(process: SimProcess, value: Value): Promise<Value> | Value {
   if (!process.frozen) return value
-  return new Promise((resolve) => {
-    process.defer(() => resolve(value))
-  })
+  return new Promise((resolve) => process.defer(() => resolve(value)))
 }
 
 /** Applies each fault in order, and passes the rest of the request to the handler. */
-async function answer(call: Call, [fault, ...others]: readonly PlannedFault[]): Promise<Response> {
+async function applyFaults(call: Call, [fault, ...others]: readonly PlannedFault[]): Promise<Response> {
   if (fault === undefined) return (await call.handler.handle(call.request, call.context)) as Response
-  const next = (request: Message): Promise<Response> => answer({ ...call, request }, others)
-  const responseNames = topicsInResponse(call.api)
+  const next = (request: Message): Promise<Response> => applyFaults({ ...call, request }, others)
   const isAboutTopics = fault.scope.topic !== undefined || call.api === 'Metadata'
-  if (responseNames !== undefined && isAboutTopics) return injectIntoResponse(call, fault, next)
+  if (inResponses[call.api] !== undefined && isAboutTopics) return injectIntoResponse(call, fault, next)
   return injectIntoRequest(call, fault, next)
 }
 
@@ -71,7 +68,7 @@ type Next = (request: Message) => Promise<Response>
 
 async function injectIntoRequest(call: Call, fault: PlannedFault, next: Next): Promise<Response> {
   const { api, request, handler, context } = call
-  const list = fault.scope.topic === undefined ? undefined : topicsInRequest(api)
+  const list = fault.scope.topic === undefined ? undefined : inRequests[api]
   const { selected, others } =
     list === undefined
       ? { selected: request, others: undefined }
@@ -86,14 +83,14 @@ async function injectIntoRequest(call: Call, fault: PlannedFault, next: Next): P
       return disconnect()
     case 'error': {
       const failure = failureOf(effect.code)
-      const refused = handler.failed!(failure, selected, context) as Message
-      if (others === undefined) return refused
+      const rejected = handler.failed!(failure, selected, context) as Message
+      if (others === undefined) return rejected
       // Some responses have only a top-level error code.
-      if (!Object.values(refused).some((value) => Array.isArray(value) && value.length > 0)) {
+      if (!Object.values(rejected).some((value) => Array.isArray(value) && value.length > 0)) {
         return handler.failed!(failure, request, context) as Message
       }
       const served = await next(others)
-      return served && join(served, refused)
+      return served && join(served, rejected)
     }
   }
 }
@@ -101,7 +98,7 @@ async function injectIntoRequest(call: Call, fault: PlannedFault, next: Next): P
 /** Used for requests that can apply to topics that they do not list. All such requests are read-only. */
 async function injectIntoResponse(call: Call, fault: PlannedFault, next: Next): Promise<Response> {
   const { api, request, handler, context } = call
-  const list = topicsInResponse(api)!
+  const list = inResponses[api]!
   const response = await next(request)
   if (response === undefined) return undefined
   const { selected, others } = divide(response, list, { selects: fault.selects, image: call.image })
@@ -114,8 +111,8 @@ async function injectIntoResponse(call: Call, fault: PlannedFault, next: Next): 
       return disconnect()
     case 'error': {
       const topics = (selected[list.topics] as readonly Message[]).map(asRequested)
-      const refused = handler.failed!(failureOf(effect.code), { ...request, topics }, context) as Message
-      return join(others ?? { ...response, [list.topics]: [] }, { [list.topics]: refused[list.topics] })
+      const rejected = handler.failed!(failureOf(effect.code), { ...request, topics }, context) as Message
+      return join(others ?? { ...response, [list.topics]: [] }, { [list.topics]: rejected[list.topics] })
     }
   }
 }
@@ -130,9 +127,7 @@ function failureOf(code: number): { readonly errorCode: number; readonly errorMe
 }
 
 function later(call: Call, delayMs: number, response: Response): Promise<Response> {
-  return new Promise((resolve) => {
-    call.process.after(delayMs, () => resolve(response))
-  })
+  return new Promise((resolve) => void call.process.after(delayMs, () => resolve(response)))
 }
 
 function disconnect(): never {

@@ -7,7 +7,7 @@ interface TopicList {
   readonly partitions?: string
 }
 
-const inRequests: Partial<Record<ApiName, TopicList>> = {
+export const inRequests: Partial<Record<ApiName, TopicList>> = {
   Produce: { topics: 'topicData', partitions: 'partitionData' },
   ListOffsets: { topics: 'topics', partitions: 'partitions' },
   OffsetCommit: { topics: 'topics', partitions: 'partitions' },
@@ -23,11 +23,8 @@ const inRequests: Partial<Record<ApiName, TopicList>> = {
   DescribeProducers: { topics: 'topics', partitions: 'partitionIndexes' }
 }
 
-/**
- * These requests can apply to unlisted topics (all topics, or those in a fetch session), so the topic list comes from
- * the response.
- */
-const inResponses: Partial<Record<ApiName, TopicList>> = {
+/** These requests can apply to topics that they do not list: all topics, or the topics in a fetch session. */
+export const inResponses: Partial<Record<ApiName, TopicList>> = {
   Fetch: { topics: 'responses', partitions: 'partitions' },
   Metadata: { topics: 'topics' }
 }
@@ -35,22 +32,12 @@ const inResponses: Partial<Record<ApiName, TopicList>> = {
 export type Message = Readonly<Record<string, unknown>>
 export type Selects = (topic: string, partition: number | undefined) => boolean
 
-export function topicsInRequest(api: ApiName): TopicList | undefined {
-  return inRequests[api]
-}
-
-export function topicsInResponse(api: ApiName): TopicList | undefined {
-  return inResponses[api]
-}
-
 export function scopesOf(api: ApiName): { readonly topic: boolean; readonly partition: boolean } {
   const list = inRequests[api] ?? inResponses[api]
   return { topic: list !== undefined, partition: list?.partitions !== undefined }
 }
 
-/**
- * Splits a message into two parts: the selected topics and partitions, and everything else. An empty part is undefined.
- */
+/** Splits a message into the selected topics and partitions, and everything else. An empty part is undefined. */
 export function divide(
   message: Message,
   { topics, partitions }: TopicList,
@@ -79,8 +66,8 @@ export function join(main: Message, added: Message): Message {
 function joinTopics(main: readonly Message[], added: readonly Message[]): readonly Message[] {
   const topics = new Map(main.map((entry) => [keyOf(entry), entry]))
   for (const entry of added) {
-    const there = topics.get(keyOf(entry))
-    topics.set(keyOf(entry), there === undefined ? entry : { ...there, ...joinPartitions(there, entry) })
+    const existing = topics.get(keyOf(entry))
+    topics.set(keyOf(entry), existing === undefined ? entry : { ...existing, ...joinPartitions(existing, entry) })
   }
   return [...topics.values()]
 }

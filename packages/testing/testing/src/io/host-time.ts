@@ -15,10 +15,6 @@ export class HostTime implements WorldTime {
     return performance.now() - this.#beganMs
   }
 
-  get planned(): number {
-    return this.#timers.size
-  }
-
   plan({ delayMs, process, label, run }: PlannedEvent): SimEvent {
     const event = { atMs: this.nowMs + delayMs, order: 0, process, label, run, cancelled: false }
     if (process?.dead !== true) this.#set(event, delayMs)
@@ -45,15 +41,15 @@ export class HostTime implements WorldTime {
   #set(event: SimEvent, delayMs: number): void {
     if (delayMs <= 0) {
       // An unref'd immediate would not run until some other event wakes the event loop.
-      setImmediate(() => this.#happen(event))
+      setImmediate(() => this.#run(event))
       return
     }
     const stepMs = Math.min(delayMs, TIMER_MS_MAX)
-    const next = (): void => (delayMs > stepMs ? this.#set(event, delayMs - stepMs) : this.#happen(event))
+    const next = (): void => (delayMs > stepMs ? this.#set(event, delayMs - stepMs) : this.#run(event))
     this.#timers.set(event, setTimeout(next, stepMs).unref())
   }
 
-  #happen(event: SimEvent): void {
+  #run(event: SimEvent): void {
     this.#timers.delete(event)
     const { process } = event
     if (event.cancelled || process?.dead === true) return

@@ -1,6 +1,7 @@
 import { BrokerId } from '@gregor/base'
 import type { MetadataImage, PartitionImage } from '@gregor/metadata'
 import { type Checker, type ObservedCluster, type ObservedNode, Violation } from '../../types.ts'
+import { nameOf } from '../partitions/history.ts'
 import { eventually } from './eventually.ts'
 
 /** Recently deleted files may stay open a little longer. */
@@ -12,7 +13,6 @@ const REMOVED_FILES_MAX = 16
  * file is open twice or needlessly, and no bytes are waiting to be written.
  */
 export class AllHealed implements Checker {
-  readonly name = 'all healed'
   readonly #cluster: ObservedCluster
 
   constructor(cluster: ObservedCluster) {
@@ -46,7 +46,7 @@ export class AllHealed implements Checker {
   #checkPartition(partition: PartitionImage): void {
     const { topicId, partition: index, leader, isr, elr, replicas } = partition
     const name = nameOf(partition)
-    this.#checkElsewhere(partition, name)
+    this.#checkNonReplicas(partition, name)
     if (!isr.includes(leader) || isr.length !== replicas.length || elr.length > 0) {
       const members = `leader ${leader}, ISR [${isr.join()}], ELR [${elr.join()}], replicas [${replicas.join()}]`
       throw new Violation('L1', `${name} has not fully recovered: ${members}`)
@@ -61,7 +61,7 @@ export class AllHealed implements Checker {
     }
   }
 
-  #checkElsewhere({ topicId, partition: index, replicas }: PartitionImage, name: string): void {
+  #checkNonReplicas({ topicId, partition: index, replicas }: PartitionImage, name: string): void {
     for (const { id, running } of this.#cluster.nodes) {
       if (running === undefined || replicas.some((broker) => broker === id)) continue
       if (running.logs.get(topicId, index) !== undefined) {
@@ -83,8 +83,6 @@ export class AllHealed implements Checker {
     }
   }
 }
-
-const nameOf = ({ topic, partition }: PartitionImage): string => `${topic}-${partition}`
 
 function appliedIndexOf({ id, running }: ObservedNode): number {
   if (running === undefined) throw new Violation('L1', `node ${id} is not running`)

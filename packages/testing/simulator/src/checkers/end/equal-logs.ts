@@ -12,6 +12,7 @@ import {
   recordCountOf
 } from '@gregor/protocol'
 import { type Checker, type ObservedCluster, Violation } from '../../types.ts'
+import { nameOf } from '../partitions/history.ts'
 import { eventually } from './eventually.ts'
 
 const READ_BYTES = 1 << 20
@@ -24,7 +25,6 @@ interface ReadLog {
 
 /** P10: after healing, all replicas of a partition are byte-for-byte identical over the range that they all have. */
 export class EqualLogs implements Checker {
-  readonly name = 'equal logs'
   readonly #cluster: ObservedCluster
 
   constructor(cluster: ObservedCluster) {
@@ -39,12 +39,11 @@ export class EqualLogs implements Checker {
   }
 
   async #compare(partition: PartitionImage): Promise<void> {
-    const name = `${partition.topic}-${partition.partition}`
-    const logs: { readonly id: number; readonly log: PartitionLog }[] = []
-    for (const id of partition.replicas) {
+    const name = nameOf(partition)
+    const logs = partition.replicas.flatMap((id) => {
       const log = this.#cluster.node(id).running?.logs.get(partition.topicId, partition.partition)
-      if (log !== undefined) logs.push({ id, log })
-    }
+      return log === undefined ? [] : { id, log }
+    })
     const start = Math.max(...logs.map(({ log }) => log.localStartOffset))
     let first: ReadLog | undefined
     for (const { id, log } of logs) {
@@ -78,8 +77,7 @@ function compareBytes(name: string, left: ReadLog, right: ReadLog): void {
 /** Brokers compact independently, so only batches that are still complete on both replicas can be compared. */
 function compareShared(name: string, left: ReadLog, right: ReadLog): void {
   compareEnds(name, left, right)
-  const batches = new Map<string, Buffer>()
-  for (const batch of batchesIn(left.records)) batches.set(identityOf(batch), batch)
+  const batches = new Map(Array.from(batchesIn(left.records), (batch) => [identityOf(batch), batch]))
   for (const batch of batchesIn(right.records)) {
     const other = batches.get(identityOf(batch))
     if (other === undefined || other.equals(batch) || hasHorizon(other) || hasHorizon(batch)) continue

@@ -10,7 +10,6 @@ const HANDOVER_MS = 500
 
 /** O4: after healing, the bucket has every closed segment from the log start offset on. O5: it has nothing older. */
 export class TierAtRest implements Checker {
-  readonly name = 'tier at rest'
   readonly #cluster: ObservedCluster
   /** The upload that created each existing object, by key. */
   readonly #arrivals = new Map<string, BucketChange>()
@@ -53,9 +52,9 @@ export class TierAtRest implements Checker {
       .findLast(({ endOffset }) => endOffset <= log.lastStableOffset)
     const objects = [...this.#arrivals.keys()].flatMap((one) => segmentOf(one) ?? [])
     const own = objects.filter(({ partitionKey }) => partitionKey === key)
-    const lacking = coveredFrom(own, log.logStartOffset)
-    if (lacking < Math.max(closed?.endOffset ?? 0, log.localStartOffset))
-      throw new Violation('O4', `${name} has not uploaded offset ${lacking}`)
+    const firstMissing = coveredFrom(own, log.logStartOffset)
+    if (firstMissing < Math.max(closed?.endOffset ?? 0, log.localStartOffset))
+      throw new Violation('O4', `${name} has not uploaded offset ${firstMissing}`)
     const left = own.find((object) => object.endOffset <= log.logStartOffset && this.#isKnown(object.key, key, id))
     if (left !== undefined)
       throw new Violation('O5', `${name} starts at ${log.logStartOffset}, but the bucket still has ${left.key}`)

@@ -1,9 +1,9 @@
 import type { BrokerId } from '@gregor/base'
-import type { ConfigResourceType } from '@gregor/config'
+import { ConfigResourceType } from '@gregor/config'
 import type { BrokerRegistration, MetadataDelta, MetadataImage, PartitionImage, TopicImage } from '@gregor/metadata'
 import { digestOfText } from '../digest.ts'
 
-type ResourceType = (typeof ConfigResourceType)[keyof typeof ConfigResourceType]
+const TOPIC_RESOURCE = ConfigResourceType.topic
 
 /**
  * An incremental hash of a metadata image. It is the sum of the hashes of the image's parts, so their order does not
@@ -67,8 +67,6 @@ export class ImageDigest {
     else this.#parts.set(key, part)
   }
 }
-
-const TOPIC_RESOURCE: ResourceType = 2
 
 function textOfPartition({ topic, replicas, isr, elr, lastKnownElr, ...state }: PartitionImage): string {
   const members = `${replicas.join()};${isr.join()};${elr.join()};${lastKnownElr.join()}`

@@ -7,6 +7,7 @@ import {
   replicasWhileMoving
 } from '@gregor/metadata'
 import { type Checker, type ObservedNode, Violation } from '../../types.ts'
+import { nameOf } from '../partitions/history.ts'
 import { minInsyncReplicasOf } from './min-insync-replicas.ts'
 
 /**
@@ -15,7 +16,6 @@ import { minInsyncReplicasOf } from './min-insync-replicas.ts'
  * cancelled. A removal always bumps the leader epoch.
  */
 export class MoveRules implements Checker {
-  readonly name = 'moves'
   /** The highest metadata index checked so far. Each index is checked on the first node that applies it. */
   #index = 0
   /** The reassignments that are in progress at `#index`. */
@@ -63,13 +63,13 @@ function checkStep({ before, after, original, is, image }: Step): void {
   const added = replicas.filter((broker) => !original.includes(broker))
   if (added.length === 0 && replicas.length === original.length) return
   const needed = replicas.length < original.length ? replicas : added
-  const lacking = needed.filter((broker) => !isr.includes(broker))
+  const outOfSync = needed.filter((broker) => !isr.includes(broker))
   const enough = Math.max(1, Math.min(replicas.length, minInsyncReplicasOf(after, image)))
-  if (lacking.length === 0 && isr.length >= enough) return
-  const way = `has moved from [${original.join()}] to [${replicas.join()}]`
-  throw violation(after, `${way} with ISR [${isr.join()}], but writes need ${enough}`)
+  if (outOfSync.length === 0 && isr.length >= enough) return
+  const moved = `has moved from [${original.join()}] to [${replicas.join()}]`
+  throw violation(after, `${moved} with ISR [${isr.join()}], but writes need ${enough}`)
 }
 
-function violation({ topic, partition }: PartitionImage, what: string): Violation {
-  return new Violation('P16', `${topic}-${partition} ${what}`)
+function violation(partition: PartitionImage, what: string): Violation {
+  return new Violation('P16', `${nameOf(partition)} ${what}`)
 }

@@ -5,7 +5,6 @@ import { type Checker, type ObservedCluster, type ObservedNode, Violation } from
 
 /** E1: if slow processes are the only fault, no partition changes its leader and no controller election starts. */
 export class NeedlessElections implements Checker {
-  readonly name = 'needless elections'
   readonly #cluster: ObservedCluster
 
   constructor(cluster: ObservedCluster) {

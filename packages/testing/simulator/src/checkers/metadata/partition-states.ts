@@ -1,6 +1,7 @@
 import type { BrokerId } from '@gregor/base'
 import { type MetadataDelta, type MetadataImage, type PartitionImage, requiredReplicas } from '@gregor/metadata'
 import { type Checker, type ObservedNode, Violation } from '../../types.ts'
+import { nameOf } from '../partitions/history.ts'
 import { minInsyncReplicasOf } from './min-insync-replicas.ts'
 
 /**
@@ -8,7 +9,6 @@ import { minInsyncReplicasOf } from './min-insync-replicas.ts'
  * increase. P9: the ELR is empty while the ISR has min.insync.replicas members, and no ISR contains a fenced broker.
  */
 export class PartitionStates implements Checker {
-  readonly name = 'partition states'
   /** The highest metadata index checked so far. Each index is checked on the first node that applies it. */
   #index = 0
 
@@ -47,8 +47,8 @@ function checkMembers(partition: PartitionImage, image: MetadataImage): void {
   }
   const both = isr.find((broker) => elr.includes(broker))
   if (both !== undefined) throw new Violation('P9', `broker ${both} is in both the ISR and the ELR of ${name}`)
-  const stranger = [...isr, ...elr].find((broker) => !replicas.includes(broker))
-  if (stranger !== undefined) throw new Violation('P9', `broker ${stranger} has no replica of ${name}`)
+  const nonReplica = [...isr, ...elr].find((broker) => !replicas.includes(broker))
+  if (nonReplica !== undefined) throw new Violation('P9', `broker ${nonReplica} has no replica of ${name}`)
   if (leader >= 0 && !isr.includes(leader)) throw new Violation('P9', `leader ${leader} of ${name} is not in its ISR`)
   const fenced = isr.find((broker) => image.brokers.get(broker)?.fenced === true)
   if (fenced !== undefined) throw new Violation('P9', `broker ${fenced} is fenced, but is in the ISR of ${name}`)
@@ -60,10 +60,6 @@ function checkBroker(id: BrokerId, image: MetadataImage): void {
     if (!partition.isr.includes(id)) continue
     throw new Violation('P9', `broker ${id} is fenced, but is in the ISR of ${nameOf(partition)}`)
   }
-}
-
-function nameOf({ topic, partition }: PartitionImage): string {
-  return `${topic}-${partition}`
 }
 
 function textOf({ isr, elr, leader, leaderEpoch }: PartitionImage): string {

@@ -18,7 +18,6 @@ interface Known {
  * entries or from snapshots. A process never rolls back metadata that it has applied.
  */
 export class SameMetadata implements Checker {
-  readonly name = 'same metadata'
   readonly #cluster: ObservedCluster
   readonly #replayed = new Map<number, Replayed>()
   readonly #known = new Map<number, Known>()
@@ -50,16 +49,14 @@ export class SameMetadata implements Checker {
   /** Compares the complete contents of the images, ignoring order. */
   atEnd(): void {
     const [first, ...others] = this.#cluster.nodes.flatMap(({ id, running }) =>
-      running === undefined
-        ? []
-        : [{ id, records: recordsOf(running.controller.image), image: running.controller.image }]
+      running ? { id, records: recordsOf(running.controller.image), image: running.controller.image } : []
     )
     for (const { id, records, image } of others) {
       if (image.appliedIndex !== first!.image.appliedIndex) continue
-      const lacking = first!.records.find((record) => !records.includes(record)) ?? 'nothing'
-      if (records.length === first!.records.length && lacking === 'nothing') continue
+      const missing = first!.records.find((record) => !records.includes(record)) ?? 'nothing'
+      if (records.length === first!.records.length && missing === 'nothing') continue
       const where = `at index ${image.appliedIndex}, nodes ${first!.id} and ${id} have different metadata`
-      throw new Violation('P2', `${where}: node ${id} is missing ${lacking} and has ${records.length} records`)
+      throw new Violation('P2', `${where}: node ${id} is missing ${missing} and has ${records.length} records`)
     }
   }
 

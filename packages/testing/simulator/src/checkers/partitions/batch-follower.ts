@@ -17,9 +17,8 @@ import type { Batch, HostedLog, LogPosition } from './history.ts'
 import type { PartitionRule } from './rule.ts'
 
 /**
- * Tracks the batch headers of every replica as batches are appended, truncated and committed, for the BatchIdentity
- * rules. Compacted topics are excluded, because a follower may receive different batches than the leader originally
- * had.
+ * Tracks the batches of every replica as they are appended, truncated and committed, for the BatchIdentity rules.
+ * Compacted topics are excluded, because a follower may receive different batches than the leader originally had.
  */
 export class BatchFollower implements PartitionRule {
   readonly #identity: BatchIdentity
@@ -47,7 +46,7 @@ export class BatchFollower implements PartitionRule {
   #append(hosted: HostedLog, from: number): void {
     const { copy, log, logEnd, localStart } = hosted
     // The log was restarted at an offset past its old end.
-    if (localStart > from) copy.batches = leftOut(hosted)
+    if (localStart > from) copy.batches = tieredBatches(hosted)
     const start = Offset(Math.max(from, localStart))
     if (start >= logEnd) return
     const read = log.readCached(start, { maxBytes: Number.MAX_SAFE_INTEGER, upTo: Offset(logEnd), minOneBatch: true })
@@ -77,7 +76,7 @@ export class BatchFollower implements PartitionRule {
 }
 
 /** A log that starts after the tiered data must still know the transactions of the tiered batches. */
-function leftOut({ history, logStart, localStart }: HostedLog): Batch[] {
+function tieredBatches({ history, logStart, localStart }: HostedLog): Batch[] {
   return [...history.uploaded.values()]
     .filter(({ lastOffset }) => lastOffset >= logStart && lastOffset < localStart)
     .sort((left, right) => left.baseOffset - right.baseOffset)

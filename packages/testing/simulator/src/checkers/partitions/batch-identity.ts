@@ -16,7 +16,8 @@ export class BatchIdentity {
   readonly #known = new WeakMap<PartitionHistory, Map<number, Known>>()
 
   appended(hosted: HostedLog, batch: Batch): void {
-    const known = this.#knownOf(hosted.history)
+    const known = this.#known.get(hosted.history) ?? new Map<number, Known>()
+    this.#known.set(hosted.history, known)
     const key = batch.baseOffset * EPOCHS_MAX + batch.epoch
     const other = known.get(key)
     if (other === undefined) known.set(key, { ...batch, node: hosted.node.id })
@@ -58,11 +59,5 @@ export class BatchIdentity {
     if (committed === undefined || committed === batch.epoch || !history.strict) return
     const batches = `of epoch ${batch.epoch} at ${batch.baseOffset}, where a batch of epoch ${committed} is committed`
     throw new Violation('P12', `${whereOf(hosted)} has a batch ${batches}, below its high watermark`)
-  }
-
-  #knownOf(history: PartitionHistory): Map<number, Known> {
-    let known = this.#known.get(history)
-    if (known === undefined) this.#known.set(history, (known = new Map()))
-    return known
   }
 }

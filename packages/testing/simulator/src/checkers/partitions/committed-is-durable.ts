@@ -3,9 +3,8 @@ import { type HostedLog, type LogPosition, mayHaveBeenRecreated, type PartitionH
 import type { PartitionRule } from './rule.ts'
 
 /**
- * P5: a leader's high watermark advances only while enough replicas are in sync, and only up to the offset that every
- * member of the maximal ISR has flushed. P6: therefore every ISR or ELR member has all committed records from the
- * moment it joins.
+ * P5: a leader's high watermark advances only while enough replicas are in sync, and only up to the offset that the
+ * whole maximal ISR has flushed. P6: every ISR or ELR member has all committed records from the moment it joins.
  */
 export class CommittedIsDurable implements PartitionRule {
   readonly #cluster: ObservedCluster
@@ -38,21 +37,15 @@ export class CommittedIsDurable implements PartitionRule {
     const isStale = leaderEpoch < history.state.leaderEpoch
     const mayBeGone = (member: number): boolean => isStale && mayHaveBeenRecreated(this.#cluster.node(member), history)
     const holders = led.maximalIsr.filter((member) => !mayBeGone(member))
-    this.#checkHolders(history, holders, { end: highWatermark, invariant: 'P5' })
+    this.#checkHolders(history, holders, highWatermark, 'P5')
   }
 
   #checkMembers(history: PartitionHistory, invariant: string): void {
     const { isr, elr } = history.state
-    if (!history.strict) return
-    this.#checkHolders(history, isr, { end: history.committedEnd, invariant })
-    this.#checkHolders(history, elr, { end: history.committedEnd, invariant })
+    if (history.strict) this.#checkHolders(history, [...isr, ...elr], history.committedEnd, invariant)
   }
 
-  #checkHolders(
-    history: PartitionHistory,
-    members: readonly number[],
-    { end, invariant }: { readonly end: number; readonly invariant: string }
-  ): void {
+  #checkHolders(history: PartitionHistory, members: readonly number[], end: number, invariant: string): void {
     for (const member of members) {
       const copy = history.copies.get(member)
       const node = this.#cluster.node(member)

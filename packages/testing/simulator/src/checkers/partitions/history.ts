@@ -15,7 +15,6 @@ export interface Batch {
 
 /** The known state of one node's replica on one disk, across process restarts. */
 export interface Copy {
-  readonly nodeId: number
   /** Identifies the disk by the number of times the node had been wiped before. */
   readonly wipes: number
   /** All records below this offset were made durable on this replica and have not been truncated since. */
@@ -102,6 +101,8 @@ export function exposedBefore({ exposures }: PartitionHistory, leaderEpoch: numb
   }
   return most
 }
+
+export const nameOf = ({ topic, partition }: PartitionImage): string => `${topic}-${partition}`
 
 export function whereOf({ node, history, leaderEpoch }: HostedLog): string {
   return `${history.name} on node ${node.id}${leaderEpoch < 0 ? '' : `, leading in epoch ${leaderEpoch}`}`

@@ -36,7 +36,6 @@ interface Watched {
 
 /** Tracks logs, leadership and partition metadata on all nodes, for the rules P1 to P15 and O1 to O3. */
 export class PartitionChecker implements Checker {
-  readonly name = 'partitions'
   readonly #histories: Histories
   readonly #watched = new Map<number, Watched>()
   readonly #rules: readonly PartitionRule[]
@@ -132,7 +131,7 @@ export class PartitionChecker implements Checker {
     const { history } = hosting
     const earlier = history.copies.get(node.id)
     const left = earlier?.wipes === node.wipes ? { durable: earlier.durable, logStart: earlier.logStart } : undefined
-    const hosted = hostedLog({ node, history, log })
+    const hosted = hostedLog(node, history, log)
     hosting.hosted = hosted
     noteCopy(hosted)
     for (const rule of this.#rules) rule.opened?.(hosted, left)

@@ -2,21 +2,13 @@ import type { PartitionLog } from '@gregor/log'
 import type { ObservedNode } from '../../types.ts'
 import type { Copy, HostedLog, LogPosition, PartitionHistory } from './history.ts'
 
-export function hostedLog(options: {
-  readonly node: ObservedNode
-  readonly history: PartitionHistory
-  readonly log: PartitionLog
-}): HostedLog {
-  const { node, history, log } = options
+export function hostedLog(node: ObservedNode, history: PartitionHistory, log: PartitionLog): HostedLog {
   const earlier = history.copies.get(node.id)
-  const copy = earlier?.wipes === node.wipes ? earlier : newCopy(node)
+  const { wipes } = node
+  const copy: Copy = earlier?.wipes === wipes ? earlier : { wipes, durable: 0, logStart: 0, logEnd: 0, batches: [] }
   history.copies.set(node.id, copy)
   const role = { leaderEpoch: -1, epochStart: 0, serves: false, learned: false }
   return { node, incarnation: node.incarnation, history, log, copy, ...positionOf(log), ...role }
-}
-
-function newCopy({ id, wipes }: ObservedNode): Copy {
-  return { nodeId: id, wipes, durable: 0, logStart: 0, logEnd: 0, batches: [] }
 }
 
 export function positionOf(log: PartitionLog): LogPosition {

@@ -3,9 +3,7 @@ import type { HostedLog, LogPosition, PartitionHistory } from './history.ts'
 
 /** One partition invariant. Logs are observed after each event on their node. */
 export interface PartitionRule {
-  /**
-   * Called when a process opens a log. `left` is the state that an earlier process left on this disk, if there was one.
-   */
+  /** Called when a process opens a log. `left` is the state that an earlier process left on this disk, if any. */
   opened?(hosted: HostedLog, left: { readonly durable: number; readonly logStart: number } | undefined): void
   /** Called when the log's offsets have changed since the last observation. The replica state is already updated. */
   moved?(hosted: HostedLog, before: LogPosition): void

@@ -62,12 +62,9 @@ export class TierSafety implements PartitionRule {
 /** A follower may not yet know that the log start offset has advanced. */
 function checkCovered(hosted: HostedLog): void {
   const { history, logStart, localStart } = hosted
-  const lacking = coveredFrom(history.objects.values(), Math.max(logStart, history.logStart))
-  if (lacking >= localStart) return
-  throw new Violation(
-    'O1',
-    `${whereOf(hosted)} has no records below ${localStart}, and the bucket is missing ${lacking}`
-  )
+  const gap = coveredFrom(history.objects.values(), Math.max(logStart, history.logStart))
+  if (gap >= localStart) return
+  throw new Violation('O1', `${whereOf(hosted)} has no records below ${localStart}, and the bucket is missing ${gap}`)
 }
 
 const nameOf = ({ name }: PartitionHistory, { baseOffset, endOffset }: TierObject): string =>

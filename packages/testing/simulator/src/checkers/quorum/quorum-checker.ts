@@ -24,7 +24,6 @@ interface WatchedMember extends Member {
 
 /** Tracks what the members of the metadata quorum write, send and apply, for the rules R1 to R9 and R11. */
 export class QuorumChecker implements Checker {
-  readonly name = 'quorum'
   readonly #members = new Map<number, WatchedMember>()
   readonly #rules: readonly QuorumRule[]
 
@@ -42,7 +41,7 @@ export class QuorumChecker implements Checker {
   }
 
   started(node: ObservedNode): void {
-    this.#look(this.#member(node))
+    this.#observe(this.#member(node))
   }
 
   stopped(node: ObservedNode): void {
@@ -69,10 +68,10 @@ export class QuorumChecker implements Checker {
 
   afterEvent(node: ObservedNode): void {
     const member = this.#members.get(node.id)
-    if (member?.isDirty === true) this.#look(member)
+    if (member?.isDirty === true) this.#observe(member)
   }
 
-  #look(member: WatchedMember): void {
+  #observe(member: WatchedMember): void {
     member.isDirty = false
     const now = member.node.running?.controller.quorumStatus
     if (now === undefined) return

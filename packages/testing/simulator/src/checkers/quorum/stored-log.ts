@@ -13,15 +13,10 @@ export interface StoredEntry {
  * stored and never overwritten is considered present.
  */
 export class StoredLog {
-  #baseIndex: number
-  #baseTerm: number | undefined
-  #entries: StoredEntry[] = []
-
   /** The initial members start with an implicit entry at index 1, term 1, which contains the membership. */
-  constructor(base: { readonly index: number; readonly term: number } = { index: 1, term: 1 }) {
-    this.#baseIndex = base.index
-    this.#baseTerm = base.term
-  }
+  #baseIndex = 1
+  #baseTerm: number | undefined = 1
+  #entries: StoredEntry[] = []
 
   get lastIndex(): number {
     return this.#baseIndex + this.#entries.length

@@ -7,8 +7,7 @@ const FIRST_TERM = 1
 
 /**
  * R6: term and vote are durable before any message reveals them, the term on a disk never decreases, and a member votes
- * only once per term, even across crashes. Pre-vote messages are exempt, because they refer to a term that has not
- * started.
+ * only once per term, even across crashes. Pre-votes are exempt, because their term has not started.
  */
 export class VotesDurable implements QuorumRule {
   readonly #votes = new Map<string, number>()

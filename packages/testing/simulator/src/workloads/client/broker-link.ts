@@ -86,9 +86,7 @@ export class BrokerLink {
     for (const { fail } of lost.values()) fail()
   }
 
-  /**
-   * One timer covers all requests. It fires at the earliest known deadline, and then all deadlines are checked again.
-   */
+  /** One timer covers all requests. When it fires, it checks all deadlines and is rescheduled for the earliest. */
   #watch(delayMs: number): void {
     this.#timer ??= this.#world.scheduler.after(delayMs, () => {
       this.#timer = undefined

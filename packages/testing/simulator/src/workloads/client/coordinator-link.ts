@@ -3,7 +3,7 @@ import type { RequestOptions } from './client.ts'
 import type { ClientProcess, CoordinatorKind } from './client-process.ts'
 
 /** Error codes that require the client to rediscover the coordinator. */
-const LOST: ReadonlySet<number> = new Set([
+export const COORDINATOR_LOST: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.NOT_COORDINATOR,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
@@ -36,7 +36,7 @@ export class CoordinatorLink {
 
   /** Whether the error code, or a missing response, means that the coordinator must be rediscovered. */
   isLost(errorCode: number | undefined): boolean {
-    const lost = errorCode === undefined || LOST.has(errorCode)
+    const lost = errorCode === undefined || COORDINATOR_LOST.has(errorCode)
     if (lost) this.#nodeId = undefined
     return lost
   }

@@ -21,7 +21,7 @@ export class ConfigWriter {
   #next = 1
   #broker: number | undefined
   #stopped = false
-  #asking = false
+  #inFlight = false
   acknowledged = 0
 
   constructor(world: ClientWorld, options: { readonly topic: string; readonly key: string; readonly pauseMs: number }) {
@@ -31,7 +31,7 @@ export class ConfigWriter {
   }
 
   get idle(): boolean {
-    return !this.#asking
+    return !this.#inFlight
   }
 
   start(): void {
@@ -49,10 +49,10 @@ export class ConfigWriter {
     const configs = [{ name: key, configOperation: SET_OPERATION, value: String(value) }]
     const resources = [{ resourceType: ConfigResourceType.topic, resourceName: topic, configs }]
     const message = { resources, validateOnly: false }
-    this.#asking = true
+    this.#inFlight = true
     this.#broker ??= this.#client.anyBroker()
     this.#client.request(this.#broker, { api: IncrementalAlterConfigsApi, message }, (response) => {
-      this.#asking = false
+      this.#inFlight = false
       const errorCode = response?.responses[0]?.errorCode
       if (errorCode !== undefined) checkCode('IncrementalAlterConfigs', errorCode, `${key} of ${topic}`)
       if (errorCode === ErrorCode.NONE) {
@@ -80,18 +80,18 @@ export class ConfigWriter {
     const message = { resources, includeSynonyms: false, includeDocumentation: false }
     let attemptsLeft = ATTEMPTS_MAX
     return new Promise((resolve, reject) => {
-      const look = (): void =>
+      const poll = (): void =>
         this.#client.request(nodeId, { api: DescribeConfigsApi, message }, (response) => {
           const text = response?.results[0]?.configs[0]?.value
           if (text === undefined || text === null) {
             if (attemptsLeft-- === 0) return resolve()
-            return this.#client.pause(look)
+            return this.#client.pause(poll)
           }
           const value = Number(text)
           if (value === last || this.#unknown.has(value)) return resolve()
           reject(new Violation('R4', `node ${nodeId} has ${key}=${value}, though ${last} was acknowledged after it`))
         })
-      look()
+      poll()
     })
   }
 }

@@ -1,5 +1,6 @@
 import { Violation, type WorkloadShape } from '../../types.ts'
 import { Commits } from '../groups/commits.ts'
+import { partitionNames } from '../groups/partition-names.ts'
 
 /** The assignment that a member has received from its coordinator. */
 export interface Holder {
@@ -27,9 +28,7 @@ export class ConsumerGroupHistory {
   constructor(groupId: string, { topics }: WorkloadShape) {
     this.groupId = groupId
     this.topics = topics.map(({ name }) => name)
-    this.partitions = topics.flatMap(({ name, partitions }) =>
-      Array.from({ length: partitions }, (_, index) => `${name}-${index}`)
-    )
+    this.partitions = partitionNames(topics)
     for (const name of this.partitions) this.#commits.set(name, new Commits(`group ${groupId}, ${name}`))
   }
 
@@ -37,9 +36,7 @@ export class ConsumerGroupHistory {
     return this.#commits.get(partition)!
   }
 
-  /**
-   * C1: a joining member's epoch is at least the highest epoch assigned before its request. A new member's is higher.
-   */
+  /** C1: a joining member's epoch is at least the highest epoch before its request, and higher for a new member. */
   joined(who: string, options: { readonly epoch: number; readonly before: number; readonly isNew: boolean }): void {
     const { epoch, before, isNew } = options
     if (epoch > before || (epoch === before && !isNew)) return this.hasEpoch(epoch)
@@ -63,9 +60,7 @@ export class ConsumerGroupHistory {
       readonly partitions: readonly string[]
       readonly nodeId: number
       readonly nowMs: number
-      /**
-       * When the member sent the request. A delayed response is older than assignments that other members got since.
-       */
+      /** When the member sent the request. Other members may get newer assignments before the response arrives. */
       readonly sentMs?: number
     }
   ): void {

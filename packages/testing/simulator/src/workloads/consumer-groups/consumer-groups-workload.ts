@@ -4,7 +4,6 @@ import type { ClientWorld, Workload, WorkloadShape } from '../../types.ts'
 import { ClientProcess, CoordinatorKind } from '../client/client-process.ts'
 import { CoordinatorLink } from '../client/coordinator-link.ts'
 import { checkCode } from '../history/codes.ts'
-import type { WorldOf } from '../world-of.ts'
 import { ConsumerGroupHistory } from './consumer-group-history.ts'
 import { ConsumerMember, newCounts } from './consumer-member.ts'
 import { readAs } from './member-offsets.ts'
@@ -22,15 +21,7 @@ const POLL_INTERVAL_MS = 50
 const ATTEMPTS_MAX = 200
 
 /** A KIP-848 consumer group whose members, some of them static, commit offsets, join and leave. */
-export function createConsumerGroupsWorkload(
-  worldOf: WorldOf,
-  shape: WorkloadShape,
-  settings: ConsumerGroupsSettings
-): Workload {
-  return new ConsumerGroupsWorkload(worldOf('consumers'), shape, settings)
-}
-
-class ConsumerGroupsWorkload implements Workload {
+export class ConsumerGroupsWorkload implements Workload {
   readonly name = 'consumer groups'
   readonly #world: ClientWorld
   readonly #history: ConsumerGroupHistory
@@ -57,7 +48,7 @@ class ConsumerGroupsWorkload implements Workload {
 
   start(): void {
     this.#running = true
-    for (let place = 0; place < MEMBERS; place++) this.#begin(place)
+    for (let slot = 0; slot < MEMBERS; slot++) this.#begin(slot)
   }
 
   stop(): void {
@@ -79,19 +70,19 @@ class ConsumerGroupsWorkload implements Workload {
     process.die()
   }
 
-  #begin(place: number): void {
+  #begin(slot: number): void {
     if (!this.#running) return
-    // Half of the slots have static members.
-    const instanceId = place % 2 === 0 ? null : `instance-${place}`
-    const member = this.#create(`consumer-${place}-${this.#started++}`, {
+    // Every second slot has a static member.
+    const instanceId = slot % 2 === 0 ? null : `instance-${slot}`
+    const member = this.#create(`consumer-${slot}-${this.#started++}`, {
       instanceId,
       activeMember: true,
       onFinished: () => {
-        this.#members[place] = undefined
-        this.#world.scheduler.after(1 + this.#world.random.int(RESTART_MS_MAX), () => this.#begin(place))
+        this.#members[slot] = undefined
+        this.#world.scheduler.after(1 + this.#world.random.int(RESTART_MS_MAX), () => this.#begin(slot))
       }
     })
-    this.#members[place] = member
+    this.#members[slot] = member
     member.start()
   }
 
@@ -123,9 +114,7 @@ class ConsumerGroupsWorkload implements Workload {
     }
   }
 
-  /**
-   * C5: new members form a stable group in time, and every partition is assigned to a member. The members then leave.
-   */
+  /** C5: new members form a stable group in time, with every partition assigned. The members then leave. */
   async #checkStable(process: ClientProcess, coordinator: CoordinatorLink): Promise<void> {
     const limitMs = Math.max(this.#settings.sessionTimeoutMs, this.#rebalanceTimeoutMs) + GRACE_MS
     const deadlineMs = process.nowMs + limitMs

@@ -1,3 +1,4 @@
+import { groupBy } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import {
   ConsumerGroupHeartbeatApi,
@@ -6,9 +7,10 @@ import {
 import type { ClientWorld } from '../../types.ts'
 import { ClientProcess, CoordinatorKind } from '../client/client-process.ts'
 import { CoordinatorLink } from '../client/coordinator-link.ts'
+import { split } from '../groups/partition-names.ts'
 import { checkCode } from '../history/codes.ts'
 import type { ConsumerGroupHistory, Holder } from './consumer-group-history.ts'
-import { commitAs, readAs, split } from './member-offsets.ts'
+import { commitAs, readAs } from './member-offsets.ts'
 
 export interface ConsumerMemberOptions {
   readonly name: string
@@ -18,7 +20,7 @@ export interface ConsumerMemberOptions {
   readonly rebalanceTimeoutMs: number
   readonly assignor: string | null
   /** Called when an active member exits on its own, so that another process can replace it. */
-  readonly onFinished: (how: 'left' | 'crashed' | 'fenced') => void
+  readonly onFinished: () => void
   /** An active member randomly commits, leaves and crashes. Other members only stay in the group. */
   readonly activeMember: boolean
 }
@@ -86,10 +88,6 @@ export class ConsumerMember implements Holder {
     return this.#epoch
   }
 
-  get idle(): boolean {
-    return !this.#running
-  }
-
   start(): void {
     this.#running = true
     this.#history.holders.add(this)
@@ -116,17 +114,17 @@ export class ConsumerMember implements Holder {
     if (this.#epoch === 0 || this.#sendsAllFields || this.#sendsOwned) return this.#heartbeat()
     await this.process.sleep(1 + random.int(2 * this.#intervalMs))
     let left = this.#options.activeMember ? random.int(100) : 100
-    const falls = (share: number): boolean => (left -= share) < 0
-    if (falls(STEPS.commit)) return this.#commit()
-    if (falls(STEPS.read)) return this.#read()
-    if (falls(STEPS.staleCommit)) return this.#commit({ memberEpoch: this.#epoch - 1 }, 'its epoch is stale')
-    if (falls(STEPS.strangerCommit))
+    const isChosen = (share: number): boolean => (left -= share) < 0
+    if (isChosen(STEPS.commit)) return this.#commit()
+    if (isChosen(STEPS.read)) return this.#read()
+    if (isChosen(STEPS.staleCommit)) return this.#commit({ memberEpoch: this.#epoch - 1 }, 'its epoch is stale')
+    if (isChosen(STEPS.strangerCommit))
       return this.#commit({ memberId: `${this.#memberId}-stranger` }, 'it is not a member')
-    if (falls(STEPS.leave)) return this.#leave(this.#options.instanceId === null ? LEAVING : LEAVING_TEMPORARILY)
-    if (falls(STEPS.crash)) {
+    if (isChosen(STEPS.leave)) return this.#leave(this.#options.instanceId === null ? LEAVING : LEAVING_TEMPORARILY)
+    if (isChosen(STEPS.crash)) {
       this.#counts.consumerCrashes++
       this.kill()
-      return this.#options.onFinished('crashed')
+      return this.#options.onFinished()
     }
     return this.#heartbeat()
   }
@@ -205,7 +203,7 @@ export class ConsumerMember implements Holder {
     if (errorCode === ErrorCode.FENCED_INSTANCE_ID) {
       this.#counts.consumerFenced++
       this.kill()
-      return this.#options.onFinished('fenced')
+      return this.#options.onFinished()
     }
     if (isMissing) {
       this.#counts.consumerFenced++
@@ -217,12 +215,12 @@ export class ConsumerMember implements Holder {
   }
 
   /** A commit that uses a different member id or epoch must be rejected. */
-  async #commit(other: { memberId?: string; memberEpoch?: number } = {}, refusedBecause?: string): Promise<void> {
+  async #commit(other: { memberId?: string; memberEpoch?: number } = {}, rejectedBecause?: string): Promise<void> {
     const { random } = this.process.world
     const partition = [...this.owned][random.int(Math.max(1, this.owned.size))]
     if (partition === undefined) return this.#heartbeat()
     const identity = { memberId: this.#memberId, memberEpoch: this.#epoch, ...other }
-    const errorCode = await commitAs(this.#place, { identity, partition, refusedBecause })
+    const errorCode = await commitAs(this.#context, { identity, partition, rejectedBecause })
     if (errorCode === ErrorCode.NONE) this.#counts.consumerCommits++
     return this.#afterOffsets(errorCode)
   }
@@ -232,7 +230,7 @@ export class ConsumerMember implements Holder {
     const { partitions } = this.#history
     const partition = partitions[random.int(partitions.length)]!
     const identity = { memberId: this.#memberId, memberEpoch: this.#epoch }
-    const errorCode = await readAs(this.#place, random.int(2) === 0 ? { partition } : { partition, identity })
+    const errorCode = await readAs(this.#context, random.int(2) === 0 ? { partition } : { partition, identity })
     this.#counts.consumerOffsetReads++
     return this.#afterOffsets(errorCode)
   }
@@ -260,24 +258,23 @@ export class ConsumerMember implements Holder {
     this.#counts.consumerLeaves++
     this.owned = new Set()
     if (isGone && partition !== undefined && identity.memberEpoch > 0 && this.#onLeft === undefined) {
-      await commitAs(this.#place, { identity, partition, refusedBecause: 'it has left' })
+      await commitAs(this.#context, { identity, partition, rejectedBecause: 'it has left' })
     }
     this.kill()
-    if (this.#onLeft === undefined) this.#options.onFinished('left')
+    if (this.#onLeft === undefined) this.#options.onFinished()
     else this.#onLeft()
   }
 
   #ownedByTopic(): { topicId: string; partitions: number[] }[] {
     const { view } = this.process.client
-    const topics = new Map<string, number[]>()
-    for (const partition of this.owned) {
-      const { topic, index } = split(partition)
-      topics.set(topic, [...(topics.get(topic) ?? []), index])
-    }
-    return Array.from(topics, ([topic, partitions]) => ({ topicId: view.topicId(topic), partitions }))
+    const byTopic = groupBy(Array.from(this.owned, split), ({ topic }) => topic)
+    return [...byTopic].map(([topic, all]) => ({
+      topicId: view.topicId(topic),
+      partitions: all.map(({ index }) => index)
+    }))
   }
 
-  get #place() {
+  get #context() {
     return { process: this.process, coordinator: this.#coordinator, history: this.#history }
   }
 }

@@ -3,6 +3,7 @@ import { OffsetCommitApi } from '@gregor/protocol/messages/offset-commit'
 import { OffsetFetchApi } from '@gregor/protocol/messages/offset-fetch'
 import type { ClientProcess } from '../client/client-process.ts'
 import type { CoordinatorLink } from '../client/coordinator-link.ts'
+import { split } from '../groups/partition-names.ts'
 import { checkCode } from '../history/codes.ts'
 import type { ConsumerGroupHistory } from './consumer-group-history.ts'
 
@@ -18,7 +19,7 @@ export interface MemberIdentity {
 }
 
 /** Error codes that guarantee that nothing was committed. */
-const REFUSALS: ReadonlySet<number> = new Set([
+const REJECTIONS: ReadonlySet<number> = new Set([
   ErrorCode.STALE_MEMBER_EPOCH,
   ErrorCode.UNKNOWN_MEMBER_ID,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -26,7 +27,7 @@ const REFUSALS: ReadonlySet<number> = new Set([
 ])
 
 /**
- * Commits the next offset of a partition. C3: if `refusedBecause` is set, the coordinator must reject the commit for
+ * Commits the next offset of a partition. C3: if `rejectedBecause` is set, the coordinator must reject the commit for
  * that reason. Resolves with the error code, or undefined if there was no response.
  */
 export async function commitAs(
@@ -34,10 +35,10 @@ export async function commitAs(
   options: {
     readonly identity: MemberIdentity
     readonly partition: string
-    readonly refusedBecause?: string | undefined
+    readonly rejectedBecause?: string | undefined
   }
 ): Promise<number | undefined> {
-  const { identity, partition, refusedBecause } = options
+  const { identity, partition, rejectedBecause } = options
   const { memberId, memberEpoch } = identity
   const { topic, index } = split(partition)
   const commits = history.commits(partition)
@@ -59,20 +60,17 @@ export async function commitAs(
   const errorCode = response?.topics[0]?.partitions[0]?.errorCode
   if (errorCode !== undefined) checkCode('OffsetCommitOfMember', errorCode, process.name)
   if (errorCode === ErrorCode.NONE) {
-    if (refusedBecause !== undefined) {
+    if (rejectedBecause !== undefined) {
       const who = `${memberId} in epoch ${memberEpoch}`
-      throw history.violation('C3', `a commit of ${partition} by ${who} is acknowledged, though ${refusedBecause}`)
+      throw history.violation('C3', `a commit of ${partition} by ${who} is acknowledged, though ${rejectedBecause}`)
     }
     commits.acknowledged(attempt, nodeId)
   }
-  if (errorCode !== undefined && REFUSALS.has(errorCode)) attempt.fate = 'refused'
+  if (errorCode !== undefined && REJECTIONS.has(errorCode)) attempt.fate = 'refused'
   return errorCode
 }
 
-/**
- * Fetches and verifies a committed offset, as a non-member if no identity is given. `isFinal` means that the cluster
- * has healed.
- */
+/** Fetches and verifies a committed offset, as a non-member by default. `isFinal` is set after healing. */
 export async function readAs(
   { process, coordinator, history }: OffsetsContext,
   options: { readonly identity?: MemberIdentity; readonly partition: string; readonly isFinal?: boolean }
@@ -80,21 +78,16 @@ export async function readAs(
   const { identity, partition, isFinal = false } = options
   const { topic, index } = split(partition)
   const commits = history.commits(partition)
-  const asked = commits.ask(await coordinator.node())
+  const snapshot = commits.ask(await coordinator.node())
   const topics = [{ name: topic, topicId: process.client.view.topicId(topic), partitionIndexes: [index] }]
   const message = { groups: [{ groupId: history.groupId, ...identity, topics }] }
   const response = await coordinator.ask({ api: OffsetFetchApi, version: 9, message })
   const group = response?.groups[0]
-  const answer = group?.topics[0]?.partitions[0]
-  const errorCode = group === undefined || group.errorCode !== ErrorCode.NONE ? group?.errorCode : answer?.errorCode
+  const result = group?.topics[0]?.partitions[0]
+  const errorCode = group === undefined || group.errorCode !== ErrorCode.NONE ? group?.errorCode : result?.errorCode
   if (errorCode !== undefined) checkCode('OffsetFetchOfMember', errorCode, process.name)
-  if (errorCode !== ErrorCode.NONE || answer === undefined) return errorCode
-  if (isFinal) commits.readFinally(answer.committedOffset)
-  else if (commits.read(asked, answer.committedOffset) === 'stale') history.staleReads++
+  if (errorCode !== ErrorCode.NONE || result === undefined) return errorCode
+  if (isFinal) commits.readFinally(result.committedOffset)
+  else if (commits.read(snapshot, result.committedOffset) === 'stale') history.staleReads++
   return errorCode
-}
-
-export function split(partition: string): { readonly topic: string; readonly index: number } {
-  const dash = partition.lastIndexOf('-')
-  return { topic: partition.slice(0, dash), index: Number(partition.slice(dash + 1)) }
 }

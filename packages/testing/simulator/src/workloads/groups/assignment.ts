@@ -4,6 +4,7 @@ import {
   encodeConsumerProtocolAssignment
 } from '@gregor/protocol/messages/consumer-protocol-assignment'
 import { encodeConsumerProtocolSubscription } from '@gregor/protocol/messages/consumer-protocol-subscription'
+import { split } from './partition-names.ts'
 
 const VERSION = { version: 1 }
 
@@ -18,10 +19,7 @@ export function assign(
 ): { readonly memberId: string; readonly assignment: Buffer }[] {
   return memberIds.map((memberId, turn) => {
     const own = partitions.filter((_, index) => index % memberIds.length === turn)
-    const assignedPartitions = own.map((name) => {
-      const dash = name.lastIndexOf('-')
-      return { topic: name.slice(0, dash), partitions: [Number(name.slice(dash + 1))] }
-    })
+    const assignedPartitions = own.map(split).map(({ topic, index }) => ({ topic, partitions: [index] }))
     return { memberId, assignment: encodeVersioned(encodeConsumerProtocolAssignment, { assignedPartitions }, VERSION) }
   })
 }

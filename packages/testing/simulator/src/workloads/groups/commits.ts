@@ -54,12 +54,12 @@ export class Commits {
    * may return a stale offset, but not one older than the last commit that it acknowledged itself. An offset that has
    * been read is treated as acknowledged, because clients must never see a commit that can still be lost.
    */
-  read(asked: CommitSnapshot, offset: number): 'current' | 'stale' {
-    if (!this.#mayBe(offset, asked.there)) throw this.#regress(offset, asked.there)
-    if (!this.#mayBe(offset, asked.anywhere)) return 'stale'
+  read(snapshot: CommitSnapshot, offset: number): 'current' | 'stale' {
+    if (!this.#mayBe(offset, snapshot.there)) throw this.#regress(offset, snapshot.there)
+    if (!this.#mayBe(offset, snapshot.anywhere)) return 'stale'
     const attempt = this.#attempts[offset - 1]
     // A delayed commit can overwrite a newer one. Reading the delayed commit must not rewind the acknowledged position.
-    if (attempt !== undefined && !this.#isBeforeLast(attempt)) this.acknowledged(attempt, asked.nodeId)
+    if (attempt !== undefined && !this.#isBeforeLast(attempt)) this.acknowledged(attempt, snapshot.nodeId)
     return 'current'
   }
 
@@ -83,7 +83,7 @@ export class Commits {
   #regress(offset: number, last: CommitAttempt | undefined): Violation {
     const attempt = this.#attempts[offset - 1]
     const what = attempt === undefined ? `offset ${offset}, which was never committed,` : describe(attempt)
-    const known = last === undefined ? 'nothing was committed' : `${describe(last)} counts`
+    const known = last === undefined ? 'nothing was committed' : `the latest commit is ${describe(last)}`
     return new Violation('C3', `${this.#name}: ${what} is read, though ${known}`)
   }
 }

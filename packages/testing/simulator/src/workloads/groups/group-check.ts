@@ -13,52 +13,46 @@ const POLL_INTERVAL_MS = 50
 /** C3: reads back every committed offset from the coordinator. A Violation is thrown from the response handler. */
 export async function checkOffsets(world: ClientWorld, history: GroupHistory): Promise<void> {
   const client = new GroupClient(world, { name: `final-${history.groupId}`, groupId: history.groupId })
-  for (const partition of history.partitions) await readWithRetries(client, { history, partition })
+  for (const partition of history.partitions) await readWithRetries(client, history, partition)
   client.die()
 }
 
-function readWithRetries(
-  client: GroupClient,
-  { history, partition }: { readonly history: GroupHistory; readonly partition: string }
-): Promise<void> {
+function readWithRetries(client: GroupClient, history: GroupHistory, partition: string): Promise<void> {
   let attemptsLeft = ATTEMPTS_MAX
   return new Promise((resolve, reject) => {
-    const ask = (): void => client.find(() => readOffset({ client, history, partition, isFinal: true }, settle))
+    const attempt = (): void => client.find(() => readOffset({ client, history, partition, isFinal: true }, settle))
     const settle = (errorCode: number | undefined): void => {
       if (errorCode === ErrorCode.NONE) return resolve()
-      if (attemptsLeft-- > 0) return client.pause(ask)
+      if (attemptsLeft-- > 0) return client.pause(attempt)
       const message = `group ${history.groupId}: the committed offset of ${partition} cannot be read, code ${errorCode}`
       reject(new Violation('C5', message))
     }
-    ask()
+    attempt()
   })
 }
 
 /** C5: new members form a stable group in time, and every partition is assigned to a member. The members then leave. */
 export function checkStable(
   world: ClientWorld,
-  options: {
-    readonly history: GroupHistory
-    readonly members: readonly GroupMember[]
-    readonly settleMs: number
-  }
+  history: GroupHistory,
+  members: readonly GroupMember[],
+  settleMs: number
 ): Promise<void> {
-  const { history, members, settleMs } = options
   const deadlineMs = world.clock.monotonicMs() + settleMs + GRACE_MS
   for (const member of members) member.start()
   return new Promise((resolve, reject) => {
-    const look = (): void => {
+    const poll = (): void => {
       if (isStable(history, members)) {
         let left = members.length
         for (const member of members) member.retire(() => --left === 0 && resolve())
         return
       }
-      if (world.clock.monotonicMs() < deadlineMs) return void world.scheduler.after(POLL_INTERVAL_MS, look)
+      if (world.clock.monotonicMs() < deadlineMs) return void world.scheduler.after(POLL_INTERVAL_MS, poll)
       const seen = members.map(({ generation, owned }) => `${generation} with ${owned.length}`).join(', ')
       const message = `group ${history.groupId} is not stable within ${settleMs + GRACE_MS} ms: ${seen}`
       reject(new Violation('C5', message))
     }
-    look()
+    poll()
   })
 }
 

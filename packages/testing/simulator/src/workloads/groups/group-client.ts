@@ -1,15 +1,9 @@
-import { ErrorCode, type Api } from '@gregor/protocol'
+import { ErrorCode } from '@gregor/protocol'
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import type { ClientWorld } from '../../types.ts'
 import { Client, type RequestOptions } from '../client/client.ts'
+import { COORDINATOR_LOST } from '../client/coordinator-link.ts'
 import { checkCode } from '../history/codes.ts'
-
-/** Error codes that require the client to rediscover the coordinator. */
-const LOST: ReadonlySet<number> = new Set([
-  ErrorCode.COORDINATOR_NOT_AVAILABLE,
-  ErrorCode.NOT_COORDINATOR,
-  ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
-])
 
 export class GroupClient {
   readonly client: Client
@@ -62,9 +56,7 @@ export class GroupClient {
 
   /** Sends a request to the coordinator, which must already be known. */
   ask<Request, RequestInput, Response, ResponseInput>(
-    options: RequestOptions<Request, RequestInput, Response, ResponseInput> & {
-      readonly api: Api<Request, RequestInput, Response, ResponseInput>
-    },
+    options: RequestOptions<Request, RequestInput, Response, ResponseInput>,
     done: (response: Response | undefined) => void
   ): void {
     const life = this.#life
@@ -75,6 +67,6 @@ export class GroupClient {
 
   /** Whether the error code, or a missing response, means that the coordinator must be rediscovered. */
   isLost(errorCode: number | undefined): boolean {
-    return errorCode === undefined || LOST.has(errorCode)
+    return errorCode === undefined || COORDINATOR_LOST.has(errorCode)
   }
 }

@@ -1,5 +1,6 @@
 import { Violation, type WorkloadShape } from '../../types.ts'
 import { Commits, type CommitAttempt } from './commits.ts'
+import { partitionNames } from './partition-names.ts'
 
 export class GroupHistory {
   readonly groupId: string
@@ -14,9 +15,7 @@ export class GroupHistory {
 
   constructor(groupId: string, { topics }: WorkloadShape) {
     this.groupId = groupId
-    this.partitions = topics.flatMap(({ name, partitions }) =>
-      Array.from({ length: partitions }, (_, index) => `${name}-${index}`)
-    )
+    this.partitions = partitionNames(topics)
     for (const name of this.partitions) this.#commits.set(name, new Commits(`group ${groupId}, ${name}`))
   }
 

@@ -134,24 +134,18 @@ export class GroupMember {
     }
     const timeoutMs = this.#options.rebalanceTimeoutMs + 2000
     this.#client.ask({ api: SyncGroupApi, version: 5, message, timeoutMs }, (response) =>
-      this.#synced({ response, generation: generationId, leads, before })
+      this.#synced(response, generationId, leads, before)
     )
   }
 
-  #synced(options: {
-    readonly response: SyncGroupResponse | undefined
-    readonly generation: number
-    readonly leads: boolean
-    readonly before: number
-  }): void {
-    const { response, generation, leads, before } = options
+  #synced(response: SyncGroupResponse | undefined, generation: number, leads: boolean, before: number): void {
     if (response === undefined) return this.#find()
     checkCode('SyncGroup', response.errorCode, this.#options.name)
     if (response.errorCode !== ErrorCode.NONE) return this.#failed(response.errorCode)
     // SyncGroup was sent only once, so the coordinator must have stored the assignment during this request.
-    if (leads) this.#history.stored(generation, { leader: this.#place, before })
+    if (leads) this.#history.stored(generation, { leader: this.#owner, before })
     this.#owned = decodeAssignment(response.assignment)
-    this.#history.assigned(generation, this.#place, this.#owned)
+    this.#history.assigned(generation, this.#owner, this.#owned)
     this.#generation = generation
     this.counts.generations++
     this.#proceed()
@@ -177,19 +171,19 @@ export class GroupMember {
     if (this.#onLeft !== undefined) return this.#leave()
     if (this.#zombieId !== '') return this.#commitAsZombie()
     let left = this.#options.activeMember ? this.#world.random.int(100) : 100
-    const falls = (share: number): boolean => (left -= share) < 0
-    if (falls(STEPS.commit)) return this.#commit(this.#generation)
-    if (falls(STEPS.read)) return this.#read()
-    if (falls(STEPS.staleCommit)) return this.#commit(this.#generation - 1)
-    if (falls(STEPS.strangerCommit)) return this.#commit(this.#generation, `${this.#memberId}-stranger`)
+    const isChosen = (share: number): boolean => (left -= share) < 0
+    if (isChosen(STEPS.commit)) return this.#commit(this.#generation)
+    if (isChosen(STEPS.read)) return this.#read()
+    if (isChosen(STEPS.staleCommit)) return this.#commit(this.#generation - 1)
+    if (isChosen(STEPS.strangerCommit)) return this.#commit(this.#generation, `${this.#memberId}-stranger`)
     if (this.#options.instanceId === null) {
-      if (falls(STEPS.leave)) return this.#leave()
-      if (falls(STEPS.crash)) return this.#crash()
-    } else if (falls(STEPS.staticCrash)) return this.#crash()
-    this.#beat()
+      if (isChosen(STEPS.leave)) return this.#leave()
+      if (isChosen(STEPS.crash)) return this.#crash()
+    } else if (isChosen(STEPS.staticCrash)) return this.#crash()
+    this.#heartbeat()
   }
 
-  #beat(): void {
+  #heartbeat(): void {
     const { groupId } = this.#history
     const { instanceId: groupInstanceId } = this.#options
     const message = { groupId, generationId: this.#generation, memberId: this.#memberId, groupInstanceId }
@@ -203,7 +197,7 @@ export class GroupMember {
 
   #commit(generation: number, memberId = this.#memberId): void {
     const partition = this.#owned[this.#world.random.int(Math.max(1, this.#owned.length))]
-    if (partition === undefined || generation < 0) return this.#beat()
+    if (partition === undefined || generation < 0) return this.#heartbeat()
     this.#committing = true
     const { instanceId } = this.#options
     const identity = { generation, memberId, instanceId, isMember: memberId === this.#memberId }
@@ -256,7 +250,7 @@ export class GroupMember {
   }
 
   /** Identifies the owner of the partitions. A static member keeps its partitions across process restarts. */
-  get #place(): string {
+  get #owner(): string {
     return this.#options.instanceId ?? this.#memberId
   }
 

@@ -6,6 +6,7 @@ import { Violation } from '../../types.ts'
 import { checkCode } from '../history/codes.ts'
 import type { GroupClient } from './group-client.ts'
 import type { GroupHistory } from './group-history.ts'
+import { split } from './partition-names.ts'
 
 interface OffsetsContext {
   readonly client: GroupClient
@@ -16,7 +17,7 @@ interface OffsetsContext {
 
 /** Commits the next offset of a partition. `done` receives the error code, or undefined if there was no response. */
 export function commitOffset(
-  place: OffsetsContext & {
+  context: OffsetsContext & {
     readonly identity: {
       readonly generation: number
       readonly memberId: string
@@ -26,8 +27,8 @@ export function commitOffset(
   },
   done: (errorCode: number | undefined) => void
 ): void {
-  const { client, history, partition, identity } = place
-  const { name, index } = split(partition)
+  const { client, history, partition, identity } = context
+  const { topic: name, index } = split(partition)
   const before = history.highestGeneration
   const attempt = history.commits(partition).attempt(identity.generation, client.coordinator!)
   const message = {
@@ -55,13 +56,13 @@ export function commitOffset(
       }
       history.committed(partition, attempt, before)
     }
-    if (errorCode !== undefined && REFUSALS.has(errorCode)) attempt.fate = 'refused'
+    if (errorCode !== undefined && REJECTIONS.has(errorCode)) attempt.fate = 'refused'
     done(errorCode)
   })
 }
 
 /** Error codes that guarantee that nothing was committed. */
-const REFUSALS: ReadonlySet<number> = new Set([
+const REJECTIONS: ReadonlySet<number> = new Set([
   ErrorCode.ILLEGAL_GENERATION,
   ErrorCode.UNKNOWN_MEMBER_ID,
   ErrorCode.FENCED_INSTANCE_ID,
@@ -75,22 +76,22 @@ export function readOffset(
   { client, history, partition, isFinal = false }: OffsetsContext & { readonly isFinal?: boolean },
   done: (errorCode: number | undefined) => void
 ): void {
-  const { name, index } = split(partition)
+  const { topic: name, index } = split(partition)
   const commits = history.commits(partition)
-  const asked = commits.ask(client.coordinator!)
+  const snapshot = commits.ask(client.coordinator!)
   const version = isFinal ? 7 : 5 + client.client.world.random.int(5)
   const { groupId } = history
   const wanted = [{ name, topicId: ZERO_TOPIC_ID, partitionIndexes: [index] }]
   const message = version >= 8 ? { groups: [{ groupId, topics: wanted }] } : { groupId, topics: wanted }
   client.ask({ api: OffsetFetchApi, version, message }, (response) => {
-    const answer = response === undefined ? undefined : responseOf(response, version)
-    if (answer === undefined) return done(undefined)
-    checkCode('OffsetFetch', answer.errorCode, client.client.name)
-    if (answer.errorCode === ErrorCode.NONE) {
-      if (isFinal) commits.readFinally(answer.committedOffset)
-      else if (commits.read(asked, answer.committedOffset) === 'stale') history.staleReads++
+    const result = response === undefined ? undefined : responseOf(response, version)
+    if (result === undefined) return done(undefined)
+    checkCode('OffsetFetch', result.errorCode, client.client.name)
+    if (result.errorCode === ErrorCode.NONE) {
+      if (isFinal) commits.readFinally(result.committedOffset)
+      else if (commits.read(snapshot, result.committedOffset) === 'stale') history.staleReads++
     }
-    done(answer.errorCode)
+    done(result.errorCode)
   })
 }
 
@@ -103,9 +104,4 @@ function responseOf(
   if (group === undefined) return undefined
   if (group.errorCode !== ErrorCode.NONE) return { errorCode: group.errorCode, committedOffset: -1 }
   return group.topics[0]?.partitions[0]
-}
-
-function split(partition: string): { readonly name: string; readonly index: number } {
-  const dash = partition.lastIndexOf('-')
-  return { name: partition.slice(0, dash), index: Number(partition.slice(dash + 1)) }
 }

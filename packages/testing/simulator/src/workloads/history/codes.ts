@@ -2,10 +2,6 @@ import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { MetadataResponse } from '@gregor/protocol/messages/metadata'
 import { Violation } from '../../types.ts'
 
-/**
- * The error codes that a broker may return to a well-behaved client, per API. Clients can recover from each of these
- * codes. They mishandle UNKNOWN_SERVER_ERROR and any code that the API does not document (B24).
- */
 const E = ErrorCode
 const COORDINATOR = [E.COORDINATOR_LOAD_IN_PROGRESS, E.COORDINATOR_NOT_AVAILABLE, E.NOT_COORDINATOR]
 const LEADER = [
@@ -18,27 +14,23 @@ const LEADER = [
 const FENCED = [E.PRODUCER_FENCED, E.INVALID_PRODUCER_EPOCH]
 const MEMBER = [E.UNKNOWN_MEMBER_ID, E.FENCED_INSTANCE_ID, E.ILLEGAL_GENERATION, E.REBALANCE_IN_PROGRESS]
 
-export const EXPECTED_CODES = {
-  Metadata: new Set<number>([E.NONE, E.UNKNOWN_TOPIC_OR_PARTITION, E.LEADER_NOT_AVAILABLE]),
-  MetadataPartition: new Set<number>([E.NONE, E.LEADER_NOT_AVAILABLE, E.REPLICA_NOT_AVAILABLE, E.LISTENER_NOT_FOUND]),
-  CreateTopics: new Set<number>([
-    E.NONE,
-    E.TOPIC_ALREADY_EXISTS,
-    E.NOT_CONTROLLER,
-    E.REQUEST_TIMED_OUT,
-    E.INVALID_REPLICATION_FACTOR
-  ]),
-  IncrementalAlterConfigs: new Set<number>([E.NONE, E.NOT_CONTROLLER, E.REQUEST_TIMED_OUT]),
-  AlterPartitionReassignments: new Set<number>([
-    E.NONE,
+/**
+ * The errors that a broker may return to a well-behaved client, per API. Clients can recover from each of them, but
+ * mishandle UNKNOWN_SERVER_ERROR and any code that the API does not document (B24).
+ */
+const EXPECTED_CODES = {
+  Metadata: [E.UNKNOWN_TOPIC_OR_PARTITION, E.LEADER_NOT_AVAILABLE],
+  MetadataPartition: [E.LEADER_NOT_AVAILABLE, E.REPLICA_NOT_AVAILABLE, E.LISTENER_NOT_FOUND],
+  CreateTopics: [E.TOPIC_ALREADY_EXISTS, E.NOT_CONTROLLER, E.REQUEST_TIMED_OUT, E.INVALID_REPLICATION_FACTOR],
+  IncrementalAlterConfigs: [E.NOT_CONTROLLER, E.REQUEST_TIMED_OUT],
+  AlterPartitionReassignments: [
     E.NOT_CONTROLLER,
     E.REQUEST_TIMED_OUT,
     // Returned when a broker is down.
     E.INVALID_REPLICA_ASSIGNMENT,
     E.NO_REASSIGNMENT_IN_PROGRESS
-  ]),
-  Produce: new Set<number>([
-    E.NONE,
+  ],
+  Produce: [
     ...LEADER,
     E.REQUEST_TIMED_OUT,
     E.NOT_ENOUGH_REPLICAS,
@@ -46,43 +38,29 @@ export const EXPECTED_CODES = {
     E.OUT_OF_ORDER_SEQUENCE_NUMBER,
     // Returned when the broker's clock has jumped backwards.
     E.INVALID_TIMESTAMP
-  ]),
-  FetchTop: new Set<number>([
-    E.NONE,
-    E.FETCH_SESSION_ID_NOT_FOUND,
-    E.INVALID_FETCH_SESSION_EPOCH,
-    E.KAFKA_STORAGE_ERROR
-  ]),
-  Fetch: new Set<number>([
-    E.NONE,
+  ],
+  FetchTop: [E.FETCH_SESSION_ID_NOT_FOUND, E.INVALID_FETCH_SESSION_EPOCH, E.KAFKA_STORAGE_ERROR],
+  Fetch: [
     ...LEADER,
     E.REPLICA_NOT_AVAILABLE,
     E.FENCED_LEADER_EPOCH,
     E.UNKNOWN_LEADER_EPOCH,
     E.OFFSET_NOT_AVAILABLE,
     E.OFFSET_OUT_OF_RANGE
-  ]),
-  ListOffsets: new Set<number>([
-    E.NONE,
-    ...LEADER,
-    E.FENCED_LEADER_EPOCH,
-    E.UNKNOWN_LEADER_EPOCH,
-    E.OFFSET_NOT_AVAILABLE
-  ]),
-  DeleteRecords: new Set<number>([E.NONE, ...LEADER, E.REQUEST_TIMED_OUT]),
-  InitProducerId: new Set<number>([E.NONE, ...COORDINATOR, E.REQUEST_TIMED_OUT]),
-  InitTransactions: new Set<number>([E.NONE, ...COORDINATOR, E.CONCURRENT_TRANSACTIONS, E.PRODUCER_FENCED]),
-  AddPartitionsToTxn: new Set<number>([
-    E.NONE,
+  ],
+  ListOffsets: [...LEADER, E.FENCED_LEADER_EPOCH, E.UNKNOWN_LEADER_EPOCH, E.OFFSET_NOT_AVAILABLE],
+  DeleteRecords: [...LEADER, E.REQUEST_TIMED_OUT],
+  InitProducerId: [...COORDINATOR, E.REQUEST_TIMED_OUT],
+  InitTransactions: [...COORDINATOR, E.CONCURRENT_TRANSACTIONS, E.PRODUCER_FENCED],
+  AddPartitionsToTxn: [
     ...COORDINATOR,
     E.CONCURRENT_TRANSACTIONS,
     E.UNKNOWN_TOPIC_OR_PARTITION,
     E.OPERATION_NOT_ATTEMPTED,
     E.PRODUCER_FENCED
-  ]),
-  AddOffsetsToTxn: new Set<number>([E.NONE, ...COORDINATOR, E.CONCURRENT_TRANSACTIONS, E.PRODUCER_FENCED]),
-  ProduceInTransaction: new Set<number>([
-    E.NONE,
+  ],
+  AddOffsetsToTxn: [...COORDINATOR, E.CONCURRENT_TRANSACTIONS, E.PRODUCER_FENCED],
+  ProduceInTransaction: [
     ...LEADER,
     E.REQUEST_TIMED_OUT,
     E.NOT_ENOUGH_REPLICAS,
@@ -94,9 +72,8 @@ export const EXPECTED_CODES = {
     E.INVALID_TXN_STATE,
     E.OUT_OF_ORDER_SEQUENCE_NUMBER,
     E.INVALID_TIMESTAMP
-  ]),
-  TxnOffsetCommit: new Set<number>([
-    E.NONE,
+  ],
+  TxnOffsetCommit: [
     ...COORDINATOR,
     ...FENCED,
     E.CONCURRENT_TRANSACTIONS,
@@ -105,68 +82,47 @@ export const EXPECTED_CODES = {
     E.UNKNOWN_TOPIC_OR_PARTITION,
     E.UNKNOWN_TOPIC_ID,
     E.REQUEST_TIMED_OUT
-  ]),
-  EndTxn: new Set<number>([E.NONE, ...COORDINATOR, E.CONCURRENT_TRANSACTIONS, E.PRODUCER_FENCED, E.INVALID_TXN_STATE]),
-  ListTransactions: new Set<number>([E.NONE, E.COORDINATOR_LOAD_IN_PROGRESS, E.COORDINATOR_NOT_AVAILABLE]),
-  FindCoordinator: new Set<number>([E.NONE, E.COORDINATOR_NOT_AVAILABLE]),
-  JoinGroup: new Set<number>([
-    E.NONE,
-    ...COORDINATOR,
-    E.UNKNOWN_MEMBER_ID,
-    E.FENCED_INSTANCE_ID,
-    E.MEMBER_ID_REQUIRED,
-    E.REBALANCE_IN_PROGRESS
-  ]),
-  SyncGroup: new Set<number>([E.NONE, ...COORDINATOR, ...MEMBER]),
-  Heartbeat: new Set<number>([E.NONE, ...COORDINATOR, ...MEMBER]),
-  LeaveGroup: new Set<number>([E.NONE, ...COORDINATOR, E.UNKNOWN_MEMBER_ID]),
-  OffsetCommit: new Set<number>([
-    E.NONE,
-    ...COORDINATOR,
-    ...MEMBER,
-    E.UNKNOWN_TOPIC_OR_PARTITION,
-    E.UNKNOWN_TOPIC_ID,
-    E.REQUEST_TIMED_OUT
-  ]),
-  ConsumerGroupHeartbeat: new Set<number>([
-    E.NONE,
+  ],
+  EndTxn: [...COORDINATOR, E.CONCURRENT_TRANSACTIONS, E.PRODUCER_FENCED, E.INVALID_TXN_STATE],
+  ListTransactions: [E.COORDINATOR_LOAD_IN_PROGRESS, E.COORDINATOR_NOT_AVAILABLE],
+  FindCoordinator: [E.COORDINATOR_NOT_AVAILABLE],
+  JoinGroup: [...COORDINATOR, E.UNKNOWN_MEMBER_ID, E.FENCED_INSTANCE_ID, E.MEMBER_ID_REQUIRED, E.REBALANCE_IN_PROGRESS],
+  SyncGroup: [...COORDINATOR, ...MEMBER],
+  Heartbeat: [...COORDINATOR, ...MEMBER],
+  LeaveGroup: [...COORDINATOR, E.UNKNOWN_MEMBER_ID],
+  OffsetCommit: [...COORDINATOR, ...MEMBER, E.UNKNOWN_TOPIC_OR_PARTITION, E.UNKNOWN_TOPIC_ID, E.REQUEST_TIMED_OUT],
+  ConsumerGroupHeartbeat: [
     ...COORDINATOR,
     E.UNKNOWN_MEMBER_ID,
     E.FENCED_MEMBER_EPOCH,
     E.UNRELEASED_INSTANCE_ID,
     E.FENCED_INSTANCE_ID
-  ]),
-  ConsumerGroupDescribe: new Set<number>([E.NONE, ...COORDINATOR]),
-  OffsetCommitOfMember: new Set<number>([
-    E.NONE,
+  ],
+  ConsumerGroupDescribe: [...COORDINATOR],
+  OffsetCommitOfMember: [
     ...COORDINATOR,
     E.UNKNOWN_MEMBER_ID,
     E.STALE_MEMBER_EPOCH,
     E.UNKNOWN_TOPIC_OR_PARTITION,
     E.REQUEST_TIMED_OUT
-  ]),
-  OffsetFetchOfMember: new Set<number>([E.NONE, ...COORDINATOR, E.UNKNOWN_MEMBER_ID, E.STALE_MEMBER_EPOCH]),
-  OffsetFetch: new Set<number>([E.NONE, ...COORDINATOR, E.UNKNOWN_TOPIC_ID, E.UNSTABLE_OFFSET_COMMIT]),
-  ShareGroupHeartbeat: new Set<number>([E.NONE, ...COORDINATOR, E.UNKNOWN_MEMBER_ID, E.FENCED_MEMBER_EPOCH]),
-  ShareSession: new Set<number>([E.NONE, E.SHARE_SESSION_NOT_FOUND, E.INVALID_SHARE_SESSION_EPOCH]),
-  ShareFetch: new Set<number>([E.NONE, ...LEADER]),
+  ],
+  OffsetFetchOfMember: [...COORDINATOR, E.UNKNOWN_MEMBER_ID, E.STALE_MEMBER_EPOCH],
+  OffsetFetch: [...COORDINATOR, E.UNKNOWN_TOPIC_ID, E.UNSTABLE_OFFSET_COMMIT],
+  ShareGroupHeartbeat: [...COORDINATOR, E.UNKNOWN_MEMBER_ID, E.FENCED_MEMBER_EPOCH],
+  ShareSession: [E.SHARE_SESSION_NOT_FOUND, E.INVALID_SHARE_SESSION_EPOCH],
+  ShareFetch: [...LEADER],
   // COORDINATOR_NOT_AVAILABLE: the acknowledgements are not saved yet. COORDINATOR_LOAD_IN_PROGRESS: a new leader has
   // inherited the lock on an ordered record but has not read the record yet. The Java share consumer retries both, as
   // it does all retriable errors.
-  ShareAcknowledge: new Set<number>([
-    E.NONE,
-    ...LEADER,
-    E.INVALID_RECORD_STATE,
-    E.COORDINATOR_NOT_AVAILABLE,
-    E.COORDINATOR_LOAD_IN_PROGRESS
-  ]),
-  AlterShareGroupOffsets: new Set<number>([E.NONE, ...COORDINATOR, E.NON_EMPTY_GROUP]),
-  DescribeShareGroupOffsets: new Set<number>([E.NONE, ...COORDINATOR])
-} as const
+  ShareAcknowledge: [...LEADER, E.INVALID_RECORD_STATE, E.COORDINATOR_NOT_AVAILABLE, E.COORDINATOR_LOAD_IN_PROGRESS],
+  AlterShareGroupOffsets: [...COORDINATOR, E.NON_EMPTY_GROUP],
+  DescribeShareGroupOffsets: [...COORDINATOR]
+} satisfies Record<string, readonly number[]>
 
 /** Throws a B24 Violation if a well-behaved client must not receive this code. `where` describes the request. */
 export function checkCode(api: keyof typeof EXPECTED_CODES, code: number, where: string): void {
-  if (EXPECTED_CODES[api].has(code)) return
+  const expected: readonly number[] = EXPECTED_CODES[api]
+  if (code === E.NONE || expected.includes(code)) return
   throw new Violation('B24', `${where}: ${api} returned ${errorInfo(code).name} (${code})`)
 }
 

@@ -19,7 +19,7 @@ export function checkFinal(history: PartitionHistory, range: FinalRange): void {
   }
   checkNothingLost(history, range)
   const batches = [...batchesOf(history, range)]
-  checkSequences(history, batches, { begunLater: range.start > 0 })
+  checkSequences(history, batches, range)
   checkOrder(history, batches)
   history.claims.check((send) => epochOf(history, send))
 }
@@ -57,11 +57,7 @@ function* batchesOf(history: PartitionHistory, { start, end }: FinalRange): Gene
  * decreases. Sequences may start later if an earlier batch was never acknowledged, because a restarted leader accepts
  * any sequence from an unknown producer (KIP-360). They may also start later if earlier batches were deleted.
  */
-function checkSequences(
-  history: PartitionHistory,
-  batches: readonly ServedBatch[],
-  { begunLater }: { readonly begunLater: boolean }
-): void {
+function checkSequences(history: PartitionHistory, batches: readonly ServedBatch[], { start }: FinalRange): void {
   const last = new Map<number, { readonly epoch: number; readonly next: number }>()
   for (const { header, send } of batches) {
     const { producerId, producerEpoch, baseSequence, count } = header
@@ -71,9 +67,9 @@ function checkSequences(
     if (before !== undefined && before.epoch > producerEpoch) {
       throw new Violation('T2', `${where}: epoch ${producerEpoch} of producer ${producerId} after ${before.epoch}`)
     }
-    const mayBeginLater =
-      (begunLater && before === undefined) || (before?.epoch !== producerEpoch && hasUnanswered(history, send))
-    const expected = before?.epoch === producerEpoch ? before.next : mayBeginLater ? baseSequence : 0
+    const mayStartLater =
+      (start > 0 && before === undefined) || (before?.epoch !== producerEpoch && hasUnanswered(history, send))
+    const expected = before?.epoch === producerEpoch ? before.next : mayStartLater ? baseSequence : 0
     if (baseSequence !== expected) {
       throw new Violation('T1', `${where}: sequence ${baseSequence} of producer ${producerId}, not ${expected}`)
     }

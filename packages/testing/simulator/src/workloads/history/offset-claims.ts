@@ -7,11 +7,8 @@ interface Acked {
 }
 
 /** A case in which a leader reported an end offset below the offset already acknowledged before the request. */
-interface Shortfall {
-  readonly leaderEpoch: number
-  readonly claimed: number
+interface Shortfall extends Claim {
   readonly missing: readonly Acked[]
-  readonly who: string
 }
 
 export interface Claim {
@@ -29,9 +26,8 @@ export interface EndOffsetQuery {
 
 /**
  * Checks the end offsets that leaders report for one partition (P12). The end offset never decreases within a leader
- * epoch. A deposed leader may still report a stale offset. However, once a record has been acknowledged in some epoch,
- * the leaders of that epoch and later ones must include the record. The record's epoch is known only after it has been
- * read.
+ * epoch. A deposed leader may report a stale offset, but once a record has been acknowledged in an epoch, the leaders
+ * of that epoch and later ones must include it. A record's epoch is known only after it has been read.
  */
 export class OffsetClaims {
   readonly #name: string
@@ -49,9 +45,7 @@ export class OffsetClaims {
     return this.#shortfalls.length
   }
 
-  /**
-   * Records a send whose only attempt was acknowledged with acks=all, so the append and the ack share a leader epoch.
-   */
+  /** Records a send whose only attempt was acknowledged with acks=all, so its append and ack share an epoch. */
   acknowledged(send: Send, end: number): void {
     this.#acked.push({ send, end })
     this.#ackedEnd = Math.max(this.#ackedEnd, end)
@@ -62,19 +56,17 @@ export class OffsetClaims {
     return { acked: this.#acked.length, ackedEnd: this.#ackedEnd, ends: new Map(this.#ends) }
   }
 
-  answer(asked: EndOffsetQuery, claim: Claim): void {
-    this.highWatermark(asked, claim)
+  answer(query: EndOffsetQuery, claim: Claim): void {
+    this.highWatermark(query, claim)
     const { leaderEpoch, claimed, who } = claim
-    if (claimed >= asked.ackedEnd) return
-    const missing = this.#acked.slice(0, asked.acked).filter(({ end }) => end > claimed)
+    if (claimed >= query.ackedEnd) return
+    const missing = this.#acked.slice(0, query.acked).filter(({ end }) => end > claimed)
     this.#shortfalls.push({ leaderEpoch, claimed, who, missing })
   }
 
-  /**
-   * Records a high watermark from the leader of `leaderEpoch`. It may initially be lower than the previous leader's.
-   */
-  highWatermark(asked: EndOffsetQuery, { leaderEpoch, claimed, who }: Claim): void {
-    const before = asked.ends.get(leaderEpoch) ?? 0
+  /** Records a leader's high watermark, which may initially be lower than the previous leader's. */
+  highWatermark(query: EndOffsetQuery, { leaderEpoch, claimed, who }: Claim): void {
+    const before = query.ends.get(leaderEpoch) ?? 0
     if (claimed < before) {
       const message = `${this.#name}: ${who} got end offset ${claimed} in leader epoch ${leaderEpoch}, after ${before} in the same epoch`
       throw new Violation('P12', message)

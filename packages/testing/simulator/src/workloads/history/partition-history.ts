@@ -5,7 +5,7 @@ import { describeSend, Sends, type NewSend, type Send } from './sends.ts'
 import { OffsetClaims } from './offset-claims.ts'
 
 /** Error codes that guarantee that the attempt appended nothing. */
-const REFUSALS: ReadonlySet<number> = new Set([
+const REJECTIONS: ReadonlySet<number> = new Set([
   ErrorCode.NOT_ENOUGH_REPLICAS,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.UNKNOWN_TOPIC_ID,
@@ -76,7 +76,7 @@ export class PartitionHistory {
   }
 
   failed(send: Send, errorCode: number): void {
-    if (!REFUSALS.has(errorCode)) return
+    if (!REJECTIONS.has(errorCode)) return
     send.possible--
     this.#checkPlaces(send, `an attempt was rejected with ${errorInfo(errorCode).name}`)
   }
@@ -86,7 +86,7 @@ export class PartitionHistory {
     send.ackedAt = baseOffset
     this.#checkAckedOffset(send)
     if (send.kind === 'one') return
-    this.#own(send, baseOffset, 'P13')
+    this.#own(send, baseOffset)
     this.ackedEnd = Math.max(this.ackedEnd, baseOffset + send.recordCount)
     if (send.attempts === 1) this.claims.acknowledged(send, baseOffset + send.recordCount)
   }
@@ -126,7 +126,7 @@ export class PartitionHistory {
     if (send === undefined) throw this.#violation('S1', `offset ${baseOffset} contains ${this.#describe(header, view)}`)
     this.#bases.set(header.lastOffset, baseOffset)
     this.#served.set(baseOffset, { send, header, bytes: Buffer.from(view) })
-    this.#own(send, baseOffset, 'P13')
+    this.#own(send, baseOffset)
     this.servedEnd = Math.max(this.servedEnd, header.lastOffset + 1)
     send.places.push(baseOffset)
     this.#checkPlaces(send, `it is read at offset ${baseOffset}`)
@@ -140,12 +140,12 @@ export class PartitionHistory {
   }
 
   /** Checks that no two batches have the same offset. */
-  #own(send: Send, baseOffset: number, invariant: string): void {
+  #own(send: Send, baseOffset: number): void {
     for (let offset = baseOffset; offset < baseOffset + send.recordCount; offset++) {
       const owner = this.#owners.get(offset)
       if (owner !== undefined && owner !== send) {
         throw this.#violation(
-          invariant,
+          'P13',
           `offset ${offset} belongs to both ${describeSend(owner)} and ${describeSend(send)}`
         )
       }
@@ -161,9 +161,7 @@ export class PartitionHistory {
     return places.filter((place) => place + recordCount > this.deletions.most)
   }
 
-  /**
-   * Checks that the log has no more copies of a send than possible appends, and at most one copy of an idempotent send.
-   */
+  /** Checks that the log has at most one copy of a send per possible append, and only one if it is idempotent. */
   #checkPlaces(send: Send, event: string): void {
     const { kind, possible } = send
     const places = this.#offsetsLeft(send)
@@ -173,9 +171,7 @@ export class PartitionHistory {
     if (places.length > possible) throw this.#violation('duplicate', message)
   }
 
-  /**
-   * Checks that a send is at its acknowledged offset. This applies only if it was attempted once or is deduplicated.
-   */
+  /** Checks that a send is at its acknowledged offset, provided that it is idempotent or was attempted once. */
   #checkAckedOffset(send: Send): void {
     const { kind, attempts, ackedAt } = send
     if (ackedAt === undefined || (kind !== 'idempotent' && attempts > 1)) return

@@ -1,3 +1,4 @@
+import { groupBy } from '@gregor/base'
 import type { FetchPartitionInput, FetchTopicInput, ForgottenTopicInput } from '@gregor/protocol/messages/fetch'
 import type { ClusterView } from '../client/cluster-view.ts'
 import type { ReadPosition } from './read-position.ts'
@@ -64,13 +65,11 @@ export class ClientFetchSession {
   }
 
   #byTopic(requests: readonly (readonly [ReadPosition, FetchPartitionInput])[]): FetchTopicInput[] {
-    const topics = new Map<string, FetchPartitionInput[]>()
-    for (const [{ history }, requested] of requests) {
-      const partitions = topics.get(history.topic)
-      if (partitions === undefined) topics.set(history.topic, [requested])
-      else partitions.push(requested)
-    }
-    return Array.from(topics, ([topic, partitions]) => ({ topic, topicId: this.#view.topicId(topic), partitions }))
+    return [...groupBy(requests, ([{ history }]) => history.topic)].map(([topic, all]) => ({
+      topic,
+      topicId: this.#view.topicId(topic),
+      partitions: all.map(([, params]) => params)
+    }))
   }
 }
 

@@ -12,7 +12,7 @@ import { advance, ask, startOf, type ReadPosition } from './read-position.ts'
 /** Attempts per partition before the reader reports it as unreadable. */
 const ATTEMPTS_MAX = 200
 
-/** Reads one partition from its leader. It reads from the start until it reaches the first reported end offset. */
+/** Reads one partition from its leader, from the start up to the first end offset that the leader reports. */
 class FinalReader {
   readonly #client: Client
   readonly #position: ReadPosition
@@ -21,12 +21,7 @@ class FinalReader {
   #end: number | undefined
   #attemptsLeft = ATTEMPTS_MAX
 
-  constructor(options: {
-    readonly world: ClientWorld
-    readonly history: PartitionHistory
-    readonly done: (failure: Error | undefined) => void
-  }) {
-    const { world, history, done } = options
+  constructor(world: ClientWorld, history: PartitionHistory, done: (failure: Error | undefined) => void) {
     this.#client = new Client(world, { name: `final-${history.name}`, topics: [history.topic] })
     this.#position = startOf(history)
     this.#done = done
@@ -75,12 +70,12 @@ class FinalReader {
     const message = { replicaId: -1, topics: [{ name: history.topic, partitions }], timeoutMs: 1000 }
     const end = history.claims.ask()
     const receive = (response: ListOffsetsResponse | undefined): void => {
-      const answer = response?.topics[0]?.partitions[0]
-      if (answer === undefined) return this.#retry('the leader did not return the end offset')
-      checkCode('ListOffsets', answer.errorCode, `${this.#client.name}, ${history.name}`)
-      if (answer.errorCode !== ErrorCode.NONE) return this.#retry(`ListOffsets failed with ${answer.errorCode}`)
-      history.claims.answer(end, { leaderEpoch, claimed: answer.offset, who: this.#client.name })
-      this.#end = answer.offset
+      const result = response?.topics[0]?.partitions[0]
+      if (result === undefined) return this.#retry('the leader did not return the end offset')
+      checkCode('ListOffsets', result.errorCode, `${this.#client.name}, ${history.name}`)
+      if (result.errorCode !== ErrorCode.NONE) return this.#retry(`ListOffsets failed with ${result.errorCode}`)
+      history.claims.answer(end, { leaderEpoch, claimed: result.offset, who: this.#client.name })
+      this.#end = result.offset
       this.#next()
     }
     this.#client.request(leaderId, { api: ListOffsetsApi, version: 10, message }, (response) =>
@@ -126,7 +121,7 @@ export async function readFinally(world: ClientWorld, partitions: readonly Parti
       (history) =>
         new Promise<void>((resolve, reject) => {
           const done = (failure: Error | undefined): void => (failure === undefined ? resolve() : reject(failure))
-          new FinalReader({ world, history, done }).start()
+          new FinalReader(world, history, done).start()
         })
     )
   )

@@ -6,6 +6,7 @@ import { OffsetQuerier } from './offset-querier.ts'
 import { Producer } from './producer.ts'
 import { RecordDeleter } from './record-deleter.ts'
 import { drawLogSettings, type LogWorkloadSettings } from './settings.ts'
+import { sumCounts } from '../sum-counts.ts'
 import type { WorldOf } from '../world-of.ts'
 import { TailReader } from './tail-reader.ts'
 
@@ -64,13 +65,8 @@ class LogWorkload implements Workload {
   }
 
   counts(): Readonly<Record<string, number>> {
-    const totals: Record<string, number> = {}
-    for (const { counts } of this.#clients) {
-      for (const [name, count] of Object.entries(counts)) totals[name] = (totals[name] ?? 0) + count
-    }
-    let staleEnds = 0
-    for (const { claims } of this.#history.partitions) staleEnds += claims.shortfallCount
-    return { ...totals, staleEnds }
+    const staleEnds = this.#history.partitions.reduce((sum, { claims }) => sum + claims.shortfallCount, 0)
+    return { ...sumCounts(this.#clients.map(({ counts }) => counts)), staleEnds }
   }
 
   async check(): Promise<void> {

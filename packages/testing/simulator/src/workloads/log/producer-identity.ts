@@ -3,29 +3,22 @@ import { InitProducerIdApi } from '@gregor/protocol/messages/init-producer-id'
 import type { Client } from '../client/client.ts'
 import { checkCode } from '../history/codes.ts'
 import type { LogHistory } from '../history/log-history.ts'
-
-export interface Identity {
-  readonly producerId: number
-  readonly producerEpoch: number
-}
+import type { ProducerIdentity } from '../transactions/transaction.ts'
 
 /** Requests a new producer id, retrying until a broker provides one. */
-export function requestIdentity(
-  { client, history }: { readonly client: Client; readonly history: LogHistory },
-  done: (identity: Identity) => void
-): void {
+export function requestIdentity(client: Client, history: LogHistory, done: (identity: ProducerIdentity) => void): void {
   const options = {
     api: InitProducerIdApi,
     version: 5,
     message: { transactionalId: null, transactionTimeoutMs: 60_000 }
   }
-  const ask = (): void =>
+  const attempt = (): void =>
     client.request(client.anyBroker(), options, (response) => {
       if (response !== undefined) checkCode('InitProducerId', response.errorCode, client.name)
-      if (response?.errorCode !== ErrorCode.NONE) return client.pause(ask)
+      if (response?.errorCode !== ErrorCode.NONE) return client.pause(attempt)
       const { producerId, producerEpoch } = response
       history.gotProducerId(producerId, client.name)
       done({ producerId, producerEpoch })
     })
-  ask()
+  attempt()
 }

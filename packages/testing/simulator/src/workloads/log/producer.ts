@@ -1,7 +1,7 @@
+import { groupBy } from '@gregor/base'
 import { buildRecordBatch, ErrorCode } from '@gregor/protocol'
 import {
   ProduceApi,
-  type PartitionProduceDataInput,
   type PartitionProduceResponse,
   type ProduceResponse,
   type TopicProduceDataInput
@@ -11,8 +11,9 @@ import { Client } from '../client/client.ts'
 import { checkCode } from '../history/codes.ts'
 import type { LogHistory } from '../history/log-history.ts'
 import { describeSend, type SendKind } from '../history/sends.ts'
+import type { ProducerIdentity } from '../transactions/transaction.ts'
 import { IN_FLIGHT_MAX, newBatchQueue, settle, type BatchQueue, type QueuedBatch } from './batch-queue.ts'
-import { requestIdentity, type Identity } from './producer-identity.ts'
+import { requestIdentity } from './producer-identity.ts'
 
 export interface ProducerOptions {
   readonly name: string
@@ -48,7 +49,7 @@ export class Producer {
   readonly #version: number
   #running = false
   /** An idempotent producer sends nothing until it has an identity. */
-  #identity: Identity | undefined
+  #identity: ProducerIdentity | undefined
   #requestingIdentity = false
   /** Set after a batch was abandoned. No new batches are created until all others are settled. */
   #draining = false
@@ -183,40 +184,31 @@ export class Producer {
       for (const [at, { queue, batch }] of requestBatches.entries()) {
         if (batch.over) continue
         batch.inFlight = false
-        const answer = response === undefined ? undefined : this.#responseOf(queue, response)
-        if (answer === undefined) this.#retry(queue)
-        else this.#receive(queue, batch, { answer, first: firsts[at]! })
+        const result = response === undefined ? undefined : this.#responseOf(queue, response)
+        if (result === undefined) this.#retry(queue)
+        else this.#receive(queue, batch, result, firsts[at]!)
       }
     })
   }
 
   #byTopic(requestBatches: readonly RequestBatch[]): TopicProduceDataInput[] {
-    const topics = new Map<string, PartitionProduceDataInput[]>()
-    for (const { queue, batch } of requestBatches) {
-      const { topic, index } = queue.history
-      const partitions = topics.get(topic) ?? []
-      topics.set(topic, partitions)
-      partitions.push({ index, records: batch.send.bytes })
-    }
-    return Array.from(topics, ([name, partitionData]) => {
-      return { name, topicId: this.client.view.topicId(name), partitionData }
-    })
+    return [...groupBy(requestBatches, ({ queue }) => queue.history.topic)].map(([name, all]) => ({
+      name,
+      topicId: this.client.view.topicId(name),
+      partitionData: all.map(({ queue, batch }) => ({ index: queue.history.index, records: batch.send.bytes }))
+    }))
   }
 
   #responseOf({ history }: BatchQueue, { responses }: ProduceResponse): PartitionProduceResponse {
     const { view, name } = this.client
     const topic = responses.find((one) => view.topicName({ topic: one.name, topicId: one.topicId }) === history.topic)
-    const answer = topic?.partitionResponses.find(({ index }) => index === history.index)
-    if (answer !== undefined) return answer
+    const result = topic?.partitionResponses.find(({ index }) => index === history.index)
+    if (result !== undefined) return result
     throw new Violation('B24', `${name}: ${history.name} is missing from the Produce response`)
   }
 
-  #receive(
-    queue: BatchQueue,
-    batch: QueuedBatch,
-    { answer, first }: { readonly answer: PartitionProduceResponse; readonly first: boolean }
-  ): void {
-    const { errorCode, baseOffset, currentLeader } = answer
+  #receive(queue: BatchQueue, batch: QueuedBatch, result: PartitionProduceResponse, first: boolean): void {
+    const { errorCode, baseOffset, currentLeader } = result
     const { send } = batch
     const { topic, index, name } = queue.history
     checkCode('Produce', errorCode, name)
@@ -240,9 +232,8 @@ export class Producer {
   }
 
   /**
-   * B23: a batch may get an out-of-order error while earlier batches are in flight. The oldest batch must not get one,
-   * unless a leader with no state for the producer accepted a later batch first. Kafka has the same exception
-   * (KIP-360).
+   * B23: a batch may get an out-of-order error while earlier batches are in flight. As in Kafka (KIP-360), the oldest
+   * batch may get one only if a leader with no state for the producer accepted a later batch first.
    */
   #checkOutOfOrder(queue: BatchQueue, batch: QueuedBatch, first: boolean): void {
     const { history } = queue
@@ -275,10 +266,7 @@ export class Producer {
     if (late !== undefined) this.#giveUp(queue, late)
   }
 
-  /**
-   * The batch may or may not be in the log. For an idempotent producer, a missing batch means that later ones are
-   * missing too.
-   */
+  /** The batch may be missing from the log, so an idempotent producer also abandons the partition's other batches. */
   #giveUp(queue: BatchQueue, batch: QueuedBatch): void {
     const idempotent = this.#options.kind === 'idempotent'
     for (const lost of idempotent ? [...queue.batches] : [batch]) {
@@ -303,13 +291,13 @@ export class Producer {
   #renewIdentity(): void {
     this.#identity = undefined
     this.#requestingIdentity = true
-    requestIdentity({ client: this.client, history: this.#history }, (identity) => {
+    requestIdentity(this.client, this.#history, (identity) => {
       this.#requestingIdentity = false
       this.#begin(identity)
     })
   }
 
-  #begin(identity: Identity): void {
+  #begin(identity: ProducerIdentity): void {
     this.#identity = identity
     for (const queue of this.#queues) queue.nextSequence = 0
     this.counts.epochs++

@@ -1,7 +1,8 @@
-import { batchesOf, ErrorCode, hasValidCrc } from '@gregor/protocol'
+import { ErrorCode } from '@gregor/protocol'
 import type { PartitionData } from '@gregor/protocol/messages/fetch'
 import { Violation } from '../../types.ts'
 import { ReadReplica } from '../client/read-replica.ts'
+import { validPrefix } from '../client/valid-prefix.ts'
 import type { EndOffsetQuery } from '../history/offset-claims.ts'
 import type { PartitionHistory } from '../history/partition-history.ts'
 
@@ -43,9 +44,8 @@ export function ask(
 /**
  * Checks a fetch response for one partition and advances the position. The leader is at least as recent as any leader
  * that this consumer used before. The position therefore cannot diverge (P13), and cannot be out of range unless
- * records were deleted (B32). A follower must never report either condition; it leaves that to the leader. Returns
- * false if a bit flip on the broker's disk has caused a bad checksum. Like a real client, the consumer then fetches the
- * batch again.
+ * records were deleted (B32). A follower must never report either condition. Returns false if a bit flip on the
+ * broker's disk has caused a bad checksum. Like a real client, the consumer then fetches the batch again.
  */
 export function advance(position: ReadPosition, asked: Asked, data: PartitionData): boolean {
   const { history } = position
@@ -75,10 +75,4 @@ export function advance(position: ReadPosition, asked: Asked, data: PartitionDat
   position.offset = history.take(good, { fetchOffset: asked.offset, highWatermark })
   position.lastEpoch = history.lastEpochBefore(position.offset)
   return good.length === records.length
-}
-
-function validPrefix(records: Buffer): Buffer {
-  for (const { position } of batchesOf(records))
-    if (!hasValidCrc(records, position)) return records.subarray(0, position)
-  return records
 }

@@ -1,11 +1,10 @@
 import { asError } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { DeleteRecordsApi, type DeleteRecordsResponse } from '@gregor/protocol/messages/delete-records'
-import { Violation, type ClientWorld } from '../../types.ts'
-import { Client } from '../client/client.ts'
+import { Violation } from '../../types.ts'
 import { checkCode } from '../history/codes.ts'
-import type { LogHistory } from '../history/log-history.ts'
 import type { PartitionHistory } from '../history/partition-history.ts'
+import { PeriodicClient } from './periodic-client.ts'
 
 const TIMEOUT_MS = 1500
 const STEP_MAX = 40
@@ -13,47 +12,16 @@ const STEP_MAX = 40
 const ATTEMPTS_MAX = 200
 
 /** Deletes the oldest records of partitions, as Kafka Streams does after processing them. */
-export class RecordDeleter {
-  readonly client: Client
-  readonly #world: ClientWorld
-  readonly #history: LogHistory
-  readonly #intervalMs: number
-  readonly #version: number
-  #running = false
-  #busy = false
+export class RecordDeleter extends PeriodicClient {
+  readonly #version = this.client.world.random.int(3)
   readonly counts = { deletions: 0, deleted: 0 }
-
-  constructor(
-    world: ClientWorld,
-    history: LogHistory,
-    options: { readonly name: string; readonly topics: readonly string[]; readonly intervalMs: number }
-  ) {
-    this.#world = world
-    this.#history = history
-    this.#intervalMs = options.intervalMs
-    this.client = new Client(world, options)
-    this.#version = world.random.int(3)
-  }
-
-  get idle(): boolean {
-    return !this.#running && !this.#busy
-  }
-
-  start(): void {
-    this.#running = true
-    this.client.refresh(() => this.#tick())
-  }
-
-  stop(): void {
-    this.#running = false
-  }
 
   /**
    * After healing, repeats every requested deletion so that no replica has missed one. Rejects with a Violation unless
    * the leader confirms the new start offset for all replicas.
    */
   async settle(): Promise<void> {
-    for (const partition of this.#history.partitions) {
+    for (const partition of this.history.partitions) {
       if (partition.deletions.asked > 0) await new Promise<void>((...ends) => this.#settleOne(partition, ends))
     }
   }
@@ -79,22 +47,15 @@ export class RecordDeleter {
     )
   }
 
-  #tick(): void {
-    if (!this.#running) return
-    if (!this.#busy) this.#deleteSome()
-    this.#world.scheduler.after(1 + this.#world.random.int(2 * this.#intervalMs), () => this.#tick())
-  }
-
-  #deleteSome(): void {
-    const { random } = this.#world
-    const partition = this.#history.partitions[random.int(this.#history.partitions.length)]!
+  protected act(partition: PartitionHistory): void {
+    const { random } = this.client.world
     const committed = Math.max(partition.ackedEnd, partition.servedEnd)
     const offset = Math.min(committed, partition.deletions.asked + random.int(STEP_MAX))
     if (offset === 0) return
-    this.#busy = true
+    this.busy = true
     this.#delete(partition, offset, (response) => {
-      if (this.#verify(partition, offset, response)) this.#busy = false
-      else this.client.backOff(() => (this.#busy = false))
+      if (this.#verify(partition, offset, response)) this.busy = false
+      else this.client.backOff(() => (this.busy = false))
     })
   }
 
@@ -114,9 +75,9 @@ export class RecordDeleter {
 
   /** Returns whether all live replicas have deleted the requested records. */
   #verify({ name, deletions }: PartitionHistory, offset: number, response: DeleteRecordsResponse | undefined): boolean {
-    const answer = response?.topics[0]?.partitions[0]
-    if (answer === undefined) return false
-    const { errorCode, lowWatermark } = answer
+    const result = response?.topics[0]?.partitions[0]
+    if (result === undefined) return false
+    const { errorCode, lowWatermark } = result
     checkCode('DeleteRecords', errorCode, `${this.client.name}, ${name}`)
     if (errorCode !== ErrorCode.NONE) return false
     if (lowWatermark < offset || lowWatermark > deletions.most) {

@@ -6,7 +6,7 @@ export class MoveTargets {
   #possible: ReadonlySet<string>
   /** Requests with an unknown outcome. They may still take effect, even after later requests. */
   readonly #unanswered = new Set<string>()
-  #anything = false
+  #mayBeCancelled = false
   #last: readonly number[]
 
   constructor(initial: readonly number[]) {
@@ -25,9 +25,7 @@ export class MoveTargets {
     return this.#last
   }
 
-  /**
-   * Records concurrent reassignments and cancellations (null) that were accepted. They may take effect in any order.
-   */
+  /** Records accepted concurrent reassignments and cancellations (null), which may take effect in any order. */
   accepted(requests: readonly (readonly number[] | null)[]): void {
     const targets = requests.filter((replicas) => replicas !== null)
     for (const replicas of targets) this.#note(replicas)
@@ -37,7 +35,7 @@ export class MoveTargets {
 
   /** Records a request that may have taken effect, or may still do so. */
   unanswered(replicas: readonly number[] | null): void {
-    if (replicas === null) this.#anything = true
+    if (replicas === null) this.#mayBeCancelled = true
     else {
       this.#note(replicas)
       this.#unanswered.add(replicas.join())
@@ -47,11 +45,11 @@ export class MoveTargets {
 
   /** Whether the partition may have these replicas after all reassignments have finished. */
   allows(replicas: readonly number[]): boolean {
-    return (this.#anything ? this.#ever : this.#possible).has(replicas.join())
+    return (this.#mayBeCancelled ? this.#ever : this.#possible).has(replicas.join())
   }
 
   describe(): string {
-    return [...(this.#anything ? this.#ever : this.#possible)].map((replicas) => `[${replicas}]`).join(' or ')
+    return [...(this.#mayBeCancelled ? this.#ever : this.#possible)].map((replicas) => `[${replicas}]`).join(' or ')
   }
 
   #note(replicas: readonly number[]): void {

@@ -1,5 +1,6 @@
 import { type ClientWorld, Violation, type Workload } from '../../types.ts'
 import { ClientProcess } from '../client/client-process.ts'
+import { sumCounts } from '../sum-counts.ts'
 import type { WorldOf } from '../world-of.ts'
 import { WorkerPool } from './clients/worker-pool.ts'
 import { GroupAdmin } from './clients/group-admin.ts'
@@ -86,7 +87,7 @@ class QueuesWorkload implements Workload {
     const deliveries = histories.flatMap(({ rounds }) => rounds.flatMap((round) => round.deliveries))
     const having = (verdict: Verdict): number => deliveries.filter((one) => confirmed(one, verdict)).length
     const sizeOf = (copies: readonly LogCopy[]): number => copies.reduce((sum, { records }) => sum + records.size, 0)
-    const counts: Record<string, number> = {
+    return {
       jobs: sizeOf(this.#jobs),
       jobsDelivered: deliveries.length,
       jobsAccepted: having('accept'),
@@ -94,12 +95,9 @@ class QueuesWorkload implements Workload {
       jobsRejected: having('reject'),
       jobsRenewed: having('renew'),
       deadLetters: sizeOf(this.#deadLetters),
-      queueResets: histories.filter(({ rounds }) => rounds.length > 1).length
+      queueResets: histories.filter(({ rounds }) => rounds.length > 1).length,
+      ...sumCounts(this.#groups.map(({ pool }) => pool.counts))
     }
-    for (const { pool } of this.#groups) {
-      for (const [name, count] of Object.entries(pool.counts)) counts[name] = (counts[name] ?? 0) + count
-    }
-    return counts
   }
 
   async check(): Promise<void> {

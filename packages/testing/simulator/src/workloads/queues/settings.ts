@@ -46,9 +46,7 @@ export interface QueueSettings {
 export const queueSteps = ['join', 'fetch', 'delivered', 'acknowledge', 'reject', 'confirmed', 'reset'] as const
 export type QueueStep = (typeof queueSteps)[number]
 
-/**
- * The range of a wall clock's offset from the clients' clock. A negative offset means that the wall clock was behind.
- */
+/** The range of a wall clock's offset from the clients' clock. The offset is negative for a clock that is behind. */
 export interface ClockRange {
   readonly leastMs: number
   readonly mostMs: number

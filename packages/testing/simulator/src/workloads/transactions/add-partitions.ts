@@ -6,9 +6,7 @@ import type { ProducerState, Step } from './producer-state.ts'
 import { describeTransaction, type Transaction } from './transaction.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
-/**
- * Sends AddPartitionsToTxn before the first batch for a partition. Only clients that add partitions explicitly do this.
- */
+/** Sends AddPartitionsToTxn, which clients with the old protocol need before their first batch for a partition. */
 export async function addPartitions(
   client: ProducerState,
   transaction: Transaction,

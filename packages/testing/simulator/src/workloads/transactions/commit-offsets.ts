@@ -14,9 +14,7 @@ export interface TransactionalOffsets {
   readonly offset: number
 }
 
-/**
- * Commits offsets in a transaction. The old protocol sends AddOffsetsToTxn first, and the KIP-890 protocol does not.
- */
+/** Commits offsets in a transaction. The old protocol sends AddOffsetsToTxn first; KIP-890 clients do not. */
 export async function commitOffsets(
   client: ProducerState,
   transaction: Transaction,
@@ -25,7 +23,7 @@ export async function commitOffsets(
   const { process, options } = client
   const deadlineMs = process.nowMs + options.deliveryTimeoutMs
   if (!options.implicit) {
-    const step = await addOffsets(client, transaction, { groupId: offsets.groupId, deadlineMs })
+    const step = await addOffsets(client, transaction, offsets.groupId, deadlineMs)
     if (step !== 'done') return step
   }
   return sendOffsets(client, transaction, { ...offsets, deadlineMs })
@@ -34,7 +32,8 @@ export async function commitOffsets(
 async function addOffsets(
   client: ProducerState,
   transaction: Transaction,
-  { groupId, deadlineMs }: { readonly groupId: string; readonly deadlineMs: number }
+  groupId: string,
+  deadlineMs: number
 ): Promise<Step> {
   const { process, coordinator, history, options } = client
   const { transactionalId } = options

@@ -99,17 +99,12 @@ export function checkView(log: TransactionLog, view: CommittedView, { committed 
   }
   for (const offset of view.passedOver) {
     if (committed.has(offset)) {
-      throw new Violation(
-        'T6',
-        `${log.name}: consumers were notified that offset ${offset} is aborted, but it is committed`
-      )
+      throw new Violation('T6', `${log.name}: offset ${offset} was reported as aborted, but is committed`)
     }
   }
 }
 
-/**
- * T8: each committed input record below the committed offset has exactly one committed copy, and no other copies exist.
- */
+/** T8: each committed input record below the committed offset has exactly one committed copy; others have none. */
 export function checkCopy(
   input: TransactionLog,
   options: {

@@ -19,9 +19,9 @@ async function endOf(process: ClientProcess, log: TransactionLog, isolationLevel
       const partitions = [{ partitionIndex: log.index, currentLeaderEpoch, timestamp: LATEST }]
       const message = { replicaId: -1, isolationLevel, topics: [{ name: log.topic, partitions }], timeoutMs: 1000 }
       const response = await process.ask(leaderId, { api: ListOffsetsApi, version: 10, message })
-      const answer = response?.topics[0]?.partitions[0]
-      if (answer !== undefined) checkCode('ListOffsets', answer.errorCode, `${process.name}, ${log.name}`)
-      if (answer?.errorCode === ErrorCode.NONE) return answer.offset
+      const result = response?.topics[0]?.partitions[0]
+      if (result !== undefined) checkCode('ListOffsets', result.errorCode, `${process.name}, ${log.name}`)
+      if (result?.errorCode === ErrorCode.NONE) return result.offset
     }
     await process.backOff()
   }

@@ -10,13 +10,10 @@ const ATTEMPTS_MAX = 5
 /** L1: after healing, a new process can take over a transactional id and commit. */
 export async function commitOnce(
   process: ClientProcess,
-  options: {
-    readonly history: TransactionHistory
-    readonly producer: TransactionalClientOptions
-    readonly logs: readonly TransactionLog[]
-  }
+  history: TransactionHistory,
+  producer: TransactionalClientOptions,
+  logs: readonly TransactionLog[]
 ): Promise<void> {
-  const { history, producer, logs } = options
   const client = new TransactionalClient(process, history, producer)
   await client.initialize()
   for (let attemptsLeft = ATTEMPTS_MAX; attemptsLeft > 0; attemptsLeft--) {

@@ -97,27 +97,20 @@ async function sendOnce(
     return []
   }
   return some.map(({ log, send }) => {
-    const answer = response.responses
+    const result = response.responses
       .find((topic) => view.topicName({ topic: topic.name, topicId: topic.topicId }) === log.topic)
       ?.partitionResponses.find(({ index }) => index === log.index)
-    if (answer === undefined) throw log.violation('B24', `${describeSend(send)} is missing from the response`)
-    const { leaderId } = answer.currentLeader
-    if (leaderId >= 0) view.hint(log.topic, log.index, answer.currentLeader)
-    if (answer.errorCode === ErrorCode.INVALID_TIMESTAMP) client.clockRefuses = true
-    if (answer.errorCode === ErrorCode.NONE) history.accepted(transaction, `a batch for ${log.name}`, fencedBefore)
-    return verify(log, { send, answer, transaction })
+    if (result === undefined) throw log.violation('B24', `${describeSend(send)} is missing from the response`)
+    const { leaderId } = result.currentLeader
+    if (leaderId >= 0) view.hint(log.topic, log.index, result.currentLeader)
+    if (result.errorCode === ErrorCode.INVALID_TIMESTAMP) client.clockRefuses = true
+    if (result.errorCode === ErrorCode.NONE) history.accepted(transaction, `a batch for ${log.name}`, fencedBefore)
+    return verify(log, send, result, transaction)
   })
 }
 
-function verify(
-  log: TransactionLog,
-  {
-    send,
-    answer,
-    transaction
-  }: { readonly send: Send; readonly answer: PartitionProduceResponse; readonly transaction: Transaction }
-): Step {
-  const { errorCode, baseOffset } = answer
+function verify(log: TransactionLog, send: Send, result: PartitionProduceResponse, transaction: Transaction): Step {
+  const { errorCode, baseOffset } = result
   checkCode('ProduceInTransaction', errorCode, `${log.name}, ${describeTransaction(transaction)}`)
   if (errorCode === ErrorCode.NONE) {
     log.acknowledged(send, baseOffset)

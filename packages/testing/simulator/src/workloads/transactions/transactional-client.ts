@@ -92,12 +92,12 @@ export class TransactionalClient implements ProducerState {
   /** Retries until there is a response. 'abort' means that the commit was rejected and nothing was committed. */
   async end(transaction: Transaction, commit: boolean): Promise<Step> {
     const { implicit } = this.options
-    const step = implicit || transaction.added ? await this.#askEnd(transaction, commit) : 'done'
+    const step = implicit || transaction.added ? await this.#sendEndTxn(transaction, commit) : 'done'
     if (step !== 'done' || implicit || !this.needsEpoch) return step
     return this.initialize(true)
   }
 
-  async #askEnd(transaction: Transaction, committed: boolean): Promise<Step> {
+  async #sendEndTxn(transaction: Transaction, committed: boolean): Promise<Step> {
     const { transactionalId, implicit } = this.options
     const version = implicit ? 5 : 4
     const message = { transactionalId, ...transaction.identity, committed }
@@ -116,10 +116,10 @@ export class TransactionalClient implements ProducerState {
       // After a transaction timeout, an old-protocol producer is fenced. A KIP-890 producer instead gets an error that
       // reports the conflicting outcome.
       if (implicit && errorCode === ErrorCode.PRODUCER_FENCED) this.history.fenced(transaction, this.#takeover)
-      const refusal = refusals.get(errorCode ?? -1)
-      if (refusal !== undefined) {
+      const rejection = rejections.get(errorCode ?? -1)
+      if (rejection !== undefined) {
         if (committed && !unclear) transaction.outcome = 'aborted'
-        return refusal
+        return rejection
       }
       this.coordinator.isLost(errorCode)
       if (errorCode === undefined) this.needsEpoch = true
@@ -137,7 +137,7 @@ export class TransactionalClient implements ProducerState {
 }
 
 /** Errors that definitely end a transaction, unless an earlier request has already ended it. */
-const refusals: ReadonlyMap<number, Step> = new Map<number, Step>([
+const rejections: ReadonlyMap<number, Step> = new Map<number, Step>([
   [ErrorCode.PRODUCER_FENCED, 'fenced'],
   // The coordinator aborted the timed-out transaction, and bumped the epoch just as the producer's EndTxn would have.
   [ErrorCode.INVALID_TXN_STATE, 'fenced'],

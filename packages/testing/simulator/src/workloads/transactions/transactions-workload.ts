@@ -2,6 +2,7 @@ import type { Random } from '@gregor/base'
 import type { ClientWorld, Workload, WorkloadShape } from '../../types.ts'
 import { ClientProcess, CoordinatorKind } from '../client/client-process.ts'
 import { CoordinatorLink } from '../client/coordinator-link.ts'
+import { sumCounts } from '../sum-counts.ts'
 import type { WorldOf } from '../world-of.ts'
 import { CommittedReader, CommittedView } from './committed-reader.ts'
 import { copy, COPY_GROUP } from './copier.ts'
@@ -70,15 +71,11 @@ class TransactionsWorkload implements Workload {
   }
 
   counts(): Readonly<Record<string, number>> {
-    const totals: Record<string, number> = {}
-    for (const { counts } of this.#slots) {
-      for (const [name, count] of Object.entries(counts)) totals[name] = (totals[name] ?? 0) + count
-    }
     const { transactions } = this.#history
     const of = (outcome: string): number => transactions.filter((one) => one.outcome === outcome).length
     const committedCopies = transactions.filter(({ copied, outcome }) => copied.length > 0 && outcome === 'committed')
     return {
-      ...totals,
+      ...sumCounts(this.#slots.map(({ counts }) => counts)),
       transactions: transactions.length,
       transactionsCommitted: of('committed'),
       transactionsUnclear: of('asked'),
@@ -91,9 +88,7 @@ class TransactionsWorkload implements Workload {
     await process.learnTopics()
     const { logs } = this.#history
     await waitUntilEnded(process, logs, process.nowMs + this.#timeoutMs + GRACE_MS)
-    for (const { options } of this.#slots) {
-      await commitOnce(process, { history: this.#history, producer: options, logs })
-    }
+    for (const { options } of this.#slots) await commitOnce(process, this.#history, options, logs)
     await waitUntilEnded(process, logs, process.nowMs + this.#timeoutMs + GRACE_MS)
     const verdicts = new Map<TransactionLog, LogVerdict>()
     for (const log of this.#history.logs) {

@@ -35,9 +35,7 @@ export class SentAcknowledgements {
     return [...this.#decisions.keys()]
   }
 
-  /**
-   * Adjacent offsets form one batch. It has a single type if all its offsets share one, and otherwise one per offset.
-   */
+  /** Adjacent offsets form one batch, which lists one type per offset unless all its offsets have the same type. */
   batchesOf(partition: number): AcknowledgementBatch[] {
     const runs: { firstOffset: number; lastOffset: number; types: number[] }[] = []
     for (const { delivery, verdict } of this.#decisions.get(partition) ?? []) {

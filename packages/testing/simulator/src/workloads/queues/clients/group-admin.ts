@@ -25,10 +25,7 @@ export class GroupAdmin {
     this.#coordinator = new CoordinatorLink(process, { kind: CoordinatorKind.group, key: group.groupId })
   }
 
-  /**
-   * Sets the group's configs and waits until all brokers have them, because the start offset is fixed when the first
-   * member joins.
-   */
+  /** Sets the group's configs and waits for all brokers to have them, because the first join fixes the start offset. */
   async configure(): Promise<void> {
     const process = this.#process
     const resource = { resourceType: ConfigResourceType.group, resourceName: this.#group.groupId }
@@ -38,15 +35,15 @@ export class GroupAdmin {
     const message = { resources: [{ ...resource, configs }], validateOnly: false }
     for (;;) {
       const response = await process.ask(process.client.anyBroker(), { api: IncrementalAlterConfigsApi, message })
-      const answer = response?.responses[0]
-      if (answer !== undefined) checkCode('IncrementalAlterConfigs', answer.errorCode, `${answer.errorMessage}`)
-      if (answer?.errorCode === ErrorCode.NONE) break
+      const result = response?.responses[0]
+      if (result !== undefined) checkCode('IncrementalAlterConfigs', result.errorCode, `${result.errorMessage}`)
+      if (result?.errorCode === ErrorCode.NONE) break
       await process.pause()
     }
-    const question = { api: DescribeConfigsApi, message: { resources: [{ ...resource, configurationKeys: null }] } }
+    const request = { api: DescribeConfigsApi, message: { resources: [{ ...resource, configurationKeys: null }] } }
     for (const nodeId of process.world.brokerIds) {
       for (;;) {
-        const reported = (await process.ask(nodeId, question))?.results[0]?.configs ?? []
+        const reported = (await process.ask(nodeId, request))?.results[0]?.configs ?? []
         if (configs.every(({ name, value }) => reported.some((one) => one.name === name && one.value === value))) break
         await process.pause()
       }

@@ -55,8 +55,8 @@ export class LogCopy {
     }
     const topics = [{ name: this.#topic, partitions: [{ partitionIndex: this.#partition, offset }] }]
     const response = await process.ask(leaderId, { api: DeleteRecordsApi, message: { topics, timeoutMs: 1500 } })
-    const answer = response?.topics[0]?.partitions[0]
-    if (answer !== undefined) checkCode('DeleteRecords', answer.errorCode, process.name)
+    const result = response?.topics[0]?.partitions[0]
+    if (result !== undefined) checkCode('DeleteRecords', result.errorCode, process.name)
   }
 
   /** Resolves with the high watermark, or Infinity if it is unknown. */

@@ -27,9 +27,9 @@ const WORKER_FAULTS = {
   hangsUp: 2,
   leaves: 2,
   neverAcknowledges: 3,
-  dawdles: 2,
+  stalls: 2,
   renews: 4,
-  meddles: 8,
+  releasesForeignRecord: 8,
   keepsSome: 10
 } as const
 /** Percentage of requests whose connection is cut while they are in flight. */
@@ -125,8 +125,8 @@ export class Worker {
     if (fault === 'hangsUp') this.#disconnect()
     if (fault === 'leaves') this.leave()
     if (fault === 'neverAcknowledges') held.clear()
-    if (fault === 'dawdles') await this.#process.sleep(group.lockMs * 1.2)
-    if (fault === 'meddles') await this.#releaseForeignRecord(session, [...held.values()][0]!.partition)
+    if (fault === 'stalls') await this.#process.sleep(group.lockMs * 1.2)
+    if (fault === 'releasesForeignRecord') await this.#releaseForeignRecord(session, [...held.values()][0]!.partition)
     if (fault === 'renews' && this.#fetchSettings.version >= 2) await this.#workLong(session, [...held.values()])
     const decisions: Decision[] = []
     for (const [name, one] of held) {
@@ -137,10 +137,7 @@ export class Worker {
     return decisions
   }
 
-  /**
-   * Releases a record that this worker never received but others did. This must have no effect, so the history omits
-   * it.
-   */
+  /** Releases a record that only other workers have received. This must have no effect, so it is not recorded. */
   async #releaseForeignRecord(session: ShareSession, partition: number): Promise<void> {
     const { name, histories } = this.#options
     const { deliveries } = histories[partition]!.round

@@ -6,31 +6,30 @@ import { byRecord, CERTAIN_SHARE, certainDeliveries, type Evidence, heldUntilMs,
 const JITTER_SHARE = 0.8
 
 /**
- * Checks the successive deliveries of each record. Deliveries are ordered by leader epoch rather than by time. The
- * reason is that a deposed leader may deliver each record once more before it notices, although it cannot save
- * anything.
+ * Checks the successive deliveries of each record. They are ordered by leader epoch rather than by time, because a
+ * deposed leader may deliver each record once more before it notices, although it cannot save anything.
  */
 export function checkAttempts(evidence: Evidence, round: Round): void {
   const all = byRecord(round.deliveries)
-  for (const [offset, tries] of byRecord(certainDeliveries(evidence, round))) {
-    checkAttemptCount(evidence, { round, tries, seen: all.get(offset)!.length })
-    for (let next = 1; next < tries.length; next++) checkNextAttempt(evidence, tries[next - 1]!, tries[next]!)
+  for (const [offset, attempts] of byRecord(certainDeliveries(evidence, round))) {
+    checkAttemptCount(evidence, { round, attempts, seen: all.get(offset)!.length })
+    for (let next = 1; next < attempts.length; next++) checkNextAttempt(evidence, attempts[next - 1]!, attempts[next]!)
   }
 }
 
 function checkAttemptCount(
   { history }: Evidence,
-  { round, tries, seen }: { readonly round: Round; readonly tries: readonly Delivery[]; readonly seen: number }
+  { round, attempts, seen }: { readonly round: Round; readonly attempts: readonly Delivery[]; readonly seen: number }
 ): void {
-  const last = tries.at(-1)!
+  const last = attempts.at(-1)!
   const { deliveryLimit } = history.group
-  const leaderChanges = new Set(tries.map(({ leaderEpoch }) => leaderEpoch)).size - 1
+  const leaderChanges = new Set(attempts.map(({ leaderEpoch }) => leaderEpoch)).size - 1
   if (last.offset < (round.resetTo ?? 0)) {
     throw history.violation('Q8', `${describeDelivery(last)} is below the reset offset ${round.resetTo}`)
   }
-  if (tries.length > deliveryLimit + leaderChanges) {
+  if (attempts.length > deliveryLimit + leaderChanges) {
     const allowed = `a limit of ${deliveryLimit} and ${leaderChanges} leader changes`
-    throw history.violation('Q3', `offset ${last.offset} is delivered ${tries.length} times, with ${allowed}`)
+    throw history.violation('Q3', `offset ${last.offset} is delivered ${attempts.length} times, with ${allowed}`)
   }
   if (last.count > seen + history.unansweredFetches) {
     const known = `${seen} deliveries and ${history.unansweredFetches} fetches without a response`

@@ -21,7 +21,7 @@ export function lettersByRecord({ history, deadLetters }: Evidence): Map<number,
 /** Q9: each dead letter correctly describes its original record, and there was a reason to dead-letter that record. */
 export function checkDeadLetters(evidence: Evidence): void {
   const { history } = evidence
-  const rounds = history.rounds.map(({ deliveries, mayRestart }) => ({ mayRestart, tries: byRecord(deliveries) }))
+  const rounds = history.rounds.map(({ deliveries, mayRestart }) => ({ mayRestart, attempts: byRecord(deliveries) }))
   for (const [offset, letters] of lettersByRecord(evidence)) {
     for (const letter of letters) {
       const fail = (what: string): never => {
@@ -30,14 +30,13 @@ export function checkDeadLetters(evidence: Evidence): void {
       const record = evidence.records.get(offset) ?? fail('matches no record')
       const fault = faultOf(evidence, letter, record)
       if (fault !== undefined) fail(fault)
-      const hasCause = rounds.some(({ mayRestart, tries }) => {
-        const deliveries = tries.get(offset) ?? []
+      const hasCause = rounds.some(({ mayRestart, attempts }) => {
+        const deliveries = attempts.get(offset) ?? []
         const isAccepted = deliveries.some((one) => confirmed(one, 'accept') !== undefined)
         if (isAccepted && !mayRestart && !mayBeDeleted(evidence, record, Infinity)) return false
         return mayHaveDied(evidence, { letter, record, deliveries })
       })
-      if (!hasCause)
-        fail('belongs to a record that was accepted, or that was not rejected, at the delivery limit or expired')
+      if (!hasCause) fail('belongs to a record that was accepted, or that had no reason to be dead-lettered')
     }
   }
 }
