@@ -18,7 +18,7 @@ test.each(['', '1e3', '0x10', 1.5, -1, true, null])('rejects %j as an offset', (
   expect(() => read(long, value)).toThrow('"field" must be')
 })
 
-test('limits a string to the bytes that a Kafka request can hold', () => {
+test('rejects a string that is too long for a Kafka request', () => {
   expect(() => read(s.name(), 'ä'.repeat(20_000))).toThrow('at most 32767 bytes')
 })
 

@@ -21,9 +21,7 @@ export interface OpenSession extends Session {
   readonly close: () => void
 }
 
-/**
- * A principal at a client address. A caller may outlive its request, and is always checked against the current ACLs.
- */
+/** A principal at a client address. A caller may outlive its request, and is always subject to the current ACLs. */
 export interface Caller {
   /** As in `User:alice`. */
   readonly principal: string
@@ -34,7 +32,7 @@ export interface Caller {
   lacks(permission: Permission, name?: string): string | undefined
   /** Fails with 403 and writes to the audit log if the caller lacks the permission. */
   require(permission: Permission, name?: string): void
-  /** Writes a change to the audit log, or adds details that the Kafka request lacks, such as the old value. */
+  /** Writes a change to the audit log. Also used for details that a Kafka request omits, such as the old value. */
   changed(change: { readonly operation: string; readonly resource: string; readonly details?: string }): void
   /** The session's Kafka requests have the caller's permissions and quotas. It must be closed after use. */
   openSession(options?: { readonly clientId?: string; readonly timeoutMs?: number }): OpenSession

@@ -22,7 +22,7 @@ export interface HttpNode {
   readonly brokers: BrokerPort
   readonly clock: Clock
   readonly scheduler: Scheduler
-  /** A cryptographically secure source. */
+  /** A cryptographically secure source of randomness. */
   readonly random: Random
   readonly logger: Logger
   readonly metrics: Metrics

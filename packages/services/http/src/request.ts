@@ -20,10 +20,7 @@ export interface HttpRequest {
   readonly body: (bytesMax?: number) => Promise<Buffer>
   /** Returns undefined for an empty body. Fails with 400 unless the body is JSON nested at most 100 levels deep. */
   readonly json: (bytesMax?: number) => Promise<unknown>
-  /**
-   * An alternative to `body` that streams a body of any length. The body can be read while the response is being
-   * streamed.
-   */
+  /** Streams a body of any length, as an alternative to `body`. Reading may overlap with a streamed response. */
   readonly chunks: () => AsyncIterable<Buffer>
   /** Aborts when the response is complete, the client disconnects, or the node shuts down. */
   readonly signal: AbortSignal

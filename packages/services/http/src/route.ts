@@ -2,7 +2,7 @@ import type { HttpResponse } from './response.ts'
 import type { Method } from './message.ts'
 import type { HttpRequest } from './request.ts'
 
-/** A row of the route table, which drives dispatch, access control and the reference page. */
+/** An entry in the route table, which is used for dispatch, access control and the reference documentation. */
 export interface Route {
   readonly method: Method
   /**

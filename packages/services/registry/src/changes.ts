@@ -11,9 +11,7 @@ import { register, type Setting } from './proposals.ts'
 interface Kind<Input, Output> {
   /** `administer` requires a permission on the cluster, regardless of the scope. */
   readonly action: Action | 'administer'
-  /**
-   * Whether the change sets a value. Such a change is idempotent. It requires a valid name and space in the registry.
-   */
+  /** Whether the change sets a value. Such a change is idempotent, and needs a valid name and free registry space. */
   readonly sets: boolean
   readonly decide: (setting: Setting, input: Input) => Decision<Output> | Promise<Decision<Output>>
 }
@@ -23,7 +21,7 @@ const byState =
   ({ state }: Setting, input: Input) =>
     decide(state, input)
 
-/** Keyed by audit log name. Inputs and results are JSON, so that they can be forwarded to the leader. */
+/** Keyed by the operation name in the audit log. Inputs and results are JSON, so they can be sent to the leader. */
 const table = {
   RegisterSchema: { action: 'register', sets: true, decide: register },
   DeleteSchemaVersion: { action: 'delete', sets: false, decide: byState(deleteVersion) },

@@ -18,9 +18,7 @@ export interface Parsed {
   readonly normalize: boolean
 }
 
-/**
- * Performs the comparisons that need a schema parser, which the core does not have. Stored schemas are parsed lazily.
- */
+/** Compares schemas for the core, which has no schema parser. Stored schemas are parsed lazily. */
 export class Comparer {
   readonly #formats: SchemaService
   readonly #plain = new WeakMap<Version, Facts | undefined>()
@@ -94,7 +92,7 @@ export class Comparer {
     return this.#findSame(state, parsed, possibleEquivalents(state, proposal, ids))
   }
 
-  /** Returns undefined if a schema from another registry cannot be parsed, so that it does not block other schemas. */
+  /** Returns undefined for an unparsable schema, which another registry may have written, instead of failing. */
   async factsOf(state: RegistryState, version: Version, normalize = false): Promise<Facts | undefined> {
     const cache = normalize ? this.#normalized : this.#plain
     if (cache.has(version)) return cache.get(version)

@@ -32,10 +32,7 @@ export interface Submission {
   readonly normalize: boolean
 }
 
-/**
- * Finds a matching existing version. This works on any broker, because producers re-register their schemas on every
- * start.
- */
+/** Finds an existing version that matches. This runs on any broker, because producers re-register on every start. */
 export async function findRegistered(
   setting: Setting,
   { scope: subject, draft, normalize }: Submission

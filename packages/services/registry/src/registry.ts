@@ -43,10 +43,7 @@ export class Registry {
     return this.#resolved({ ...content, subject: use.subject, version: use.version, deleted: use.deleted })
   }
 
-  /**
-   * Returns the schema that a record in a topic refers to. The id is resolved in the context in which the topic's
-   * subjects use it.
-   */
+  /** Returns the schema that a record in a topic refers to. The topic's subjects determine the context of the id. */
   async schemaInTopic(caller: Caller, tag: SchemaTag, topic: string): Promise<ResolvedSchema | undefined> {
     const ofValue = await this.schemaOf(caller, tag, `${topic}-value`)
     return ofValue === undefined || topicOf(ofValue.subject) === topic
@@ -161,10 +158,7 @@ export class Registry {
     })
   }
 
-  /**
-   * The source is built lazily. Most responses do not need it, and a copied topic may be missing the referenced
-   * schemas.
-   */
+  /** The source is built lazily, because few responses need it and a copied topic may be missing the references. */
   #resolved(version: Version): ResolvedSchema {
     const { state } = this.store.reader
     let source: SchemaSource | undefined

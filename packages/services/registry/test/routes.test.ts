@@ -240,7 +240,7 @@ describe('contexts', () => {
     expect([await ask('DELETE /contexts/.c'), await ask('GET /contexts')]).toEqual([204, ['.']])
   })
 
-  test('are searched if the default context lacks a version, such as one referenced by a schema that was found by id', async () => {
+  test('are searched for a referenced version that is not in the default context', async () => {
     const { ask } = await filled()
     for (const subject of ['s', 't']) await ask(`POST /contexts/.c/subjects/${subject}/versions`, third)
     for (const version of ['1', 'latest'])
@@ -324,7 +324,7 @@ describe('permissions', () => {
     expect(await ask(line, body, { permissions: [permission] })).not.toBe(40301)
   })
 
-  test('lists, aliases and references reveal no unauthorized subjects, except those that a readable schema references', async () => {
+  test('lists, aliases and references hide unauthorized subjects, unless a readable schema references them', async () => {
     const { ask, register } = new Registries()
     const as = { permissions: all }
     await register('part', avro('Part', 'a'))

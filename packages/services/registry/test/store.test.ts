@@ -210,7 +210,7 @@ describe('a topic written by another registry', () => {
     expect(await ask('GET /schemas')).toMatchObject([a, c])
   })
 
-  test('does not reuse its highest id after compaction, even if the other registry deleted that id', async () => {
+  test('keeps its highest id reserved after compaction, even if the other registry deleted that id', async () => {
     const registries = new Registries()
     const { ask, register, log } = registries
     log.add(stored('a', 5, a), { ...stored('a', 5, a), value: null }, stored('b', 1, { ...b, deleted: true }))

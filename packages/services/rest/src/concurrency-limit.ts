@@ -1,10 +1,7 @@
 import { type HttpNode, type HttpRequest, onAbort, type Part } from '@gregor/http'
 import { refusal, RestCode } from './errors.ts'
 
-/**
- * Limits how many requests of one kind can hold memory while they wait. The returned function counts a request until
- * the request ends, and rejects the request if the limit has been reached.
- */
+/** Limits concurrent requests of one kind, to bound their memory. The returned function rejects excess requests. */
 export function concurrencyLimit(
   limit: number | ((node: HttpNode) => number),
   what: string

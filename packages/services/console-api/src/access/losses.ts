@@ -65,7 +65,7 @@ async function lossesAt(
   }
 }
 
-/** A client that talks to several brokers counts once. */
+/** Removes duplicates, because a client may use the same permission on several brokers. */
 function newest(all: readonly AccessLoss[]): Pick<AccessLossesResponse, 'losses' | 'hasMore'> {
   const distinct = new Map<string, AccessLoss>()
   for (const loss of all.toSorted((a, b) => b.usedAtMs - a.usedAtMs)) {

@@ -19,7 +19,7 @@ export interface AccessResponse {
 
 export interface AccessVerdict {
   readonly allowed: boolean
-  /** As in `User:alice may Write on topic orders.` */
+  /** For example `User:alice has the permission Write on topic orders.` */
   readonly sentence: string
   readonly reason: string
   /** The client addresses that get the opposite result. */
@@ -38,7 +38,7 @@ export interface AccessLossesResponse {
   /** The most recently used permissions that would be lost, newest first. */
   readonly losses: readonly AccessLoss[]
   readonly hasMore: boolean
-  /** When the recording of callers began. The authorizer records them, so this is null if there is no authorizer. */
+  /** The time when the authorizer started to record callers. Null if there is no authorizer. */
   readonly sinceMs: number | null
   /** The brokers that did not report their callers. */
   readonly missing: readonly number[]

@@ -5,7 +5,7 @@ import type { ScramMechanism } from '@gregor/protocol'
 import { bodyOf } from '../input.ts'
 import type { PasswordResponse } from './responses.ts'
 
-/** New users get both mechanisms, so that the password works with whichever one a listener offers. */
+/** New users get both mechanisms, so that the password works on any SCRAM listener. */
 const ofNewUsers = [
   { name: 'SCRAM-SHA-256', iterations: 4096 },
   { name: 'SCRAM-SHA-512', iterations: 4096 }
@@ -26,7 +26,7 @@ export async function givePassword(request: HttpRequest): Promise<PasswordRespon
       : new HttpError(409, `User ${name} already exists. Choose another name, or give that user a new password.`)
   }
   const mechanisms = known?.mechanisms ?? ofNewUsers
-  // The 22 characters of an id need no quoting in a config file or a shell.
+  // An id has 22 characters, none of which needs quoting in a config file or a shell.
   const password = session.newId()
   const credentials = mechanisms.map(({ name, iterations }) => ({ mechanism: name as ScramMechanism, iterations }))
   // Use a separate session, because the request's session closes when the caller's login becomes invalid. Otherwise

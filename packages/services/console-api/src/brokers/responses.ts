@@ -1,4 +1,4 @@
-/** A `silent` broker does not respond, but no controller has fenced it yet. */
+/** A `silent` broker is not responding, but has not been fenced yet. */
 export type BrokerState = 'up' | 'stopping' | 'silent' | 'fenced'
 
 export interface BrokerDir {

@@ -8,7 +8,7 @@ export interface ConfigRow {
   /** The value that applies if the resource does not set one. */
   readonly fallback: { readonly value: string | null; readonly source: string }
   readonly doc: string
-  /** The allowed values in words, and as a list if there are few. */
+  /** A description of the allowed values. If there are only a few, `choices` lists them. */
   readonly allowed: string
   readonly choices: readonly string[] | null
   readonly isSecret: boolean
@@ -20,7 +20,7 @@ export interface ConfigList {
   readonly denied: { readonly change?: string | undefined }
 }
 
-/** Null means that the resource sets no value. Swapping `from` and `to` undoes a change. */
+/** Null means that the resource does not set the config. Swapping `from` and `to` undoes a change. */
 export interface ConfigEdit {
   readonly key: string
   /** The change is rejected if the current value differs from this one. */

@@ -15,10 +15,7 @@ import { type Queue, timedShareLags } from './share-lags.ts'
 
 export interface GroupLag extends ListedGroup, LagSummary<GroupPartitionLag> {}
 
-/**
- * Omits groups that the caller may not see. `missing` explains any other omissions. With `seconds: false`, no records
- * are read.
- */
+/** Omits groups that the caller may not see. `missing` explains other gaps. `seconds: false` avoids reading records. */
 export async function groupLags(
   request: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
   { seconds = true } = {}

@@ -58,9 +58,7 @@ const startOffsets: OffsetStore = {
   }
 }
 
-/**
- * Returns the topics that have no offsets left after the moves. A share group can delete offsets only for whole topics.
- */
+/** Returns the topics that the moves leave without offsets. Share groups can delete offsets only for whole topics. */
 export function emptiedTopics(moves: readonly Move[], before: readonly CommittedOffset[]): string[] {
   const removed = new Set(moves.filter(({ to }) => to === null).map(partitionText))
   return [...groupBy([...moves, ...before], ({ topic }) => topic)]

@@ -16,10 +16,7 @@ import { destinations, type Move, moveRow, reversed } from './moves.ts'
 import { nextRecords } from './next-records.ts'
 import { storeOf } from './offset-store.ts'
 
-/**
- * The body has either `kept` or `to`. With `to`, it also has the field that `to` refers to, and optionally a `topic`
- * such as `orders:0,1`.
- */
+/** The body has either `kept`, or `to` with the field that it names and an optional `topic` such as `orders:0,1`. */
 export async function previewMoves(request: HttpRequest, group: string): Promise<OffsetPreviewResponse> {
   const { session } = request
   request.caller.require(permissions.group.describe, group)

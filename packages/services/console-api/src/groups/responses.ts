@@ -12,10 +12,7 @@ export interface GroupRow {
   readonly lagSeconds: number | null
   /** True if some partitions were not measured, so the lag is a lower bound. */
   readonly isPartial: boolean
-  /**
-   * How many records in a share group's lag are scheduled, among those that the leaders have read. Null for other group
-   * types.
-   */
+  /** For a share group, the number of scheduled records that the leaders have read so far. Otherwise null. */
   readonly scheduled: number | null
 }
 

@@ -39,10 +39,7 @@ function dueTime(records: FetchedRecords): number {
 
 const byDueTime = timingBy(dueTime)
 
-/**
- * Counts only the time spent waiting for a worker. Excludes time when a record is scheduled, blocked by its key, or
- * backing off.
- */
+/** Measures only the wait for a worker, not the time a record is scheduled, blocked by its key, or backing off. */
 export async function timedShareLags(
   request: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
   queues: readonly Queue[]

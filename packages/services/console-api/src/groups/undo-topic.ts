@@ -6,10 +6,7 @@ import { compressionOf, type KafkaRecord } from '@gregor/protocol'
 import { asBroker } from '../as-broker.ts'
 import { MOVES_BYTES_MAX } from './moves.ts'
 
-/**
- * Offsets are saved in a topic so that any broker can undo a change, even after a restart. The topic is created on
- * first use.
- */
+/** Offsets are saved in a topic, created on first use, so that any broker can undo a change even after a restart. */
 const place = { topic: '__gregor_undo', partition: 0 }
 const KEPT_MS = 24 * 3_600_000
 const REPLICAS_MAX = 3

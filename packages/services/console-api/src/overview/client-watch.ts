@@ -70,9 +70,7 @@ function watchOf(node: HttpNode, caller: Caller) {
 
 const watches: Part<LruMap<ReturnType<typeof watchOf>>> = { open: () => new LruMap(WATCHES_MAX) }
 
-/**
- * Reading the groups and transactions that a caller may see takes many requests, so the results are cached per caller.
- */
+/** Caches the groups and transactions per caller, because reading those that a caller may see takes many requests. */
 export async function clientFacts(node: HttpNode, caller: Caller): Promise<Omit<InternalFacts, 'vitals'>> {
   const byCaller = node.part(watches)
   const key = `${caller.address} ${caller.principal}`

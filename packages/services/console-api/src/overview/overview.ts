@@ -6,7 +6,7 @@ import type { ClusterFinding, OverviewResponse } from './responses.ts'
 import { trendsOf } from './charts.ts'
 import { factsFor } from './facts.ts'
 
-/** A finding that no poll has seen for this long may have ended in the meantime. */
+/** A finding is forgotten if no poll has seen it for this long, because it may have been resolved in between. */
 const FORGET_MS = 30_000
 const order = Object.keys(conditions)
 

@@ -42,9 +42,7 @@ export interface DatumDraft {
   readonly schemaId?: number | undefined
   /** The Protobuf message type. Defaults to the first one in the schema. */
   readonly message?: string | undefined
-  /**
-   * The base64 payload from which `text` was decoded. The payload is written unchanged if it still decodes to `text`.
-   */
+  /** The base64 payload from which `text` was decoded. It is written unchanged if it still decodes to `text`. */
   readonly original?: string | undefined
 }
 
@@ -79,7 +77,7 @@ export interface ScanProgress {
   readonly notes: readonly string[]
   /** The remaining range. Scanning it continues without gaps or duplicates. */
   readonly rest: string
-  /** The number of offsets scanned so far. The next field counts the offsets in `rest`. */
+  /** The number of offsets scanned so far. `left` is the number of offsets in `rest`. */
   readonly passed: string
   readonly left: string
   readonly reachedMs: number | null

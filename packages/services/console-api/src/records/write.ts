@@ -97,10 +97,7 @@ async function encodeBySchema(request: HttpRequest, draft: Draft, name: string):
     : new HttpError(422, `${name} does not match schema ${id}: ${message}`)
 }
 
-/**
- * Returns the original payload if the draft is unedited, because re-encoding could yield different bytes than the
- * producer wrote.
- */
+/** Returns the original payload if the draft is unedited, because re-encoding could produce different bytes. */
 async function unchanged(
   { node }: HttpRequest,
   draft: Draft,
@@ -123,10 +120,7 @@ async function schemaOf({ node, caller, param }: HttpRequest, draft: Draft, name
   return found
 }
 
-/**
- * Suggests a few subjects, shortest first. All subjects are searched, because a subject can be named after a record
- * type.
- */
+/** Suggests subjects, shortest first. All are searched, because a subject may be named after a record type. */
 export async function suggestSubjects({ node, caller, query }: HttpRequest): Promise<string[]> {
   const search = (query.get('search') ?? '').toLowerCase()
   const subjects = (await registryOf(node).subjects(caller)).filter((subject) => subject.toLowerCase().includes(search))

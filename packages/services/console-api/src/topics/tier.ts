@@ -20,10 +20,7 @@ export async function describeTier(request: HttpRequest): Promise<TopicTier> {
   }
 }
 
-/**
- * Estimates the size that `retention.bytes` applies to: the bytes in the bucket plus the bytes still to upload.
- * Undefined if unknown.
- */
+/** Estimates the size that `retention.bytes` limits, by partition: the bytes in the bucket plus those not uploaded. */
 export async function tieredSizes(
   request: HttpRequest,
   topic: string

@@ -7,7 +7,7 @@ export interface TransactionRow extends OpenTransaction {
 }
 
 export interface TransactionsResponse {
-  /** Sorted oldest first. */
+  /** Oldest first. */
   readonly transactions: readonly TransactionRow[]
   readonly missing: readonly string[]
   /** True if the caller may not describe all transactional ids. */

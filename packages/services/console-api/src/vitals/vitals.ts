@@ -27,7 +27,7 @@ export interface Vitals extends Omit<BrokerVitals, 'clock'> {
   readonly tier?: TierVitals
 }
 
-/** When a partition became unhealthy. Times from before this broker started are absent. */
+/** The times when a partition became unhealthy. Changes from before this broker started are not known. */
 export type PartitionOnset = NonNullable<PartitionFacts['onset']>
 
 export interface LocalNode {

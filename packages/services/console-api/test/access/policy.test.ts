@@ -13,13 +13,13 @@ function aliceLoses(before: Policy, change: Partial<PolicyChange>): boolean {
   return lostBy(before, { add: [], remove: [], removedUser: undefined, ...change })(use)
 }
 
-test('an ACL entry round-trips, and cannot be used as a filter for several ACLs', () => {
+test('an ACL entry round-trips, and never acts as a filter that matches several ACLs', () => {
   const denial = acl({ resource: 'transactionalId', prefixed: true, deny: true, host: '10.0.0.1' })
   expect(acl(entryOf(denial))).toEqual(denial)
   expect(() => acl({ operation: 'Any' })).toThrow('operation Any')
 })
 
-test('a verdict names the deciding rule and the addresses that get the opposite result', () => {
+test('an access check returns the deciding rule and the addresses that get the opposite result', () => {
   const rules = policy(acl({ name: 'ord', prefixed: true }), acl({ deny: true, host: '10.0.0.9' }))
   expect(verdictOf(rules, acl())).toEqual({
     allowed: true,

@@ -12,7 +12,7 @@ test.each([
   expect(() => requireUnmoved([{ ...place, from, to: 1 }], committed)).toThrow(message)
 })
 
-test('offsets of other partitions may change after the preview', () => {
+test('a move is allowed if only the offsets of other partitions changed after the preview', () => {
   const committed = [
     { ...place, offset: 5 },
     { ...place, partition: 1, offset: 9 }

@@ -40,7 +40,7 @@ export function fetcherOf(logs: readonly (readonly Buffer[])[], batchesMax: numb
   }
 }
 
-/** Creates a filter that matches records with a value. */
+/** Creates a `Sift` function that matches every record with a value. */
 export function sifterOf(fetch: FetchBatches): Sift {
   const slicer = new Slicer(fetch)
   const decode = createDecoder({ key: 'auto', value: 'auto' }, () => undefined)

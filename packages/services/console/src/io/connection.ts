@@ -26,10 +26,7 @@ export const lostSinceMs = signal<number | undefined>(undefined)
 
 export const isConnected = computed(() => lostSinceMs.value === undefined)
 
-/**
- * Polling also detects an expired login. A stream is not used because it would occupy one of the six connections that
- * all tabs share.
- */
+/** Polls, because a stream would use one of the six connections that all tabs share. Also detects an expired login. */
 export function watchConnection(): void {
   effect(() => {
     // Logins and logouts count as changes, so they are shown immediately.

@@ -16,10 +16,7 @@ interface DialogProps {
   readonly children?: ComponentChildren
 }
 
-/**
- * A dialog that is open for as long as it is rendered. The focus moves to the first field, and is restored when the
- * dialog closes.
- */
+/** Stays open while it is rendered. The focus moves to the first field, and is restored when the dialog closes. */
 export function Dialog({ title, wide = false, onClose, children }: DialogProps) {
   const element = useRef<HTMLDialogElement>(null)
   const titleId = useId()

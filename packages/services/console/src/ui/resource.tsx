@@ -32,10 +32,7 @@ interface ResourceOptions {
 /** How late a response may be before the displayed data is marked as stale. */
 const GRACE_MS = 7000
 
-/**
- * Data from components that were just unmounted. The next tab reuses this data, so that the shared heading does not
- * flicker.
- */
+/** Data from just-unmounted components. The next tab reuses it, so that the shared heading does not flicker. */
 const handedOver = new Map<string | undefined, Reading<unknown>>()
 
 function handOver(path: string, reading: Reading<unknown>): void {
@@ -43,7 +40,7 @@ function handOver(path: string, reading: Reading<unknown>): void {
   queueMicrotask(() => handedOver.delete(path))
 }
 
-/** Reads a path under `/console/api/` and polls it. Does nothing if `path` is undefined. */
+/** Fetches and polls an API path. Does nothing if `path` is undefined. */
 export function useResource<Body>(path: string | undefined, options: ResourceOptions = {}): Resource<Body> {
   const { everyMs = 3000, body } = options
   const reading = useMemo(() => signal((handedOver.get(path) ?? {}) as Reading<Body>), [path, JSON.stringify(body)])

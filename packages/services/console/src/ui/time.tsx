@@ -11,10 +11,7 @@ export function timeText(ms: number): string {
 
 export const zoneText = (): string => (timeZone.value === 'utc' ? 'UTC' : 'local time')
 
-/**
- * Shows a time to the second, and the date unless it is today. With `exact`, always shows the date and the
- * milliseconds.
- */
+/** Shows a time to the second, with the date unless it is today. `exact` always shows the date and milliseconds. */
 export function Time({ ms, exact = false }: { readonly ms: number; readonly exact?: boolean }) {
   const full = timeText(ms)
   const today = timeText(now.peek()).slice(0, 11)

@@ -14,7 +14,7 @@ import { passwordMechanisms, Passwords } from './passwords.ts'
 export interface Visit {
   readonly client: Client
   readonly isGuest: boolean
-  /** Returns whether the login is still valid. Undefined if there is no login that could expire. */
+  /** Returns whether the login is still valid. Undefined if the client has no login that could expire. */
   readonly isValid: (() => boolean) | undefined
   readonly canLogIn: boolean
   /** Resolves with a Set-Cookie header, or fails with 401. */
@@ -172,10 +172,7 @@ function howToLogIn(peer: Peer): string {
     : 'Log in with a token: send the header Authorization: Bearer TOKEN.'
 }
 
-/**
- * Console requests get no authentication challenge, because the browser would show its own login dialog instead of the
- * form.
- */
+/** Console requests get no challenge, because the browser would show its own login dialog instead of the form. */
 function unauthorized(peer: Peer, message: string): HttpError {
   const challenge = takesPasswords(peer) ? 'Basic realm="Gregor", charset="UTF-8"' : 'Bearer realm="Gregor"'
   return new HttpError(401, message, {

@@ -6,7 +6,7 @@ import type { Route } from '../route.ts'
 
 type Settings = Pick<HttpNode, 'config' | 'metadata'>
 
-/** Every response has these headers, so that a browser loads nothing from other origins and runs no inline code. */
+/** These headers go on every response. They stop browsers from loading other origins or running inline code. */
 export const safetyHeaders: Headers = {
   'content-security-policy':
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; " +
@@ -19,13 +19,11 @@ export const safetyHeaders: Headers = {
 
 export const isAdminApi = ({ path }: Route): boolean => path.startsWith(`${ADMIN_API}/`)
 
-/**
- * The console calls its own routes and the admin API. Only console requests may authenticate with the session cookie.
- */
+/** The console calls its own routes and the admin API. Only console requests may use the session cookie. */
 export const isFromConsole = (route: Route, headers: Headers): boolean =>
   route.path.startsWith('/console/') || (isAdminApi(route) && headers['x-gregor-console'] !== undefined)
 
-/** Rejects cross-site requests. A page on another site can reach every port that the user's browser can reach. */
+/** Rejects cross-site requests, because a page on any site can reach every port that the user's browser can. */
 export function checkBrowserRules(
   route: Route,
   { url, headers }: { readonly url: string; readonly headers: Headers },
@@ -70,10 +68,7 @@ function hasEffect({ consumes, joinsBy }: Route, url: string): boolean {
   return consumes === true || (joinsBy !== undefined && queryOf(url).has(joinsBy))
 }
 
-/**
- * Without TLS, browsers send no Origin header with a GET, such as an image request. Only the Referer can then prove
- * that the request is same-site.
- */
+/** Without TLS, a GET such as an image request has no Origin header, so only the Referer can prove its origin. */
 function mayBeForeign(headers: Headers, node: Settings): boolean {
   const isBrowser = headers['user-agent']?.startsWith('Mozilla/') === true && headers['accept-language'] !== undefined
   if (!isBrowser || headers['origin'] !== undefined || headers['sec-fetch-site'] !== undefined) return false

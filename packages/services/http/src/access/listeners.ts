@@ -16,9 +16,7 @@ export interface Arrival {
   readonly remoteAddress: string
   readonly remotePort: number
   readonly localAddress: string
-  /**
-   * True for `schema.registry.port` and `rest.port`. Unlike the admin port, these are never opened just for metrics.
-   */
+  /** True for `schema.registry.port` and `rest.port`, which unlike the admin port are never opened just for metrics. */
   readonly isAtClientPort: boolean
   /** The listener whose certificates were used, and the user in the client certificate. Undefined for plaintext. */
   readonly tls?: { readonly listener: string; readonly user: string | undefined } | undefined
@@ -55,10 +53,7 @@ function tlsObstacle(listener: KafkaListener, arrival: Arrival): string | undefi
   return `Clients of the listener ${name} use TLS. Use https:// on this port.`
 }
 
-/**
- * A listener may rely only on its bind address or a firewall. The admin port is often open for Prometheus, and must not
- * bypass that protection.
- */
+/** The admin port is often open for Prometheus, and must not bypass the bind address or firewall of a listener. */
 function networkObstacle(listener: KafkaListener, arrival: Arrival): string | undefined {
   if (isFromThisHost(arrival)) return undefined
   const { name, address, sasl } = listener

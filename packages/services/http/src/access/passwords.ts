@@ -29,10 +29,7 @@ export class Passwords {
   readonly #thread = new Semaphore(1)
   /** The client addresses of the attempts that are waiting for the thread. */
   readonly #waiting: string[] = []
-  /**
-   * Caches password checks, because every basic-auth request needs one. Keyed by a digest of user, password and
-   * credential.
-   */
+  /** Cached by a digest of user, password and credential, because every basic-auth request needs a password check. */
   readonly #checks = new Map<string, Promise<boolean>>()
 
   constructor(users: Users | undefined, random: Random) {

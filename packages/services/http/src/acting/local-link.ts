@@ -14,10 +14,7 @@ export interface LocalLinkPorts {
   readonly pauses: Map<string, number>
 }
 
-/**
- * Smaller requests do not wait for memory, so that the console stays responsive when producers have used up the request
- * memory.
- */
+/** Smaller requests do not wait for memory, so that the console still responds when producers have used it all. */
 const SMALL_BYTES_MAX = 16 * 1024
 
 /** Passes a client's requests to this broker's dispatcher, like a connection to the Kafka port. */

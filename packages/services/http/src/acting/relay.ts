@@ -35,7 +35,7 @@ const privateHeaders = new Set(['authorization', 'cookie', 'connection'])
 export class Relay {
   readonly #options: RelayOptions
   readonly #pauses = new Map<string, number>()
-  /** One callback per open link to this broker. Each callback closes its link. */
+  /** Callbacks that close the open links to this broker. */
   readonly #enders = new Set<() => void>()
   #isClosed = false
 

@@ -34,12 +34,12 @@ export interface HttpServiceOptions {
   readonly streamsMax: number
 }
 
-/** The grace period at shutdown, first for requests to finish and then for parts to close. */
+/** At shutdown, requests get this long to finish, and then parts get this long to close. */
 const GRACE_MS = 1000
 /** The interval at which a running request checks whether its login has expired. */
 const LOGIN_CHECK_MS = 1000
 
-/** Serves one node's routes: finds the route, admits the client and calls the handler. */
+/** Serves a node's routes. For each request, it finds the route, admits the client and calls the handler. */
 export class HttpService {
   readonly node: HttpNode
   readonly #options: HttpServiceOptions
@@ -178,8 +178,8 @@ export class HttpService {
   }
 
   /**
-   * Until a broker is serving, its users and ACLs may be stale. If the cluster has no users or ACLs, console requests
-   * are still allowed, so that the console can show the problem.
+   * Until a broker is serving, its users and ACLs may be stale. If authorization and SCRAM are both disabled, console
+   * requests are still allowed, so that the console can show the problem.
    */
   #checkServing(route: Route, { headers }: Incoming): void {
     const { whyNotServing, broker } = this.#options

@@ -23,7 +23,7 @@ test.each<[string, KafkaListener, Arrival]>([
   ['any client on a port that was opened for metrics', plain, far],
   ['a client on another host, when Kafka listens on loopback,', { ...withLogin, address: '127.0.0.1' }, far],
   ["a client on a different network than Kafka's", { ...plain, address: '10.1.0.1' }, { ...far, isAtClientPort: true }]
-])('http.listener.names: %s is admitted only when the listener is named', (_, listener, arrival) => {
+])('http.listener.names: %s is admitted only if the listener is listed', (_, listener, arrival) => {
   expect(() => listenersFor(arrival, [listener], false)).toThrow('http.listener.names=A')
   expect(listenersFor(arrival, [listener], true)).toEqual([listener])
 })

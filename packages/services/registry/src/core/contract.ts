@@ -29,10 +29,7 @@ export function ruleSetIn(fields: Fields, name: string): Fields | undefined {
   return ruleSet
 }
 
-/**
- * Rejects a misspelled rule list name, because clients would never run those rules. Only requests are checked, so that
- * stored rules still load.
- */
+/** Rejects a misspelled rule list name, because clients would never run those rules. Stored rules are not checked. */
 export function requireKnownRuleKeys(ruleSet: Fields | undefined): void {
   const known = [...ruleLists, 'enableAt']
   const unknown = Object.entries(ruleSet ?? {}).find(([key, value]) => value !== null && !known.includes(key))
@@ -68,7 +65,7 @@ export function requireSmall(fields: object): void {
   throw errors.tooLarge('Metadata, rules and the list of references must not exceed 128 KiB in total.')
 }
 
-/** If both contracts have a tag, property or rule with the same name, `over` wins. */
+/** If both contracts have a tag, property or rule with the same name, the one in `over` takes precedence. */
 export function mergeContracts(under: Contract, over: Contract): Contract {
   return { metadata: mergeMetadata(under.metadata, over.metadata), ruleSet: mergeRuleSets(under.ruleSet, over.ruleSet) }
 }

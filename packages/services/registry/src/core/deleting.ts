@@ -21,8 +21,7 @@ export function deleteSubject(state: RegistryState, { scope: subject, permanent 
   }
   if (live.length === 0) throw errors.subjectDeleted(subject)
   requireUnreferenced(state, live, isLive)
-  // Compaction keeps only the last DELETE_SUBJECT record, so this record must also cover the versions that earlier
-  // records deleted.
+  // Compaction keeps only the last DELETE_SUBJECT record, so this one must also cover previously deleted versions.
   return { entries: [{ type: 'DELETE_SUBJECT', subject, value: all.at(-1)!.version }], result: numbersOf(live) }
 }
 
@@ -45,8 +44,8 @@ export function deleteVersion(
 }
 
 /**
- * Returns the other schemas with the same id. They must stay after this version in the topic. Otherwise one of them
- * would own the id after compaction.
+ * Returns the other schemas with this id. They are rewritten after `version`, so that it still owns the id after
+ * compaction.
  */
 function versionsSharingId(state: RegistryState, version: Version): Version[] {
   if (state.ownerOfId(version) !== version) return []
@@ -68,10 +67,7 @@ export function purge(state: RegistryState, versions: readonly Version[]): Entry
   return [...highestIdEntries(state, contexts), ...removals]
 }
 
-/**
- * Preserves the highest ids if another registry has deleted them. Otherwise compaction would remove all trace of those
- * ids.
- */
+/** Records the highest ids if another registry has deleted them, because compaction would otherwise erase them. */
 export function idsToKeep(state: RegistryState): Entry[] {
   const atRisk = [...state.highestIds].filter(
     ([context, id]) => state.notedIds.get(context) !== id && state.withId(context, id).length === 0

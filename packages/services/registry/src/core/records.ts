@@ -10,7 +10,6 @@ export interface StoreRecord {
   readonly value: string | null
 }
 
-/** A record that has no effect on the state. */
 export const noopRecord: StoreRecord = { key: '{"keytype":"NOOP","magic":0}', value: null }
 
 /** The decoded content of a record. An undefined value is a tombstone. */
@@ -143,10 +142,7 @@ function readVersion(value: Fields): Omit<Version, 'subject' | 'version'> {
   return { ...content, id: required(integerIn, value, 'id'), guid, deleted: flagIn(value, 'deleted') ?? false }
 }
 
-/**
- * Extracts the id from an unreadable record, such as a schema of unknown type, because existing data may still use the
- * id.
- */
+/** Extracts the id from an unreadable record, such as a schema of unknown type, because data may still use the id. */
 export function salvageId({ value }: StoreRecord): Entry | undefined {
   try {
     const fields = parseFields(value ?? '')

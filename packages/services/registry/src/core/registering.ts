@@ -18,9 +18,7 @@ import { type Draft, guidOf, isLive, type Version } from './schema.ts'
 import type { RegistryState } from './state.ts'
 import { contextOf } from './subject.ts'
 
-/**
- * The registration rules. This module never parses a schema: the caller determines which schema texts are equivalent.
- */
+/** The rules for registering a schema. The caller parses the schemas and decides which texts are equivalent. */
 
 export type Proposal = Draft & Placed
 
@@ -44,8 +42,8 @@ export function withSchema(state: RegistryState, proposal: Proposal): Proposal {
 }
 
 /**
- * Computes the metadata and rules of a new version. Starts with the proposal's own, falling back to those of the latest
- * version. These take precedence over the config's defaults, and the config's overrides take precedence over both.
+ * Computes the metadata and rules of a new version. They come from the proposal, or otherwise from the latest version.
+ * They take precedence over the config's defaults, but not over the config's overrides.
  */
 export function contractFor(state: RegistryState, proposal: Proposal): Contract {
   const { subject, metadata, ruleSet } = proposal
@@ -66,10 +64,7 @@ export function configured(state: RegistryState, subject: string, own: Contract)
   return mergeContracts(mergeContracts(defaults, own), overrides)
 }
 
-/**
- * Returns the subject's versions that could match a proposal, best match first. The caller must still compare the
- * schema texts.
- */
+/** Returns the subject's versions that could match a proposal, best first. The caller must still compare the texts. */
 export function possibleMatches(
   state: RegistryState,
   proposal: Proposal,
@@ -90,10 +85,7 @@ export function possibleMatches(
   return [...digests].flatMap((digest) => numbered.filter((version) => contractDigest(version) === digest))
 }
 
-/**
- * For each id in `ids` that the new version could reuse, returns one version. The caller must still compare the schema
- * texts.
- */
+/** Returns one version for each id that the proposal could reuse. The caller must still compare the texts. */
 export function possibleEquivalents(state: RegistryState, proposal: Proposal, ids: readonly number[]): Version[] {
   const versions = ids.flatMap((id) => state.withId(contextOf(proposal.subject), id).slice(0, 1))
   const references = referencesText(proposal)

@@ -56,7 +56,7 @@ export class RegistryState {
     return this.#notedIds
   }
 
-  /** The ids in assignment order. The list is append-only, so an index can resume where it stopped. */
+  /** The ids in assignment order. The list is append-only, so that indexing can resume where it stopped. */
   get arrivals(): readonly ContextId[] {
     return this.#arrivals
   }
@@ -65,12 +65,11 @@ export class RegistryState {
     return this.#bytes
   }
 
-  /** Returns all contexts, starting with the default context. */
   contexts(): string[] {
     return [...new Set([defaultContext, ...this.#contexts])].sort()
   }
 
-  /** Returns the sorted subjects. This method and the following ones include soft-deleted entries. */
+  /** Returns the sorted subjects. All lookups in this class include soft-deleted versions. */
   subjects(): string[] {
     return this.#bySubject.keys().sort()
   }

@@ -21,10 +21,7 @@ export const scopeOfContext = (context: string): string => (context === defaultC
 
 export const isSubject = (scope: string): boolean => splitSubject(scope).name !== ''
 
-/**
- * Returns the canonical name of a subject. The subject belongs to the context `within` unless its name includes a
- * context.
- */
+/** Returns the canonical name of a subject. A name without a context belongs to the context `within`. */
 export function qualified(subject: string, within = defaultContext): string {
   const { context, name } = splitSubject(subject)
   return scopeOfContext(subject.startsWith(':.') ? context : within) + name

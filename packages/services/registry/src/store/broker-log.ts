@@ -96,8 +96,7 @@ export class BrokerLog implements SchemasLog {
     })
     const topicData = [{ topicId: term.topicId, partitionData: [{ index: 0, records: batch }] }]
     const request = { transactionalId: null, acks: -1, timeoutMs: APPEND_MS, topicData }
-    // A request to the local broker reaches the partition in the same event-loop iteration, so the term cannot end in
-    // between.
+    // A local request reaches the partition in the same event-loop iteration, so the term cannot end after this check.
     if (!isSameTerm(this.#knownTerm(), term)) throw new Unavailable('its leader has changed')
     const { responses } = await this.#ask(term, ProduceApi, {
       version: TOPIC_IDS_VERSION,

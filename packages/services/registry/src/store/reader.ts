@@ -21,10 +21,7 @@ const emptyCopy = (topicId?: string): Copy => ({ topicId, state: new RegistrySta
 
 const TAIL_WAIT_MS = 2000
 const TAIL_BACKOFF_MS = 250
-/**
- * A copy that has been stale for longer than this is reloaded, because compaction may have removed tombstones that it
- * never read.
- */
+/** A copy that is stale for longer is reloaded, because compaction may have removed tombstones that it never read. */
 const STALE_AFTER_MS = 600_000
 const RECORDS_PER_YIELD = 100
 const WARNINGS_MAX = 20
@@ -42,7 +39,7 @@ export class StoreReader {
     this.#ports = ports
   }
 
-  /** The current state, which may be missing the latest changes. */
+  /** The current state, which may not include the latest changes. */
   get state(): RegistryState {
     return this.#copy.state
   }
@@ -51,10 +48,7 @@ export class StoreReader {
     return this.#copy.next
   }
 
-  /**
-   * Reads everything that was acknowledged before this call. Concurrent callers share a read, but only if it has not
-   * started yet.
-   */
+  /** Reads everything acknowledged before this call. Concurrent callers share a read only if it has not started yet. */
   catchUp(): Promise<Term | undefined> {
     this.#waiting ??= this.#oneAtATime.run(() => {
       this.#waiting = undefined
@@ -114,8 +108,7 @@ export class StoreReader {
           `the schema registry is skipping a record of ${schemasTopic}. ${problem}`
         )
       }
-      // Yield only while building a new copy. Requests can read the current copy during a yield, and must not see a
-      // partial change.
+      // Yield only while building a new copy, because requests must not see a partial change in the current copy.
       if (copy !== this.#copy && count++ % RECORDS_PER_YIELD === 0) await yieldToEventLoop(this.#ports)
     }
     copy.next = next

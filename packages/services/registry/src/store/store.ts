@@ -16,7 +16,7 @@ export interface StorePorts extends ReaderPorts {
   readonly bytesMax: number
 }
 
-/** Presents the same store on every broker: a read sees every change that was acknowledged before it. */
+/** Provides a consistent view on every broker: a read sees every change that was acknowledged before it started. */
 export class Store {
   readonly reader: StoreReader
   readonly #ports: StorePorts

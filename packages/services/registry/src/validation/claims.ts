@@ -29,10 +29,7 @@ export class Claim {
   }
 }
 
-/**
- * The header count is limited because a record is parsed without yielding, and millions of empty headers compress to
- * almost nothing.
- */
+/** Records are parsed without yielding, and millions of empty headers compress to almost nothing, hence this limit. */
 const HEADERS_MAX = 100_000
 const headerNames = { key: Buffer.from(schemaHeaders.key), value: Buffer.from(schemaHeaders.value) }
 

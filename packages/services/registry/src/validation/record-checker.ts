@@ -21,7 +21,7 @@ interface Ports {
 }
 
 const BYTES_PER_YIELD = 64 * 1024
-/** Validation stops after finding this many invalid records. */
+/** Validation stops after this many invalid records. */
 const NAMED_MAX = 1000
 /** Maximum number of batches decompressed concurrently. Each can be far larger than its request. */
 const UNPACKED_MAX = 2

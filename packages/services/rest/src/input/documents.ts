@@ -4,9 +4,7 @@ const [quote, backslash, openBrace, closeBrace, openBracket, closeBracket, space
 
 const DOCUMENTS_PER_TURN = 500
 
-/**
- * Yields the JSON documents of each chunk together. If there is an error, the documents before it are yielded first.
- */
+/** Yields the JSON documents in batches. On an error, the preceding documents are yielded before it is thrown. */
 export async function* documentsOf(chunks: AsyncIterable<Buffer>, bytesMax: number): AsyncGenerator<Buffer[]> {
   const splitter = new DocumentSplitter(bytesMax)
   for await (const chunk of chunks) {

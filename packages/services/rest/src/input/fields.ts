@@ -31,7 +31,7 @@ export async function bodyOf(request: HttpRequest, code: RestCode = RestCode.inv
   return new Fields(bytes.length === 0 ? new Map() : (parsed(bytes) ?? new Map()), code)
 }
 
-/** An empty parameter counts as absent. */
+/** An empty parameter is treated as absent. */
 export const queryOf = ({ query }: Pick<HttpRequest, 'query'>): Fields =>
   new Fields(new Map([...query].filter(([, value]) => value !== '')), RestCode.malformed)
 
@@ -94,7 +94,7 @@ export class Fields {
     return this.integer(name, { max: Number.MAX_SAFE_INTEGER - 1 })
   }
 
-  /** ISO 8601, or milliseconds since 1970. */
+  /** Reads a time in ISO 8601 format or in epoch milliseconds. */
   time(name: string, expected = 'a time as in 2026-11-21T12:00:00Z, or milliseconds since 1970'): number | undefined {
     const text = this.text(name)
     if (text === undefined || this.json(name) instanceof JsonNumber) return this.long(name)

@@ -7,19 +7,11 @@ import { type Taker, Takers, type TakeRequest } from './takers.ts'
 export const RECORDS_PER_TAKE_MAX = 500
 /** The size limit of a fetch from one leader. A larger batch is still returned in full. */
 const FETCH_BYTES_MAX = 1 << 20
-/**
- * Each fetch round serves the requests that were waiting when it started. Rounds are short, because clients may
- * disconnect.
- */
+/** A fetch round serves the requests that were waiting at its start. It is short because clients may disconnect. */
 const ROUND_MS_MAX = 250
-/**
- * A member that has no waiting requests and no locks leaves after this time, so that the group can be reset or deleted.
- */
+/** A member without waiting requests or locks leaves after this time, so that the group can be reset or deleted. */
 const IDLE_MS_MAX = 5000
-/**
- * How long a partition may be unavailable before a take without records fails. A new group needs a moment to
- * initialize.
- */
+/** An empty take fails once a partition has been unavailable this long. A new group needs time to initialize. */
 const UNAVAILABLE_MS_MAX = 5000
 const LOOK_EVERY_MS = 1000
 
@@ -111,10 +103,7 @@ export class QueueMember {
     this.#busyAtMs = this.#nowMs
   }
 
-  /**
-   * Requests do not time out during a round. Otherwise the records acquired for them would each lose a delivery
-   * attempt.
-   */
+  /** Requests never time out during a round, because the records acquired for them would lose a delivery attempt. */
   async #round(takers: readonly Taker[]): Promise<void> {
     const wanted = takers.reduce((sum, { recordsMax }) => sum + recordsMax, 0)
     const leftMs = this.#obstacle === undefined ? Math.min(...takers.map(({ endMs }) => endMs)) - this.#nowMs : Infinity
@@ -135,7 +124,7 @@ export class QueueMember {
     if (why !== undefined) this.#subscribe(true)
   }
 
-  /** An empty response must mean that all partitions were polled. */
+  /** An empty response is sent only if all partitions were polled. */
   #answerEmpty(taker: Taker): void {
     if (this.#obstacle === undefined) return taker.resolve([])
     const { why, sinceMs } = this.#obstacle

@@ -67,10 +67,7 @@ class QueueMembers {
     await Promise.all(Array.from(this.#byKey.values(), ({ close }) => close()))
   }
 
-  /**
-   * This broker's share of a limit. Half of the limit is reserved for Kafka clients, and the brokers split the other
-   * half.
-   */
+  /** This broker's share of a limit. Half is reserved for Kafka clients, and the brokers split the other half. */
   #partOf(limit: number): number {
     return Math.max(1, Math.floor(limit / 2 / this.#node.metadata.image.brokers.size))
   }

@@ -31,17 +31,13 @@ export async function take(request: HttpRequest): Promise<HttpResponse> {
   const membership = node.part(queueMembers).of(caller, queue)
   const deliveries = await membership.member.take({ recordsMax, endMs, signal: untilStop(request) }).catch(explain)
   if (deliveries.length === 0 && node.stopping.aborted) throw stops(node)
-  // If this fails, let the locks expire. If the records were released, a retrying worker would use up their delivery
-  // attempts.
+  // On failure, let the locks expire. Releasing them would let a retrying worker use up the delivery attempts.
   const lines = await linesOf(request, membership, { deliveries, format })
   if (signal.aborted) await membership.member.release(deliveries)
   return lines === '' || signal.aborted ? noContent : content('application/x-ndjson', lines)
 }
 
-/**
- * The member sends its Kafka requests with the address of its first worker, so each HTTP request needs its own
- * permission check.
- */
+/** Each HTTP request needs its own check, because the member's Kafka requests carry its first worker's address. */
 export function requirePermissions({ caller }: HttpRequest, queue: Pick<Membership, 'group' | 'topics'>): void {
   caller.require(permissions.group.read, queue.group)
   for (const topic of queue.topics) caller.require(permissions.topic.read, topic)

@@ -5,10 +5,7 @@ interface Holder {
   dropBuffered(): void
 }
 
-/**
- * Limits the total size of the records that a broker's HTTP consumers have prefetched. The records of the slowest
- * clients are evicted, so that slow clients never block other clients.
- */
+/** Limits the memory for records prefetched by HTTP consumers. Slow clients are evicted so they never block others. */
 export class ReadAhead {
   readonly #bytesMax: number
   /** Ordered from least to most recently active. */

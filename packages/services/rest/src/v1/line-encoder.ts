@@ -43,7 +43,7 @@ export class LineEncoder {
     return this.#ofQuery !== undefined
   }
 
-  /** Returns undefined if no schema applies. Null is a tombstone, unless the line was decoded with a schema. */
+  /** Returns undefined if no schema applies. A null value is a tombstone, unless the line specifies a schema. */
   pendingIn(line: Fields, field: Field): Pending | undefined {
     const json = line.json(field) ?? null
     const note = line.object(`${field}Schema`)?.only(['id', 'message', 'base64', 'skippedRules'])

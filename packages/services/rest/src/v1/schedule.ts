@@ -20,10 +20,7 @@ export function scheduleHeaders(query: Fields, nowMs: number): { key: string; va
   return Object.entries(times).flatMap(([key, ms]) => (ms === undefined ? [] : { key, value: headerValueOf(ms) }))
 }
 
-/**
- * Rejects a job that retention would delete before it is due. The check is skipped if the caller may not read the
- * topic's configs.
- */
+/** Rejects a record that retention would delete before it is due, provided the caller may read the topic's configs. */
 export async function checkDelay({ caller, node, param, session }: HttpRequest, query: Fields): Promise<void> {
   const nowMs = node.clock.wallMs()
   const dueMs = timeOf(query, 'deliver-at', nowMs)

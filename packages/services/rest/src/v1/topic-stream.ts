@@ -28,9 +28,7 @@ export interface StreamPlan extends ReadOptions {
   readonly ends: Offsets | undefined
 }
 
-/**
- * Performs the steps that can fail. They run before the response starts, while an error can still set the HTTP status.
- */
+/** Runs the steps that can fail before the response starts, while an error can still set the HTTP status. */
 export async function planStream(request: HttpRequest, options: ReadOptions): Promise<StreamPlan> {
   const { caller, session } = request
   const { from, partition, group } = options
@@ -109,8 +107,7 @@ export class TopicStream {
     const { group, topic, start } = this.#plan
     if (group === undefined) {
       this.#consumer.assign(start)
-      // Send the start position now. Otherwise a client that disconnects before its first record would resume at a
-      // later end offset.
+      // Send the position now. Otherwise a client that reconnects before its first record would resume too far ahead.
       return send({ event: 'start', id: this.#id(offsetsOf(start)), data: '{}' })
     }
     this.#subscription = await this.#consumer.subscribe({

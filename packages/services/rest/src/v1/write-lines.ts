@@ -12,9 +12,7 @@ import type { LineEncoder, LineRecord } from './line-encoder.ts'
 /** A small body is fully validated before the first record is written. */
 const holdLimits = { bytesMax: 1 << 20, quietMs: 100 }
 const LINES_PER_TURN = 1000
-/**
- * A body below this size uses about as much memory as its connection, so it does not count towards the upload limit.
- */
+/** A smaller body needs about as much memory as its connection, so it does not count towards the upload limit. */
 const UPLOAD_BYTES_MIN = 64 << 10
 const countUpload = concurrencyLimit(32, 'large line uploads')
 
@@ -32,10 +30,7 @@ interface Block {
   readonly bytes: number
 }
 
-/**
- * Writes a body of any length as it arrives. After an error, the response lists exactly the lines that were not
- * written.
- */
+/** Writes a body of any length as it arrives. On an error, the response identifies the lines that were not written. */
 export async function writeLines(request: HttpRequest, writing: LineWriting): Promise<HttpResponse> {
   if (Number(request.headers['content-length'] ?? Infinity) >= UPLOAD_BYTES_MIN) countUpload(request)
   const tally = new Tally()

@@ -32,7 +32,7 @@ export async function create(request: HttpRequest): Promise<object> {
   const body = await bodyOf(request, RestCode.invalidConsumerConfig)
   const name = body.name('name') ?? body.name('id')
   if (name === '' || (name ?? '').length > NAME_LENGTH_MAX)
-    throw body.wrong('name', `of 1 to ${NAME_LENGTH_MAX} characters`)
+    throw body.wrong('name', `1 to ${NAME_LENGTH_MAX} characters long`)
   return createInstance(request, name, {
     group: request.param('group'),
     format: body.choice('format', formats) ?? 'binary',

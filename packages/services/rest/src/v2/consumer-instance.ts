@@ -154,10 +154,7 @@ export class ConsumerInstance {
     this.#syncWhileIdle()
   }
 
-  /**
-   * Commits only if the client deleted the instance itself (`confirmed`). A client that disappeared may not have
-   * processed its last records.
-   */
+  /** Commits only if the client requested the close, because a lost client may not have processed its last records. */
   async close({ confirmed }: { readonly confirmed: boolean }): Promise<void> {
     this.#isClosed = true
     this.#endRead()

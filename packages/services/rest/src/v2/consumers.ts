@@ -38,7 +38,7 @@ export const v2ConsumerRoutes: readonly Route[] = [
     handle: answering(create)
   },
   { method: 'DELETE', path: instancePath, doc: 'Deletes a consumer instance.', permission, handle: deleteInstance },
-  onInstance('POST', 'subscription', 'Joins the group, for `topics` or a `topic_pattern`.', subscribe),
+  onInstance('POST', 'subscription', 'Joins the group and subscribes to `topics` or a `topic_pattern`.', subscribe),
   onInstance('GET', 'subscription', 'Lists the subscribed topics.', subscription),
   onInstance('DELETE', 'subscription', 'Unsubscribes and releases all partitions.', ({ instance }) =>
     instance.unsubscribe()

@@ -62,8 +62,7 @@ export async function createInstance(
     `Consumer instance ${name} already exists. Use it, delete it, or choose another name.`
   )
   if (here.has(key)) throw exists
-  // Add the instance before querying the other brokers. If two brokers get the same name concurrently, at least one of
-  // them will detect the conflict.
+  // Add the instance first, so that if two brokers create the same name concurrently, one of them sees the conflict.
   here.add(key, () => new ConsumerInstance(request, name, settings))
   if (chosenName !== undefined && (await findHost(request, name)) !== undefined) {
     await here.delete(key)

@@ -7,7 +7,7 @@ import type { HttpConsumer } from '../reading/http-consumer.ts'
 import { type Decoded, Decoder } from '../schemas/decoder.ts'
 import type { Format } from './media-types.ts'
 
-/** A response ends after the slice of records that brings it to this size. */
+/** No more records are added once a response has reached this size. */
 const RESPONSE_BYTES_MAX = 2 << 20
 
 /** The records of one response. The first record is always included, regardless of its size. */

@@ -41,10 +41,10 @@ export const listOf = (kind: string, { origin, url }: HttpRequest, data: readonl
 export const clusterIdOf = async ({ session }: HttpRequest): Promise<string> =>
   (await session.cluster.metadata([])).clusterId ?? ''
 
-/** `cluster` is the location of the cluster that the path names. */
+/** `cluster` is the location of the cluster in the request path. */
 export type Handler<Result> = (request: HttpRequest, cluster: ResourcePath) => Promise<Result>
 
-/** Defines a route below `/v3/clusters/{cluster}`. If the handler returns nothing, the status is 204. */
+/** Defines a route under `/v3/clusters/{cluster}`. If the handler returns nothing, the status is 204. */
 export function clusterRoute(
   row: { readonly method: Method; readonly path: string; readonly doc: string; readonly permission: string },
   handle: Handler<HttpResponse | void>

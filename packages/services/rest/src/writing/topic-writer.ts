@@ -6,7 +6,7 @@ import { restErrorOf } from '../errors.ts'
 import { findTopic, noSuchPartition, type Topic } from '../topics.ts'
 
 const producerIds: Part<ProducerIdPool> = { open: () => new ProducerIdPool() }
-/** Bodies are parsed in one pass, and the resulting objects take many times the body's size in memory. */
+/** Bodies are parsed in one pass, and the parsed objects use many times as much memory as the body. */
 const bodyBytes = { min: 1 << 20, max: 16 << 20 }
 
 export interface OutgoingRecord extends Pick<NewRecord, 'key' | 'value' | 'headers'> {
@@ -47,7 +47,7 @@ export class TopicWriter {
     return Math.min(Math.max(values['max.message.bytes'], bodyBytes.min), bodyBytes.max)
   }
 
-  /** The results are in the order of the records. */
+  /** Returns one result per record, in the same order. */
   async write(records: readonly OutgoingRecord[]): Promise<WriteResult[]> {
     const nowMs = this.#context.node.clock.wallMs()
     const { name: topic, partitions } = this.topic

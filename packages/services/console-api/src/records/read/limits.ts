@@ -30,10 +30,7 @@ export interface Pacing {
   readonly sliceBytes: number
 }
 
-/**
- * Throttles readers in proportion to the time that their slices take. Slices take longer on a busy broker, so readers
- * are throttled more.
- */
+/** Throttles readers in proportion to the duration of their slices, so a busy broker throttles them more. */
 export class Throttle {
   /** The work allowed before the next delay. Negative if readers have exceeded their share. */
   #creditMs = alone.burstMs

@@ -25,10 +25,7 @@ export type Sift = (wanted: Wanted, order: ScanOrder) => Promise<Sifted>
 const SLICE_COST_MIN = 1024
 const NOTES_MAX = 5
 
-/**
- * Scans a range slice by slice. A scan can be abandoned after any step, because each report includes the remaining
- * range.
- */
+/** Scans a range slice by slice. Each report includes the remaining range, so a scan can be abandoned at any step. */
 export class Scan {
   readonly #plan: ScanPlan
   readonly #sift: Sift

@@ -47,10 +47,7 @@ export class Slicer {
     return sliceOf(fetched, { ...span, to: Math.min(span.to, fetched.nextOffset) })
   }
 
-  /**
-   * Logs can only be read forwards, so step back by an estimate. Retry with a smaller step if the fetch does not reach
-   * the end.
-   */
+  /** Logs are read forwards, so step back by an estimate, and retry with a smaller step if the fetch ends too early. */
   async #last(span: Span, bytesMax: number): Promise<Slice> {
     const { partition, to } = span
     for (let step = (this.#stepsPerByte.get(partition) ?? FIRST_STEP / bytesMax) * bytesMax; ;) {

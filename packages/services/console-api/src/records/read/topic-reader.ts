@@ -31,10 +31,7 @@ export class TopicReader {
   readonly #readAs: Task['readAs']
   readonly #slicer: Slicer
   readonly #schemas = new Map<string, KnownSchema>()
-  /**
-   * The partitions read so far. The first read of each partition is not throttled, because no row can be shown until
-   * every partition has been read.
-   */
+  /** The first read of each partition is not throttled, because no row can be shown until all partitions are read. */
   readonly #begun = new Set<number>()
   #pacing = unthrottled
 

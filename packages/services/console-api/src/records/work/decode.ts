@@ -7,7 +7,7 @@ import { indentJson } from './indent-json.ts'
 
 export type Side = 'key' | 'value'
 
-/** Bytes with their decoded text. Plain text is distinguished from JSON only when it is displayed. */
+/** Bytes with their decoded text. JSON is not distinguished from plain text until the data is displayed. */
 export interface Decoded extends Pick<Datum, 'schemaId' | 'note'> {
   readonly format: Exclude<DatumFormat, 'JSON'>
   readonly data: Buffer
@@ -67,9 +67,7 @@ export function datumOf(decoded: Decoded, lengthMax: number, { indent = false } 
 /** Truncates without splitting a surrogate pair. */
 export const cut = (text: string, lengthMax: number): string => text.slice(0, lengthMax).replace(/[\ud800-\udbff]$/, '')
 
-/**
- * Longer text is classified as JSON by its brackets alone, because parsing needs many times the text's size in memory.
- */
+/** Longer text is classified as JSON by its brackets alone, because parsing it would use too much memory. */
 const PARSED_LENGTH_MAX = 1 << 20
 
 function isJson(text: string): boolean {

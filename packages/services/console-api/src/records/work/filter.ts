@@ -79,8 +79,8 @@ function fieldTest(path: string, value: string): Test {
   return {
     header: (key, datum) => key === path && isText(datum, wanted),
     datum({ text }) {
-      // Rule out most records without parsing them. Records with an escape sequence are still parsed, because it could
-      // hide the value.
+      // Rule out most records without parsing. Records with an escape sequence are parsed, because it may hide the
+      // value.
       if (isScalar && !text.includes(wanted) && !text.includes('\\')) return false
       const parsed = parseJson(text)
       return parsed.ok && hasField(parsed.value, names.split('.'), fits)

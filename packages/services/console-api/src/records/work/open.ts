@@ -37,8 +37,7 @@ function draftOf(record: KafkaRecord, decode: Decode): RecordDraft | null {
   if (record.headers.length > HEADERS_MAX || recordBytes(record) > VALUE_LENGTH) return null
   const sides = { key: datumDraft(decode(record, 'key')), value: datumDraft(decode(record, 'value')) }
   if (sides.key.text.length + sides.value.text.length > VALUE_LENGTH) return null
-  // The form writes the schema id as a prefix. If the schema header were kept too, consumers would treat the prefix as
-  // data.
+  // The form writes the schema id as a prefix, which consumers would treat as data if the schema header were kept.
   const replaced: string[] = (['key', 'value'] as const)
     .filter((side) => sides[side].encoding === 'schema')
     .map((side) => schemaHeaders[side])

@@ -69,8 +69,7 @@ export class SchemaDecoder {
   }
 
   /**
-   * Returns only the most frequent unknown schemas, because binary numbers can look like a new schema id in every
-   * record.
+   * The most frequent unknown schemas. Binary numbers can look like a new schema id in every record, hence the limit.
    */
   get wanted(): SchemaTag[] {
     const missed = [...this.#missed.values()].toSorted((a, b) => b.times - a.times)

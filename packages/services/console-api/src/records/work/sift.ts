@@ -6,7 +6,7 @@ import { type Slice, SLICE_BYTES } from '../read/slices.ts'
 import { datumOf, type Decode } from './decode.ts'
 import type { Matches } from './filter.ts'
 
-/** The key and value lengths add up to the 300 characters of a row. */
+/** A row shows at most ROW_LENGTH characters of its key and value combined. */
 const KEY_LENGTH = 80
 const ROW_LENGTH = 300
 /** In a highly compressed slice, processing stops after the batch that takes the decompressed size past this limit. */

@@ -47,7 +47,7 @@ export function rulesOf(acls: readonly AclEntry[]): Rule[] {
 
 export const operationsOf = ({ acls }: Rule): string[] => acls.map(({ operation }) => operation).sort()
 
-/** `topic orders`, `all topics`, `topics that begin with eu.` */
+/** For example `topic orders`, `all topics` or `topics that begin with eu.` */
 export function resourceText({ resource, name, prefixed }: Pick<AclEntry, 'resource' | 'name' | 'prefixed'>): string {
   if (resource === 'cluster') return 'the cluster'
   const { words } = kinds[resource]

@@ -94,10 +94,7 @@ function Permissions({ access, name }: { readonly access: AccessResponse; readon
 
 interface DeletedUser {
   readonly name: string
-  /**
-   * The ACLs that can be deleted along with the user. Empty if callers delete themselves, because a deleted user cannot
-   * delete ACLs.
-   */
+  /** The ACLs to offer for deletion. Empty if users delete themselves, because a deleted user cannot delete ACLs. */
   readonly acls: readonly AclEntry[]
 }
 
@@ -125,9 +122,7 @@ function DeleteUser({ name, acls, onClose }: DeletedUser & { readonly onClose: (
   )
 }
 
-/**
- * The user is deleted before the ACLs and restored after them, so that the user never exists without the Deny rules.
- */
+/** The user is deleted before the ACLs and restored after them, so that its Deny rules always apply. */
 async function deleteUser({ name, acls }: DeletedUser): Promise<void> {
   async function undo(): Promise<void> {
     await addAcls(acls)

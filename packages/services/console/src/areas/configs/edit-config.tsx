@@ -99,7 +99,7 @@ interface ValueFieldProps {
 
 function ValueField({ config: { key, value, choices, allowed, isSecret }, ...field }: ValueFieldProps) {
   if (choices !== null) {
-    // The current value is always one of the options. Otherwise a different option would appear to be selected.
+    // Always include the current value. Otherwise a different option would appear to be selected.
     const options = [...new Set([...choices, value ?? '', field.value])].map(
       (choice) => [choice, choice || '(empty)'] as const
     )

@@ -8,10 +8,7 @@ export interface NewRecord extends RecordDraft {
 
 const produce = (topic: string): string => commandLine('gregor', 'produce', topic, '--lines', 'json')
 
-/**
- * `gregor produce` does not support schemas, so for a record with a schema the command posts to `url`, as the form
- * does.
- */
+/** `gregor produce` does not support schemas, so a record with a schema is posted to `url`, as in the form. */
 export function writeCommand(topic: string, record: NewRecord, url: string): string {
   const { key, value, headers, partition, timestamp } = record
   if ([key, value].some(({ encoding, isNull }) => encoding === 'schema' && !isNull)) {

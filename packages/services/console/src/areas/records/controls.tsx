@@ -36,7 +36,7 @@ const formats = [
   ['hex', 'Hex']
 ] as const
 
-/** The text being typed. It is reset when the URL changes. */
+/** Holds the text that the user is typing, and resets it when the URL changes. */
 function useDraft(text: string, kind = ''): Signal<string> {
   const draft = useSignal(text)
   useLayoutEffect(() => void (draft.value = text), [text, kind])

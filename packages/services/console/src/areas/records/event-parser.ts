@@ -4,10 +4,7 @@ export interface StreamEvent {
   readonly data: string
 }
 
-/**
- * Parses the broker's one-line server-sent events. `EventSource` is not used because it cannot POST or report why it
- * failed.
- */
+/** Parses the broker's one-line server-sent events. `EventSource` cannot send a POST or report why it failed. */
 export class EventParser {
   #begun = ''
 

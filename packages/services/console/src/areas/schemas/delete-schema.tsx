@@ -6,7 +6,7 @@ interface DeleteSchemaProps {
   readonly subject: string
   /** All versions by default. */
   readonly version?: number
-  /** Applies only to versions that are already soft-deleted. */
+  /** A permanent deletion is possible only after a soft deletion. */
   readonly permanent: boolean
   /** True if no other version remains. */
   readonly isAll: boolean

@@ -21,7 +21,7 @@ test('no ACL is created while a required name is missing', () => {
   expect(aclsFor(needs.transactional, form({ topic: 'orders', transactionalId: 'pay' }))).toHaveLength(2)
 })
 
-test('names entered for a different purpose create no ACLs', () => {
+test('creates no ACLs for names that were entered under a different purpose', () => {
   expect(aclsFor(needs.writes, form({ topic: 'orders', group: 'billing' }))).toMatchObject([
     { operation: 'Write', name: 'orders' }
   ])
