@@ -54,8 +54,8 @@ export function admit(caller: Caller, { name, input: { scope } }: Change): void 
 }
 
 export function audit(caller: Caller, { name, input }: Change, response: unknown): void {
-  const { scope, ...asked } = input
-  const details = 'draft' in asked ? JSON.stringify(response, ['id', 'version']) : JSON.stringify(asked)
+  const { scope, ...requested } = input
+  const details = 'draft' in requested ? JSON.stringify(response, ['id', 'version']) : JSON.stringify(requested)
   const resource = scope === globalScope ? 'schema registry' : `subject ${scope}`
   caller.changed({ operation: name, resource, details: details.slice(0, 1000) })
 }

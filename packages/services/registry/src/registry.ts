@@ -1,7 +1,8 @@
-import { type Caller, HttpError } from '@gregor/http'
+import type { Caller } from '@gregor/http'
 import type { CompatibilityLevel, SchemaService, SchemaSource, SchemaTag, SchemaType, Verdict } from '@gregor/schemas'
 import { mayRead, mayReadVersion, requirePermission, requireVersion } from './access.ts'
 import { Comparer } from './comparer.ts'
+import { errors } from './core/errors.ts'
 import { effectiveConfig, existingVersion, candidateSubjectWith, unaliased, versionsTagged } from './core/queries.ts'
 import { sourceOf } from './core/references.ts'
 import { writeRulesOf } from './core/rules.ts'
@@ -75,14 +76,7 @@ export class Registry {
       if (!isCurrent && 'id' in tag && contextOf(all[0]!.subject) !== contextOf(hint)) return undefined
       const readable = all.filter((version) => mayReadVersion(caller, state, version))
       // The message omits the subject, so that iterating over ids does not reveal all subjects.
-      if (readable.length === 0)
-        throw new HttpError(
-          403,
-          `${caller.principal} does not have Describe permission on any topic that uses this schema.`,
-          {
-            code: 40301
-          }
-        )
+      if (readable.length === 0) throw errors.unreadableSchema(caller.principal)
       return readable.sort((a, b) => Number(b.subject === hint) - Number(a.subject === hint))
     })
     return uses ?? []

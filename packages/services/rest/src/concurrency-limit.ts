@@ -1,5 +1,5 @@
 import { type HttpNode, type HttpRequest, onAbort, type Part } from '@gregor/http'
-import { refusal, RestCode } from './errors.ts'
+import { errors } from './errors.ts'
 
 /** Limits concurrent requests of one kind, to bound their memory. The returned function rejects excess requests. */
 export function concurrencyLimit(
@@ -11,10 +11,7 @@ export function concurrencyLimit(
     const state = node.part(running)
     const countMax = typeof limit === 'number' ? limit : limit(node)
     if (state.count >= countMax)
-      throw refusal(
-        RestCode.tooMany,
-        `This broker is already serving ${countMax} ${what}. Try again, or use another broker.`
-      )
+      throw errors.tooMany(`This broker is already serving ${countMax} ${what}. Try again, or use another broker.`)
     state.count++
     onAbort(signal, () => state.count--)
   }

@@ -5,7 +5,7 @@ import { ErrorCode } from '@gregor/protocol'
 /** The values of `error_code` in Confluent's REST API. Their first three digits are the HTTP status. */
 export const RestCode = {
   malformed: 400,
-  refusedByKafka: 40002,
+  rejectedByKafka: 40002,
   forbidden: 40301,
   notFound: 404,
   noTopic: 40401,
@@ -43,17 +43,22 @@ export const faultCodes = {
 /** Sent with status 503 instead of Confluent's 500, so that load balancers and `curl --retry` back off and retry. */
 const RETRIABLE_CODE = 50003
 
-export function refusal(code: RestCode, message: string): HttpError {
+export function restError(code: RestCode, message: string): HttpError {
   const status = code < 1000 ? code : Math.floor(code / 100)
   return new HttpError(status, message, { code: status === 503 ? RETRIABLE_CODE : code })
 }
+
+/** One factory per code, as in `errors.malformed('The body is empty.')`. */
+export const errors = Object.fromEntries(
+  Object.entries(RestCode).map(([name, code]) => [name, (message: string) => restError(code, message)])
+) as Readonly<Record<keyof typeof RestCode, (message: string) => HttpError>>
 
 /** Converts a failure to an HTTP error with Confluent's code. Unexpected errors are rethrown. */
 export function restErrorOf(cause: unknown): HttpError {
   if (!(cause instanceof HttpError || cause instanceof KafkaError)) throw cause
   const error = httpErrorOf(cause)
   const code = codeFor(error.status, cause instanceof KafkaError ? cause.code : undefined)
-  return code === undefined ? error : refusal(code, error.message)
+  return code === undefined ? error : restError(code, error.message)
 }
 
 function codeFor(status: number, kafkaCode: number | undefined): RestCode | undefined {
@@ -62,6 +67,6 @@ function codeFor(status: number, kafkaCode: number | undefined): RestCode | unde
   if (status === 503) return RestCode.unavailable
   if (kafkaCode === undefined) return undefined
   if (kafkaCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return RestCode.noTopic
-  if (status === 400 || status === 409) return RestCode.refusedByKafka
+  if (status === 400 || status === 409) return RestCode.rejectedByKafka
   return status === 500 ? RestCode.kafkaFailed : undefined
 }

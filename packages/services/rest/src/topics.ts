@@ -2,7 +2,7 @@ import type { Session } from '@gregor/admin'
 import type { TopicPartition } from '@gregor/client'
 import type { HttpError, HttpRequest } from '@gregor/http'
 import type { MetadataResponsePartition, MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
-import { refusal, RestCode } from './errors.ts'
+import { errors } from './errors.ts'
 
 /** An existing topic, with its partitions sorted by index. */
 export interface Topic extends MetadataResponseTopic {
@@ -28,10 +28,7 @@ export const placesOf = ({ name, partitions }: Topic): TopicPartition[] =>
   partitions.map(({ partitionIndex }) => ({ topic: name, partition: partitionIndex }))
 
 export const noSuchPartition = ({ name, partitions }: Topic, partition: number): HttpError =>
-  refusal(
-    RestCode.noPartition,
-    `Topic ${name} has no partition ${partition}. Valid partitions are 0 to ${partitions.length - 1}.`
-  )
+  errors.noPartition(`Topic ${name} has no partition ${partition}. Valid partitions are 0 to ${partitions.length - 1}.`)
 
 export function partitionOf(topic: Topic, partition: number): MetadataResponsePartition {
   const found = topic.partitions[partition]
@@ -55,5 +52,5 @@ export async function partitionInPath(request: HttpRequest): Promise<MetadataRes
 
 export function numberInPath({ param }: HttpRequest, name: string): number {
   if (/^\d{1,10}$/.test(param(name))) return Number(param(name))
-  throw refusal(RestCode.notFound, `The ${name} in the path must be a number, not "${param(name)}".`)
+  throw errors.notFound(`The ${name} in the path must be a number, not "${param(name)}".`)
 }

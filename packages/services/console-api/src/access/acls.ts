@@ -24,7 +24,7 @@ export async function checkAccess(request: HttpRequest): Promise<AccessVerdict> 
   caller.require(permissions.cluster.describe)
   // The response can reveal the members of super.users.
   caller.require(permissions.cluster.describeConfigs)
-  const asked = aclOf(await bodyOf(request, aclInput))
-  if (node.authorizer !== undefined) return verdictOf(policyOf(node), asked)
+  const requested = aclOf(await bodyOf(request, aclInput))
+  if (node.authorizer !== undefined) return verdictOf(policyOf(node), requested)
   return { allowed: true, sentence: 'Every user has every permission.', reason: withoutAuthorizer, exceptFrom: [] }
 }

@@ -16,7 +16,7 @@ export const accessRoutes: readonly Route[] = [
   ),
   route.ask(
     'access/losses',
-    'Lists the callers of the last hour that would lose a permission through a change.',
+    'Lists the clients from the last hour that would lose a permission if a change were applied.',
     toChange,
     lossesOf
   ),

@@ -19,12 +19,12 @@ export async function lossesOf(request: HttpRequest): Promise<AccessLossesRespon
   if (request.isForwarded || own.sinceMs === null) return own
   const others = [...(await request.session.cluster.brokers()).keys()].filter((id) => id !== request.node.nodeId)
   const responses = await Promise.all(others.map((id) => lossesAt(request, id)))
-  const told = [own, ...responses.filter((response) => response !== undefined)]
-  const { losses, hasMore } = newest(told.flatMap((response) => response.losses))
+  const reported = [own, ...responses.filter((response) => response !== undefined)]
+  const { losses, hasMore } = newest(reported.flatMap((response) => response.losses))
   return {
     losses,
-    hasMore: hasMore || told.some((response) => response.hasMore),
-    sinceMs: Math.max(...told.map(({ sinceMs }) => sinceMs ?? 0)),
+    hasMore: hasMore || reported.some((response) => response.hasMore),
+    sinceMs: Math.max(...reported.map(({ sinceMs }) => sinceMs ?? 0)),
     missing: others.filter((_, index) => responses[index] === undefined),
     locksOut: own.locksOut
   }

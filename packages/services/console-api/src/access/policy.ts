@@ -25,20 +25,20 @@ export function policyOf({ metadata, config: { values } }: HttpNode): Policy {
 
 type Question = Omit<Acl, 'patternType' | 'permission'>
 
-export const permissionLabel = (asked: Omit<Question, 'principal' | 'host'>): string =>
-  `${operationText(asked.operation)} on ${resourceText(asked)}`
+export const permissionLabel = (requested: Omit<Question, 'principal' | 'host'>): string =>
+  `${operationText(requested.operation)} on ${resourceText(requested)}`
 
 /** Evaluates the policy as the brokers do. The host `*` stands for any address that is not listed in an ACL. */
-export function verdictOf(policy: Policy, asked: Question): AccessVerdict {
-  const { principal, resourceName } = asked
+export function verdictOf(policy: Policy, requested: Question): AccessVerdict {
+  const { principal, resourceName } = requested
   const rules = new AclRules(policy.acls, policy)
-  const from = (host: string) => rules.decide({ principal, host: normalHost(host) }, asked, resourceName)
-  const decision = from(asked.host)
+  const from = (host: string) => rules.decide({ principal, host: normalHost(host) }, requested, resourceName)
+  const decision = from(requested.host)
   const { allowed } = decision
-  const named = asked.host === wildcard ? [...new Set(policy.acls.map(({ host }) => host))] : []
+  const named = requested.host === wildcard ? [...new Set(policy.acls.map(({ host }) => host))] : []
   return {
     allowed,
-    sentence: `${principal} ${allowed ? 'has' : 'does not have'} the permission ${permissionLabel(asked)}.`,
+    sentence: `${principal} ${allowed ? 'has' : 'does not have'} the permission ${permissionLabel(requested)}.`,
     reason: reasonOf(decision),
     exceptFrom: named.filter((host) => from(host).allowed !== allowed)
   }

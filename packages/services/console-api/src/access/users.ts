@@ -15,10 +15,8 @@ const ofNewUsers = [
 export async function givePassword(request: HttpRequest): Promise<PasswordResponse> {
   const { session, caller } = request
   caller.require(permissions.cluster.alter)
-  const { name, replace = false } = await bodyOf(
-    request,
-    s.object({ name: s.name(), replace: s.optional(s.boolean()) })
-  )
+  const input = s.object({ name: s.name(), replace: s.optional(s.boolean()) })
+  const { name, replace = false } = await bodyOf(request, input)
   const known = (await listUsers.run(session, {})).users.find(({ user }) => user === name)
   if (replace !== (known !== undefined)) {
     throw known === undefined

@@ -4,18 +4,14 @@ import type { LocalNode } from '../vitals/vitals.ts'
 import type { BrokerResponse, BrokersResponse } from './responses.ts'
 import { surveyBrokers } from './survey.ts'
 
+const permission = 'Describe on the cluster'
+
 export const brokersRoutes = (local: LocalNode): readonly Route[] => [
-  route.get(
-    'brokers',
-    'Lists all registered brokers, including those that are down.',
-    'Describe on the cluster',
-    (request) => list(request, local)
+  route.get('brokers', 'Lists all registered brokers, including those that are down.', permission, (request) =>
+    list(request, local)
   ),
-  route.get(
-    'brokers/{id}',
-    'Describes a broker with its log directories, memory and clock.',
-    'Describe on the cluster',
-    (request) => describe(request, local)
+  route.get('brokers/{id}', 'Describes a broker with its log directories, memory and clock.', permission, (request) =>
+    describe(request, local)
   )
 ]
 

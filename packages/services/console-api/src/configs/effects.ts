@@ -32,17 +32,19 @@ function retention({ before, after, partitions, checkEveryMs }: TopicChange): Co
   const deletes = (config: TopicConfigValues): boolean => config['cleanup.policy'].includes('delete')
   const hasNewLimit =
     before['retention.ms'] !== after['retention.ms'] || before['retention.bytes'] !== after['retention.bytes']
-  if (!deletes(after)) return hasNewLimit ? remark('It has no effect until cleanup.policy includes delete.') : undefined
+  if (!deletes(after))
+    return hasNewLimit ? remark('This change has no effect until cleanup.policy includes delete.') : undefined
   if (deletes(before) && !hasNewLimit) return undefined
   const shares = partitions.map((partition) => lostShare(partition, after['retention.bytes']))
   const soon = `within ${Math.ceil(checkEveryMs / 60_000)} min. Undoing the change does not bring them back.`
-  if (shares.includes(undefined)) return harm(`Not all partitions could be measured. It may delete records ${soon}`)
+  if (shares.includes(undefined))
+    return harm(`Not all partitions could be measured. This change may delete records ${soon}`)
   const lost = (figure: 'bytes' | 'records'): number =>
     Math.round(partitions.reduce((sum, partition, index) => sum + (partition[figure] ?? 0) * shares[index]!, 0))
-  if (lost('records') === 0) return remark('It deletes no records now.')
+  if (lost('records') === 0) return remark('This change deletes no records now.')
   const size = lost('bytes') > 0 ? ` (about ${sizeText(lost('bytes'))})` : ''
   // The count is an upper bound, because only whole segments are deleted.
-  return harm(`It deletes up to ${count(lost('records'), 'record')}${size} ${soon}`)
+  return harm(`This change deletes up to ${count(lost('records'), 'record')}${size} ${soon}`)
 }
 
 function lostShare({ bytes, records, expired }: PartitionFacts, bytesMax: number): number | undefined {
@@ -54,7 +56,9 @@ function lostShare({ bytes, records, expired }: PartitionFacts, bytesMax: number
 
 function tier({ before, after }: TopicChange): ConfigEffect | undefined {
   if (!before['remote.storage.enable'] || after['remote.storage.enable']) return undefined
-  return harm('It deletes the records that are stored only in the bucket. Undoing the change does not bring them back.')
+  return harm(
+    'This change deletes the records that are stored only in the bucket. Undoing it does not bring them back.'
+  )
 }
 
 function compaction({ before, after }: TopicChange): ConfigEffect | undefined {

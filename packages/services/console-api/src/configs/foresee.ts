@@ -54,6 +54,6 @@ export function foreseeBroker({ key }: ConfigEdit): ConfigEffect[] {
   const heir = [...allTopicKeys.values()].find(({ brokerDefault }) => brokerDefault === key)
   if (heir === undefined) return []
   const isHarmful = /^(?:retention|cleanup|unclean)\./.test(heir.name)
-  const risk = isHarmful ? ' This can delete their records.' : ''
-  return [{ text: `It applies to all topics without their own ${heir.name}.${risk}`, isHarmful }]
+  const risk = isHarmful ? ' It can delete their records.' : ''
+  return [{ text: `This change applies to all topics that do not set ${heir.name}.${risk}`, isHarmful }]
 }

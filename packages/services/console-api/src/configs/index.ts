@@ -4,6 +4,7 @@ import { changeConfig, previewConfig } from './change.ts'
 import { listConfigs } from './describe.ts'
 
 const path = 'configs/{type}/{name}'
+const toAlter = 'AlterConfigs on the topic, the group or the cluster'
 
 export const configsRoutes: readonly Route[] = [
   route.get(
@@ -12,16 +13,6 @@ export const configsRoutes: readonly Route[] = [
     'DescribeConfigs on the topic, the group or the cluster',
     listConfigs
   ),
-  route.ask(
-    `${path}/preview`,
-    'Previews the effects of a config change.',
-    'AlterConfigs on the topic, the group or the cluster',
-    previewConfig
-  ),
-  route.patch(
-    path,
-    'Sets or removes one config, unless it was changed in the meantime.',
-    'AlterConfigs on the topic, the group or the cluster',
-    changeConfig
-  )
+  route.ask(`${path}/preview`, 'Previews the effects of a config change.', toAlter, previewConfig),
+  route.patch(path, 'Sets or removes one config, unless it was changed in the meantime.', toAlter, changeConfig)
 ]

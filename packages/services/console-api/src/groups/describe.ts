@@ -65,16 +65,7 @@ async function startOffsets(request: HttpRequest, coordinator: Connection, { id 
     const name = partitionText({ topic, partition })
     const lagSeconds = byPartition.get(name)?.lagSeconds ?? null
     const { endOffset = null, stableOffset = null } = ends.get(name) ?? {}
-    return {
-      topic,
-      partition,
-      committedOffset: startOffset,
-      endOffset,
-      stableOffset,
-      lag,
-      lagSeconds,
-      member: null
-    }
+    return { topic, partition, committedOffset: startOffset, endOffset, stableOffset, lag, lagSeconds, member: null }
   })
   return {
     lags,

@@ -21,12 +21,8 @@ export async function keepOffsets({ node, caller }: HttpRequest, { group, ...cha
   try {
     await appendUndo(node, group, JSON.stringify({ ...change, principal: caller.principal }))
   } catch (cause) {
-    const next = 'Try again, or use `gregor groups`, which does not save them.'
-    throw new HttpError(
-      503,
-      `Nothing was changed, because the old offsets could not be saved: ${asError(cause).message}. ${next}`,
-      { cause }
-    )
+    const problem = `Nothing was changed, because the old offsets could not be saved: ${asError(cause).message}.`
+    throw new HttpError(503, `${problem} Try again, or use \`gregor groups\`, which does not save them.`, { cause })
   }
 }
 
@@ -39,15 +35,8 @@ export async function listKeptOffsets({ node, caller }: HttpRequest, only: strin
     if (kept === undefined) return
     const { act, principal, moves } = kept
     const denied = caller.lacks(permissions.group.read, group)
-    rows.unshift({
-      id: String(record.offset),
-      group,
-      act,
-      principal,
-      atMs: record.timestamp,
-      partitions: moves.length,
-      denied
-    })
+    const { offset, timestamp: atMs } = record
+    rows.unshift({ id: String(offset), group, act, principal, atMs, partitions: moves.length, denied })
     if (rows.length > LISTED_MAX) rows.pop()
   })
   return rows

@@ -17,14 +17,8 @@ export const scheduledIn = (partitions: readonly GroupPartitionLag[]): number =>
 
 export const digits = (value: number | null): string | null => (value === null ? null : String(value))
 
-export function groupRow({
-  id,
-  state,
-  type,
-  partitions,
-  lag,
-  lagSeconds
-}: Pick<GroupRow, 'id' | 'state' | 'type'> & LagSummary<GroupPartitionLag>): GroupRow {
+export function groupRow(group: Pick<GroupRow, 'id' | 'state' | 'type'> & LagSummary<GroupPartitionLag>): GroupRow {
+  const { id, state, type, partitions, lag, lagSeconds } = group
   const topics = [...new Set(partitions.map(({ topic }) => topic))]
   const isPartial = partitions.some((partition) => partition.lagSeconds === null)
   const scheduled = type === 'share' ? scheduledIn(partitions) : null

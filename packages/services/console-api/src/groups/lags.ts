@@ -26,10 +26,8 @@ export async function groupLags(
   const queues: Queue[] = []
   if (seconds) {
     const consumers = all.filter(({ type }) => type !== 'share')
-    const consumerLags = await withCachedSeconds(
-      request,
-      consumers.map(({ partitions }) => partitions)
-    )
+    const untimed = consumers.map(({ partitions }) => partitions)
+    const consumerLags = await withCachedSeconds(request, untimed)
     consumers.forEach(({ id }, index) => timed.set(id, consumerLags[index]!))
     for (const { id: group, partitions } of all.filter(({ type }) => type === 'share')) {
       const reports = partitions.some(({ lag }) => lag !== 0) ? await reportsOf(request, { group }) : noReports
@@ -52,13 +50,10 @@ export interface TopicReader extends Pick<LagSummary, 'lag' | 'lagSeconds'> {
 /** Returns the groups that have offsets in each topic, with their lag in that topic, worst first. */
 export function readersByTopic(groups: readonly Pick<GroupLag, 'id' | 'partitions'>[]): Map<string, TopicReader[]> {
   const readers = groups.flatMap(({ id, partitions }) =>
-    Array.from(
-      groupBy(partitions, ({ topic }) => topic),
-      ([topic, own]) => {
-        const { lag, lagSeconds } = lagSummary(own)
-        return { topic, group: id, lag, lagSeconds }
-      }
-    )
+    [...groupBy(partitions, ({ topic }) => topic)].map(([topic, own]) => {
+      const { lag, lagSeconds } = lagSummary(own)
+      return { topic, group: id, lag, lagSeconds }
+    })
   )
   return groupBy(readers.sort(worstFirst), ({ topic }) => topic)
 }

@@ -23,12 +23,8 @@ export const movesFields = {
 }
 
 export function movesIn(body: s.ObjectOf<typeof movesFields>): Move[] {
-  const moves = (body.moves ?? []).map(({ topic, partition, from = null, to = null }) => ({
-    topic,
-    partition,
-    from,
-    to
-  }))
+  const { moves: given = [] } = body
+  const moves = given.map(({ topic, partition, from = null, to = null }) => ({ topic, partition, from, to }))
   if (new Set(moves.map(partitionText)).size < moves.length)
     throw new HttpError(400, 'moves must name each partition once.')
   return moves

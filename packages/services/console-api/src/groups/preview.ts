@@ -36,19 +36,13 @@ export async function previewMoves(request: HttpRequest, group: string): Promise
 }
 
 function targetIn(body: unknown): OffsetTarget {
-  const { to: kind } = inputOf(
-    s.object({ to: s.oneOf(['earliest', 'latest', 'time', 'offset', 'shift', 'group']) }),
-    body
-  )
+  const to = s.oneOf(['earliest', 'latest', 'time', 'offset', 'shift', 'group'])
+  const { to: kind } = inputOf(s.object({ to }), body)
   switch (kind) {
-    case 'time':
-      return {
-        kind,
-        timestampMs: Math.min(
-          parseSearchTime(inputOf(s.object({ time: s.name() }), body).time),
-          Number.MAX_SAFE_INTEGER
-        )
-      }
+    case 'time': {
+      const { time } = inputOf(s.object({ time: s.name() }), body)
+      return { kind, timestampMs: Math.min(parseSearchTime(time), Number.MAX_SAFE_INTEGER) }
+    }
     case 'offset':
       return { kind, offset: inputOf(s.object({ offset: long }), body).offset }
     case 'shift':

@@ -1,4 +1,5 @@
 import type { GroupMember } from '@gregor/admin/groups'
+import type { TopicPartition } from '@gregor/client'
 
 export interface GroupRow {
   readonly id: string
@@ -23,9 +24,7 @@ export interface GroupListResponse {
   readonly isFiltered: boolean
 }
 
-export interface GroupPartition {
-  readonly topic: string
-  readonly partition: number
+export interface GroupPartition extends TopicPartition {
   /** In a share group, the first unfinished offset. */
   readonly committed: string | null
   readonly end: string | null
@@ -48,9 +47,7 @@ export interface RecordDescription {
 
 export type DeliveryCounts = Readonly<Record<'acquired' | 'scheduled' | 'backoff' | 'blocked' | 'archiving', number>>
 
-export interface PartitionDeliveries {
-  readonly topic: string
-  readonly partition: number
+export interface PartitionDeliveries extends TopicPartition {
   readonly counts: DeliveryCounts
   /** The requested record. By default, the oldest unfinished record. */
   readonly record: RecordDescription
@@ -102,9 +99,7 @@ export interface GroupResponse extends GroupRow {
 }
 
 /** In `from` and `to`, null means that the group has no offset. */
-export interface OffsetMove {
-  readonly topic: string
-  readonly partition: number
+export interface OffsetMove extends TopicPartition {
   readonly from: string | null
   readonly to: string | null
 }

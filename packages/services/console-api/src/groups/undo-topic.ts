@@ -46,11 +46,8 @@ export async function readUndo(node: HttpNode, visit: (record: KafkaRecord) => v
 
 /** Drops compressed batches. Only other clients write them to this topic, and decompressing them could be slow. */
 function uncompressed({ bytes, batches, fromOffset }: FetchedRecords): FetchedRecords {
-  return new FetchedRecords(
-    bytes,
-    batches.filter(({ attributes }) => compressionOf(attributes) === 0),
-    fromOffset
-  )
+  const plain = batches.filter(({ attributes }) => compressionOf(attributes) === 0)
+  return new FetchedRecords(bytes, plain, fromOffset)
 }
 
 const exists = (node: HttpNode): boolean => node.metadata.image.topicByName(place.topic) !== undefined

@@ -1,8 +1,7 @@
 import type { Copy } from '@gregor/admin/moves'
+import type { TopicPartition } from '@gregor/client'
 
-export interface ReassignmentRow {
-  readonly topic: string
-  readonly partition: number
+export interface ReassignmentRow extends TopicPartition {
   /** The replicas before the reassignment, which a cancellation restores. */
   readonly original: readonly number[]
   readonly target: readonly number[]

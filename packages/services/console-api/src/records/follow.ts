@@ -25,7 +25,7 @@ export async function follow(request: HttpRequest): Promise<HttpResponse> {
   const positions = parsePositions(request.headers['last-event-id'] ?? fields.lastEventId ?? '')
   const tail = new Tail(positions, new TopicReader(request, topic, options).sifter(filterOf(fields)))
 
-  async function look(): Promise<{ progress: TailProgress | undefined; silence: string[] }> {
+  async function poll(): Promise<{ progress: TailProgress | undefined; silence: string[] }> {
     const current = topicOf(request, permissions.topic.read)
     if (current.id !== topic.id) throw new HttpError(409, `Topic ${topic.name} was recreated. Reload the page.`)
     const partitions = chosenPartitions(current, fields)
@@ -36,11 +36,11 @@ export async function follow(request: HttpRequest): Promise<HttpResponse> {
   }
 
   return eventStream(request, async (send) => {
-    for (let told: string | undefined; !signal.aborted;) {
-      const { progress = nothing, silence } = await look()
+    for (let reported: string | undefined; !signal.aborted;) {
+      const { progress = nothing, silence } = await poll()
       const event = { ...progress, notes: [...silence, ...progress.notes] }
-      if (progress !== nothing || told !== silence.join()) await send({ id: tail.id, data: JSON.stringify(event) })
-      told = silence.join()
+      if (progress !== nothing || reported !== silence.join()) await send({ id: tail.id, data: JSON.stringify(event) })
+      reported = silence.join()
       await session.pause(progress === nothing ? IDLE_PAUSE_MS : PAUSE_MS, signal)
     }
   })

@@ -21,12 +21,12 @@ export async function jump(request: HttpRequest): Promise<RecordRange> {
   const written = await offsetsAt(cluster, partitions, logPlace.latest)
   const ends = await offsetsAt(cluster, partitions, logPlace.latest, readOptionsOf(fields))
   const starts = await offsetsAt(cluster, partitions, time)
-  const answered = partitions.filter((partition) => starts.has(partition) && ends.has(partition))
-  const range = answered.map((partition) => {
+  const responded = partitions.filter((partition) => starts.has(partition) && ends.has(partition))
+  const range = responded.map((partition) => {
     const [start, to] = [starts.get(partition)!.offset, ends.get(partition)!.offset]
     return { partition: partition.partition, from: start < 0 ? to : Math.max(start, offset), to }
   })
-  const held = answered.filter((partition) => (written.get(partition)?.offset ?? 0) > ends.get(partition)!.offset)
+  const held = responded.filter((partition) => (written.get(partition)?.offset ?? 0) > ends.get(partition)!.offset)
   const heldNote = `An open transaction is hiding the newest records of ${namesOf(held)}. Select "Include uncommitted" to see them.`
   const silent = partitions.filter((partition) => !starts.has(partition) || !ends.has(partition))
   return { range: rangeText(range), notes: [...silenceNotes(silent), ...(held.length > 0 ? [heldNote] : [])] }

@@ -39,14 +39,8 @@ export async function resendRecords(request: HttpRequest): Promise<ResentRecords
     if (written === 0) throw error
     failure = httpErrorOf(error).message
   }
-  request.caller.changed({
-    operation: 'Produce',
-    resource: `topic ${target}`,
-    details: `resent ${written} from ${source.name}`
-  })
-  return {
-    written,
-    failure,
-    left: places.slice(written).map(({ partition, offset }) => ({ partition, offset: String(offset) }))
-  }
+  const details = `resent ${written} from ${source.name}`
+  request.caller.changed({ operation: 'Produce', resource: `topic ${target}`, details })
+  const left = places.slice(written).map(({ partition, offset }) => ({ partition, offset: String(offset) }))
+  return { written, failure, left }
 }

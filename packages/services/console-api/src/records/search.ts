@@ -24,13 +24,9 @@ const input = s.object({
 export async function search(request: HttpRequest): Promise<HttpResponse> {
   const topic = topicOf(request, permissions.topic.read)
   const { range = '', order, rowsMax, bytesMax, ...fields } = await bodyOf(request, input)
-  const plan = {
-    range: parseRange(range).filter(({ partition }) => partition < topic.partitions.length),
-    order,
-    rowsMax,
-    bytesMax
-  }
-  const scan = new Scan(plan, new TopicReader(request, topic, readOptionsOf(fields)).sifter(filterOf(fields)))
+  const spans = parseRange(range).filter(({ partition }) => partition < topic.partitions.length)
+  const sift = new TopicReader(request, topic, readOptionsOf(fields)).sifter(filterOf(fields))
+  const scan = new Scan({ range: spans, order, rowsMax, bytesMax }, sift)
   return eventStream(request, (send) => drive(request, scan, send))
 }
 

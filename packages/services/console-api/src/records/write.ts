@@ -41,32 +41,23 @@ export async function writeRecord(request: HttpRequest): Promise<RecordPlace> {
     key: await bytesOf(request, fields.key, keyName),
     value: await bytesOf(request, fields.value, 'The value'),
     headers: await headersOf(request, fields.headers ?? []),
-    ...(fields.partition !== undefined && { partition: fields.partition }),
-    ...(fields.timestamp !== undefined && { timestamp: fields.timestamp })
+    partition: fields.partition,
+    timestamp: fields.timestamp
   }
   const written = (await writeRecords(request, name, [record]))[0]!
   if ('error' in written) throw written.error
   const { partition, offset } = written
-  request.caller.changed({
-    operation: 'Produce',
-    resource: `topic ${name}`,
-    details: `partition ${partition}, offset ${offset}`
-  })
+  const details = `partition ${partition}, offset ${offset}`
+  request.caller.changed({ operation: 'Produce', resource: `topic ${name}`, details })
   return { partition, offset: String(offset) }
 }
 
-async function headersOf(
-  request: HttpRequest,
-  drafts: readonly s.Infer<typeof header>[]
-): Promise<{ key: string; value: Buffer | null }[]> {
+async function headersOf(request: HttpRequest, drafts: readonly s.Infer<typeof header>[]) {
   if (drafts.length > HEADERS_MAX)
     throw new HttpError(400, `A record written from the console can have at most ${HEADERS_MAX} headers.`)
   const headers = []
-  for (const [index, draft] of drafts.entries()) {
-    headers.push({
-      key: draft.key ?? '',
-      value: await bytesOf(request, draft.value, `Header ${index + 1}`)
-    })
+  for (const [index, { key = '', value }] of drafts.entries()) {
+    headers.push({ key, value: await bytesOf(request, value, `Header ${index + 1}`) })
   }
   return headers
 }
@@ -112,10 +103,8 @@ async function unchanged(
 async function schemaOf({ node, caller, param }: HttpRequest, draft: Draft, name: string): Promise<ResolvedSchema> {
   const registry = registryOf(node)
   if (draft.subject) return registry.version(caller, draft.subject, 'latest')
-  const found =
-    draft.schemaId !== undefined
-      ? await registry.schemaInTopic(caller, { id: draft.schemaId }, param('topic'))
-      : undefined
+  const { schemaId: id } = draft
+  const found = id === undefined ? undefined : await registry.schemaInTopic(caller, { id }, param('topic'))
   if (found === undefined) throw new HttpError(422, `${name} needs a schema. Choose a subject.`)
   return found
 }

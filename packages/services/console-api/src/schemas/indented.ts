@@ -13,13 +13,10 @@ export function indented(text: string): string {
 
 function layOut(json: Json, indent: string, isOpen: boolean): string {
   const inner = `${indent}  `
-  if (isJsonArray(json))
-    return enclosed(
-      '[]',
-      json.map((item) => layOut(item, inner, false)),
-      indent,
-      isOpen
-    )
+  if (isJsonArray(json)) {
+    const items = json.map((item) => layOut(item, inner, false))
+    return enclosed('[]', items, indent, isOpen)
+  }
   if (!isJsonObject(json)) return printJson(json)
   const members = Array.from(
     json,

@@ -77,20 +77,8 @@ export async function versionsWithId(request: HttpRequest): Promise<SubjectVersi
 
 async function schemaText(registry: RegistryClient, { subject, version }: SubjectVersion): Promise<SchemaText> {
   type Stored = Pick<SchemaText, 'id' | 'schema'> & Partial<SchemaText>
-  const {
-    id,
-    guid,
-    schema,
-    schemaType = 'AVRO',
-    references = []
-  } = await registry.ask<Stored>('GET', url`/subjects/${subject}/versions/${version}?deleted=true`)
-  return {
-    subject,
-    version,
-    id,
-    guid,
-    schemaType,
-    references,
-    schema: schemaType === 'PROTOBUF' ? schema : indented(schema)
-  }
+  const stored = await registry.ask<Stored>('GET', url`/subjects/${subject}/versions/${version}?deleted=true`)
+  const { id, guid, schemaType = 'AVRO', references = [] } = stored
+  const schema = schemaType === 'PROTOBUF' ? stored.schema : indented(stored.schema)
+  return { subject, version, id, guid, schemaType, references, schema }
 }

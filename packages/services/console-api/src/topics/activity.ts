@@ -16,6 +16,7 @@ export function nextActivity(before: Activity | undefined, end: number, atMs: nu
   const lastWriteMs = end === before.end ? before.lastWriteMs : undefined
   const elapsedMs = atMs - before.atMs
   if (elapsedMs < rateMs.min) return { ...before, lastWriteMs }
-  const isTelling = elapsedMs <= rateMs.max || end === before.end
-  return { end, atMs, lastWriteMs, recordsPerSecond: isTelling ? (1000 * (end - before.end)) / elapsedMs : undefined }
+  const isMeaningful = elapsedMs <= rateMs.max || end === before.end
+  const recordsPerSecond = isMeaningful ? (1000 * (end - before.end)) / elapsedMs : undefined
+  return { end, atMs, lastWriteMs, recordsPerSecond }
 }

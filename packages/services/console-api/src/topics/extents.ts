@@ -12,8 +12,10 @@ export function sizesOf(
 ): Promise<LogSizes> {
   const { brokers } = node.metadata.image
   const logs = partitions.flatMap((partition) => brokersOf(partition).map((id) => [id, partition] as const))
-  const asked = caller.may(permissions.cluster.describe) ? logs.filter(([id]) => brokers.get(id)?.fenced === false) : []
-  return logSizes(session.cluster, asked)
+  const requested = caller.may(permissions.cluster.describe)
+    ? logs.filter(([id]) => brokers.get(id)?.fenced === false)
+    : []
+  return logSizes(session.cluster, requested)
 }
 
 /** Returns the start and end offsets of the logs, and the log sizes of leaders and out-of-sync replicas. */

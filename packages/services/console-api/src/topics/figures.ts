@@ -17,11 +17,9 @@ const activities: Part<WeakMap<PartitionImage, Activity>> = { open: () => new We
 type Measured = Partial<Activity> & { readonly bytes: number | undefined }
 
 export async function topicFigures(request: HttpRequest, topics: readonly TopicImage[]): Promise<TopicFiguresList> {
+  const all = topics.flatMap(({ partitions }) => partitions)
   const [measured, { groups, missing }] = await Promise.all([
-    measureAll(
-      request,
-      topics.flatMap(({ partitions }) => partitions)
-    ),
+    measureAll(request, all),
     groupLags(request, { seconds: false })
   ])
   const readers = readersByTopic(groups)

@@ -17,7 +17,7 @@ export async function offsetsAt(
   { readCommitted = false } = {}
 ): Promise<ReadonlyMap<PartitionImage, TimedOffset>> {
   const found = new Map<string, TimedOffset>()
-  async function ask(leader: number, led: readonly PartitionImage[]): Promise<void> {
+  async function query(leader: number, led: readonly PartitionImage[]): Promise<void> {
     const topics = byTopic(led).map(({ name, items }) => ({
       name,
       partitions: items.map(({ partition }) => ({ partitionIndex: partition, timestamp }))
@@ -35,13 +35,11 @@ export async function offsetsAt(
       }
     }
   }
-  const byLeader = groupBy(
-    partitions.filter(({ leader }) => leader >= 0),
-    ({ leader }) => leader
-  )
-  await Promise.all(Array.from(byLeader, ([leader, led]) => ask(leader, led).catch(ignoreSilence)))
-  const answered = partitions.filter((partition) => found.has(partitionText(partition)))
-  return new Map(answered.map((partition) => [partition, found.get(partitionText(partition))!]))
+  const withLeader = partitions.filter(({ leader }) => leader >= 0)
+  const byLeader = groupBy(withLeader, ({ leader }) => leader)
+  await Promise.all(Array.from(byLeader, ([leader, led]) => query(leader, led).catch(ignoreSilence)))
+  const responded = partitions.filter((partition) => found.has(partitionText(partition)))
+  return new Map(responded.map((partition) => [partition, found.get(partitionText(partition))!]))
 }
 
 function ignoreSilence(error: unknown): void {

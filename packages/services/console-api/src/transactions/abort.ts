@@ -12,11 +12,8 @@ import { bodyOf, long } from '../input.ts'
  * admin operation, because proving that no coordinator knows the transaction requires the broker's own permissions.
  */
 export async function abortOrphan(request: HttpRequest): Promise<void> {
-  const {
-    session: { cluster },
-    caller,
-    node
-  } = request
+  const { caller, node } = request
+  const { cluster } = request.session
   caller.require(permissions.cluster.alter)
   const { offset, ...place } = await bodyOf(request, s.object({ topic: s.name(), partition: s.id(), offset: long }))
   const name = partitionText(place)
@@ -38,10 +35,8 @@ export async function abortOrphan(request: HttpRequest): Promise<void> {
   const { markers } = await connection.request(WriteTxnMarkersApi, {
     markers: [{ producerId, producerEpoch, coordinatorEpoch, transactionResult: false, topics }]
   })
-  checked(
-    markers[0]?.topics[0]?.partitions[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR,
-    `the transaction in ${name} was not aborted`
-  )
+  const errorCode = markers[0]?.topics[0]?.partitions[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR
+  checked(errorCode, `the transaction in ${name} was not aborted`)
   caller.changed({
     operation: 'AbortTransaction',
     resource: `topic ${place.topic}`,

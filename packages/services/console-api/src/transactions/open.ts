@@ -4,10 +4,7 @@ import { asBroker } from '../as-broker.ts'
 import { allPartitions } from '../topics/topic-of.ts'
 
 /** Returns the open transactions that the caller may see, oldest first. `missing` says why some may be absent. */
-export async function openTransactions({
-  node,
-  caller
-}: Pick<HttpRequest, 'node' | 'caller'>): Promise<{ transactions: OpenTransaction[]; missing: string[] }> {
+export async function openTransactions({ node, caller }: Pick<HttpRequest, 'node' | 'caller'>) {
   // Most clusters never use transactions, and the overview calls this often.
   if (node.metadata.image.topicByName('__transaction_state') === undefined) return { transactions: [], missing: [] }
   const { transactions, orphans, missing } = await asBroker(node, (session) =>
@@ -15,7 +12,7 @@ export async function openTransactions({
       allPartitions(node).filter(({ topic }) => caller.may(permissions.topic.describe, topic))
     )
   )
-  const visible = [
+  const visible: OpenTransaction[] = [
     ...transactions.filter(({ id }) => caller.may(permissions.transactionalId.describe, id!)),
     ...orphans
       .filter(({ topic }) => caller.may(permissions.topic.read, topic))

@@ -16,23 +16,8 @@ export function Help() {
   return (
     <Dialog title="Settings and shortcuts" onClose={() => (isHelpOpen.value = false)}>
       <div class="toolbar">
-        <Segments
-          label="Theme"
-          {...bound(theme)}
-          options={[
-            ['system', 'System'],
-            ['light', 'Light'],
-            ['dark', 'Dark']
-          ]}
-        />
-        <Segments
-          label="Times"
-          {...bound(timeZone)}
-          options={[
-            ['local', 'Local'],
-            ['utc', 'UTC']
-          ]}
-        />
+        <Segments label="Theme" {...bound(theme)} options={{ system: 'System', light: 'Light', dark: 'Dark' }} />
+        <Segments label="Times" {...bound(timeZone)} options={{ local: 'Local', utc: 'UTC' }} />
       </div>
       <dl class="fact-list">
         {Object.entries(keys).map(([key, meaning]) => (

@@ -5,6 +5,9 @@ export function commandLine(...words: readonly Word[]): string {
   return words.flatMap((word) => (word === false || word === undefined ? [] : quoted(String(word)))).join(' ')
 }
 
+/** Builds a command line for the `gregor` command. */
+export const gregor = (...words: readonly Word[]): string => commandLine('gregor', ...words)
+
 function quoted(word: string): string {
   if (/^[\w@%+:,./-][\w@%+=:,./-]*$/.test(word)) return word
   if (!/\p{C}/u.test(word)) return `'${word.replaceAll("'", String.raw`'\''`)}'`

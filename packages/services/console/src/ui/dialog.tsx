@@ -1,6 +1,6 @@
-import { useSignal } from '@preact/signals'
-import type { ComponentChildren } from 'preact'
-import { useId, useLayoutEffect, useRef } from 'preact/hooks'
+import { type Signal, useSignal } from '@preact/signals'
+import { type ComponentChildren, createContext } from 'preact'
+import { useContext, useId, useLayoutEffect, useRef } from 'preact/hooks'
 import { bound } from './bound.ts'
 import { Button, type ButtonProps } from './button.tsx'
 import { Command } from './copy.tsx'
@@ -43,15 +43,26 @@ export function Dialog({ title, wide = false, onClose, children }: DialogProps) 
   )
 }
 
-interface ActDialogProps extends DialogProps, Omit<FormProps, 'changes' | 'onCancel'> {
+const CloseDialog = createContext(() => {})
+
+/** Renders an `ActDialog` while `subject` has a value. Closing the dialog clears the value. */
+export function dialogFor<Value>(subject: Signal<Value | undefined>, render: (value: Value) => ComponentChildren) {
+  if (subject.value === undefined) return null
+  return <CloseDialog.Provider value={() => (subject.value = undefined)}>{render(subject.value)}</CloseDialog.Provider>
+}
+
+interface ActDialogProps extends Omit<DialogProps, 'onClose'>, Omit<FormProps, 'act' | 'changes' | 'onCancel'> {
+  /** The label of the button. Defaults to the title. */
+  readonly act?: string
   readonly command: string
   /** A name that the user must type to confirm. */
   readonly confirmName?: string | undefined
 }
 
-/** Asks for confirmation of a change, and closes when `onAct` succeeds. */
+/** Asks for confirmation of a change, and closes when `onAct` succeeds. Open it with `DialogButton` or `dialogFor`. */
 export function ActDialog(props: ActDialogProps) {
-  const { title, wide = false, onClose, command, confirmName, onAct, disabled = false, children, ...form } = props
+  const { title, wide = false, command, confirmName, onAct, disabled = false, children, ...form } = props
+  const onClose = useContext(CloseDialog)
   const typed = useSignal('')
   // If a name has hidden characters, users can copy only its displayed form, so compare the displayed forms.
   const isConfirmed = confirmName === undefined || visible(typed.value) === visible(confirmName)
@@ -61,7 +72,7 @@ export function ActDialog(props: ActDialogProps) {
   }
   return (
     <Dialog title={title} wide={wide} onClose={onClose}>
-      <Form {...form} changes disabled={disabled || !isConfirmed} onAct={act} onCancel={onClose}>
+      <Form act={title} {...form} changes disabled={disabled || !isConfirmed} onAct={act} onCancel={onClose}>
         {children}
         {confirmName !== undefined && <TextField label={`Type ${confirmName} to confirm`} {...bound(typed)} />}
         <div class="field">
@@ -74,16 +85,16 @@ export function ActDialog(props: ActDialogProps) {
 }
 
 interface DialogButtonProps extends Omit<ButtonProps, 'changes' | 'onClick'> {
-  readonly dialog: (close: () => void) => ComponentChildren
+  readonly dialog: ComponentChildren
 }
 
 /** Opens a dialog that changes the cluster. */
 export function DialogButton({ dialog, ...button }: DialogButtonProps) {
-  const isOpen = useSignal(false)
+  const isOpen = useSignal<true | undefined>(undefined)
   return (
     <>
       <Button {...button} changes onClick={() => (isOpen.value = true)} />
-      {isOpen.value && dialog(() => (isOpen.value = false))}
+      {dialogFor(isOpen, () => dialog)}
     </>
   )
 }

@@ -101,8 +101,13 @@ export function SearchField(props: Pick<TextFieldProps, 'label' | 'value' | 'onC
 }
 
 interface ChoiceProps<Value extends string> extends FieldProps<Value> {
-  /** Pairs of value and label. */
-  readonly options: readonly (readonly [Value, string])[]
+  /** Either labels by value, or a list of values and `[value, label]` pairs. A plain value is its own label. */
+  readonly options: Readonly<Record<Value, string>> | readonly (Value | readonly [Value, string])[]
+}
+
+function pairsOf<Value extends string>({ options }: Pick<ChoiceProps<Value>, 'options'>): (readonly [Value, string])[] {
+  if (!Array.isArray(options)) return Object.entries(options) as [Value, string][]
+  return options.map((option: Value | [Value, string]) => (typeof option === 'string' ? [option, option] : option))
 }
 
 export function Select<Value extends string>(props: ChoiceProps<Value>) {
@@ -110,7 +115,7 @@ export function Select<Value extends string>(props: ChoiceProps<Value>) {
   return (
     <Field {...props} id={control.id}>
       <select {...control} value={props.value} onChange={(event) => props.onChange(event.currentTarget.value as Value)}>
-        {props.options.map(([value, words]) => (
+        {pairsOf(props).map(([value, words]) => (
           <option key={value} value={value}>
             {visible(words)}
           </option>
@@ -126,7 +131,7 @@ export function Segments<Value extends string>(props: Omit<ChoiceProps<Value>, '
     <fieldset class="field" disabled={props.disabled}>
       <legend class={props.hideLabel === true ? 'unseen' : undefined}>{props.label}</legend>
       <div class="segments">
-        {props.options.map(([value, words]) => (
+        {pairsOf(props).map(([value, words]) => (
           <label key={value}>
             <input type="radio" name={name} checked={value === props.value} onChange={() => props.onChange(value)} />
             {words}

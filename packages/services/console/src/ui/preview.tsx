@@ -30,11 +30,8 @@ interface PreviewedProps<Body> {
   readonly children: (data: Body) => ComponentChildren
 }
 
-export function Previewed<Body>({
-  preview: { data, error, isAsked, isCurrent },
-  idle,
-  children
-}: PreviewedProps<Body>) {
+export function Previewed<Body>({ preview, idle, children }: PreviewedProps<Body>) {
+  const { data, error, isAsked, isCurrent } = preview
   if (!isAsked) return idle === undefined ? null : <p class="muted">{idle}</p>
   if (error !== undefined) return <Message tone="bad" value={error.message} />
   return (

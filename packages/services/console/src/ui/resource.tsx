@@ -121,9 +121,11 @@ function Failure({ error, retry }: { readonly error: ApiError; readonly retry: (
   )
 }
 
+const DEBOUNCE_MS = 250
+
 /** Debounces `value`, for requests that are sent while the user types. */
-export function useSettled<Value>(value: Value, delayMs = 250): Value {
+export function useSettled<Value>(value: Value): Value {
   const [settled, setSettled] = useState(value)
-  useEffect(() => after(delayMs, () => setSettled(value)), [value, delayMs])
+  useEffect(() => after(DEBOUNCE_MS, () => setSettled(value)), [value])
   return settled
 }

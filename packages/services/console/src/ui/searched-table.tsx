@@ -1,6 +1,6 @@
 import type { ComponentProps } from 'preact'
 import { countText, plural } from '@gregor/base/format'
-import { query, setQuery } from '../io/location.ts'
+import { queryField } from './bound.ts'
 import { SearchField } from './fields.tsx'
 import { Table } from './table.tsx'
 
@@ -13,13 +13,13 @@ type SearchedTableProps<Row> = ComponentProps<typeof Table<Row>> & {
 
 /** A table with a search field. The search text is stored in the URL. */
 export function SearchedTable<Row>({ noun, hint, words, rows, ...table }: SearchedTableProps<Row>) {
-  const search = query.value.get('search') ?? ''
-  const wanted = search.trim().toLowerCase()
+  const search = queryField('search')
+  const wanted = search.value.trim().toLowerCase()
   const found = rows.filter((row) => words(row).some((word) => word.toLowerCase().includes(wanted)))
   return (
     <>
       <div class="toolbar">
-        <SearchField label={hint} value={search} onChange={(text) => setQuery({ search: text || undefined })} />
+        <SearchField label={hint} {...search} />
         <span class="muted push" role="status">
           {found.length < rows.length && `${countText(found.length)} of `}
           {plural(rows.length, noun)}

@@ -14,6 +14,12 @@ export interface Column<Row> {
   readonly kind?: 'number' | 'narrow' | 'wide' | 'actions'
 }
 
+export const actionColumn = <Row,>(cell: Column<Row>['cell']): Column<Row> => ({
+  title: 'Actions',
+  kind: 'actions',
+  cell
+})
+
 interface TableProps<Row> {
   readonly label: string
   readonly columns: readonly Column<Row>[]

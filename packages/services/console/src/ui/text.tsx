@@ -5,11 +5,15 @@ interface TextProps {
   readonly value: string
   readonly mono?: boolean
   readonly strong?: boolean
+  readonly small?: boolean
+  readonly muted?: boolean
 }
 
 /** Renders untrusted text. Hidden characters are made visible, and cannot change the direction of adjacent text. */
-export function Text({ value, mono = false, strong = false }: TextProps) {
+export function Text({ value, mono = false, strong = false, small = false, muted = false }: TextProps) {
   const text = <bdi class={mono ? 'mono' : undefined}>{visible(value)}</bdi>
+  if (small) return <small>{text}</small>
+  if (muted) return <span class="muted">{text}</span>
   return strong ? <strong>{text}</strong> : text
 }
 

@@ -97,12 +97,9 @@ export class Admission {
 
   async #byPassword(peer: Peer, user: string, password: string): Promise<Identity> {
     const passwords = this.#passwords
-    const listener = await passwords.listenerOf(peer.listeners, {
-      user,
-      password,
-      address: peer.arrival.remoteAddress
-    })
-    if (listener === undefined) return this.#reject(peer, { user, why: 'The user name or the password is wrong' })
+    const address = peer.arrival.remoteAddress
+    const listener = await passwords.listenerOf(peer.listeners, { user, password, address })
+    if (listener === undefined) return this.#reject(peer, user, 'The user name or the password is wrong')
     const version = passwords.versionOf(listener, user)
     return { principal: principalOf(user), listener, isValid: () => passwords.versionOf(listener, user) === version }
   }
@@ -118,13 +115,10 @@ export class Admission {
       const endMs = node.clock.monotonicMs() + (step.validMs ?? Infinity)
       return { principal: principalOf(step.user), listener, isValid: () => node.clock.monotonicMs() < endMs }
     }
-    return this.#reject(peer, rejection)
+    return this.#reject(peer, rejection.user, rejection.why)
   }
 
-  async #reject(
-    peer: Peer,
-    { user, why }: { readonly user: string | undefined; readonly why: string }
-  ): Promise<never> {
+  async #reject(peer: Peer, user: string | undefined, why: string): Promise<never> {
     const { broker, node } = this.#options
     const listener = peer.listeners.find(({ sasl }) => sasl !== undefined) ?? peer.listeners[0]!
     const principal = user === undefined ? anonymousPrincipal : principalOf(user.slice(0, NAME_LENGTH_MAX))
@@ -153,17 +147,10 @@ function withoutLogin({ listeners, arrival }: Peer): Identity | undefined {
   return { principal: user === undefined ? anonymousPrincipal : principalOf(user), listener }
 }
 
-function clientOf(
-  { arrival: { remoteAddress, remotePort }, isConsole }: Peer,
-  { principal, listener }: Identity
-): Client {
-  return {
-    principal,
-    remoteAddress,
-    remotePort,
-    listener: listener.name,
-    clientId: isConsole ? 'gregor-console' : 'gregor-http'
-  }
+function clientOf({ arrival, isConsole }: Peer, { principal, listener }: Identity): Client {
+  const { remoteAddress, remotePort } = arrival
+  const clientId = isConsole ? 'gregor-console' : 'gregor-http'
+  return { principal, remoteAddress, remotePort, listener: listener.name, clientId }
 }
 
 function howToLogIn(peer: Peer): string {

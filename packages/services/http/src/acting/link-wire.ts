@@ -32,8 +32,8 @@ export class LinkWire implements Wire {
   async exchange(encode: Encode, extraMs = 0): Promise<Buffer> {
     const timeoutMs = this.#options.timeoutMs + extraMs
     this.#write(encode)
-    const answered = new Promise<Buffer | undefined>((resolve) => this.#waiting.push(resolve))
-    const frame = await within(this.#options.scheduler, timeoutMs, answered)
+    const responded = new Promise<Buffer | undefined>((resolve) => this.#waiting.push(resolve))
+    const frame = await within(this.#options.scheduler, timeoutMs, responded)
     if (frame !== undefined) return frame
     this.#end(`timed out after ${timeoutMs} ms`)
     throw this.#failure()

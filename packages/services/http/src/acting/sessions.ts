@@ -6,7 +6,7 @@ import type { ApiVersionsResponse } from '@gregor/protocol/messages/api-versions
 import type { OpenSession } from '../caller.ts'
 import type { HttpNode } from '../http-node.ts'
 import { pause } from '../waiting.ts'
-import type { Client } from './link.ts'
+import type { Client, Link, LinkHandlers } from './link.ts'
 import { LinkWire } from './link-wire.ts'
 import type { Relay } from './relay.ts'
 
@@ -64,15 +64,8 @@ export class Sessions {
   async #dial(address: HostPort, client: Client, timeoutMs: number): Promise<Connection> {
     const { node, relay } = this.#ports
     const broker = address === here ? node.nodeId : this.#brokerAt(address)
-    const { scheduler } = node
-    const { clientId } = client
-    const wire = new LinkWire({
-      broker,
-      clientId,
-      timeoutMs,
-      scheduler,
-      open: (handlers) => relay.link(broker, client, handlers)
-    })
+    const open = (handlers: LinkHandlers): Link => relay.link(broker, client, handlers)
+    const wire = new LinkWire({ broker, clientId: client.clientId, timeoutMs, scheduler: node.scheduler, open })
     try {
       const versions = this.#versions.get(broker) ?? (await handshake(wire, address))
       this.#versions.set(broker, versions)

@@ -1,7 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import { invariant } from '@gregor/base'
-import type { Caller, OpenSession } from '../caller.ts'
-import type { HttpNode } from '../http-node.ts'
+import type { OpenSession } from '../caller.ts'
 import { contentTypeOf, type Headers, queryOf } from '../message.ts'
 import type { HttpRequest } from '../request.ts'
 import { onAbort } from '../waiting.ts'
@@ -18,16 +17,12 @@ export interface Incoming {
   readonly end: AbortController
 }
 
-export function requestOf(
-  { url, origin, headers, chunks, end: { signal } }: Incoming,
-  known: Match & {
-    readonly caller: Caller
-    readonly node: HttpNode
-    readonly bodies: Bodies
-    readonly isForwarded: boolean
-  }
-): HttpRequest {
-  const { route, params, caller, node, bodies, isForwarded } = known
+type Context = Pick<HttpRequest, 'caller' | 'node' | 'isForwarded'> & { readonly bodies: Bodies }
+
+export function requestOf(incoming: Incoming, { route, params }: Match, context: Context): HttpRequest {
+  const { url, origin, headers, chunks } = incoming
+  const { signal } = incoming.end
+  const { caller, node, bodies, isForwarded } = context
   const { method } = route
   setMaxListeners(0, signal)
   let session: OpenSession | undefined

@@ -59,20 +59,15 @@ export class HttpService {
   constructor(options: HttpServiceOptions) {
     const { node, broker, listeners } = options
     this.#options = options
-    this.#relay = new Relay({ ...options, answer: (incoming, client) => this.#answerBroker(incoming, client) })
+    this.#relay = new Relay({ ...options, answer: (incoming, client) => this.#respondToBroker(incoming, client) })
     this.#callers = new Callers({ node, broker, relay: this.#relay })
     const listener = listeners[0]?.name ?? ''
+    const self = { principal: brokerPrincipal, remoteAddress: '', remotePort: 0, listener, clientId: 'gregor' }
     this.node = {
       ...node,
       authorizer: broker.authorizer,
       memory: broker.memory,
-      self: this.#callers.of({
-        principal: brokerPrincipal,
-        remoteAddress: '',
-        remotePort: 0,
-        listener,
-        clientId: 'gregor'
-      }),
+      self: this.#callers.of(self),
       stopping: this.#stop.signal,
       part: (part) => this.#parts.of(part, this.node)
     }
@@ -89,7 +84,7 @@ export class HttpService {
   /** Responds to a client through `send`. Rejects if the response has started and cannot be completed. */
   serve(incoming: Incoming, arrival: Arrival, send: (response: HttpResponse) => Promise<void>): Promise<void> {
     return this.#track(incoming, async () => {
-      const response = await this.#answerClient(incoming, arrival)
+      const response = await this.#respondToClient(incoming, arrival)
       await send(response).catch((error: unknown) => {
         throw this.#httpError(error, incoming)
       })
@@ -119,7 +114,7 @@ export class HttpService {
     return done
   }
 
-  async #answerClient(incoming: Incoming, arrival: Arrival): Promise<HttpResponse> {
+  async #respondToClient(incoming: Incoming, arrival: Arrival): Promise<HttpResponse> {
     const { clock, metrics } = this.node
     const startMs = clock.monotonicMs()
     let route = 'none'
@@ -137,12 +132,12 @@ export class HttpService {
     return response
   }
 
-  #answerBroker(incoming: Incoming, client: Client): Promise<WholeResponse> {
+  #respondToBroker(incoming: Incoming, client: Client): Promise<WholeResponse> {
     return this.#track(incoming, async () => {
       try {
         const match = await this.#find(incoming)
         this.#checkServing(match.route, incoming)
-        return whole(await match.route.handle(this.#requestOf(incoming, match, { client, isForwarded: true })))
+        return whole(await match.route.handle(this.#requestOf(incoming, match, client, { isForwarded: true })))
       } catch (error) {
         return whole(errorResponse(this.#httpError(error, incoming)))
       }
@@ -163,18 +158,14 @@ export class HttpService {
     const visit = await this.#admission.visit(route, incoming.headers, arrival)
     requirePlainBody(incoming.headers)
     if (visit.isValid !== undefined) this.#endWithLogin(incoming, route, visit.isValid)
-    const request = this.#requestOf(incoming, match, { client: visit.client, isForwarded: false })
+    const request = this.#requestOf(incoming, match, visit.client)
     visits.set(request, visit)
     return request
   }
 
-  #requestOf(
-    incoming: Incoming,
-    match: Match,
-    { client, isForwarded }: { readonly client: Client; readonly isForwarded: boolean }
-  ): HttpRequest {
+  #requestOf(incoming: Incoming, match: Match, client: Client, { isForwarded = false } = {}): HttpRequest {
     const caller = this.#callers.of(client)
-    return requestOf(incoming, { ...match, caller, isForwarded, node: this.node, bodies: this.#bodies })
+    return requestOf(incoming, match, { caller, isForwarded, node: this.node, bodies: this.#bodies })
   }
 
   /**

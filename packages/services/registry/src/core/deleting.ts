@@ -69,13 +69,10 @@ export function purge(state: RegistryState, versions: readonly Version[]): Entry
 
 /** Records the highest ids if another registry has deleted them, because compaction would otherwise erase them. */
 export function idsToKeep(state: RegistryState): Entry[] {
-  const atRisk = [...state.highestIds].filter(
-    ([context, id]) => state.notedIds.get(context) !== id && state.withId(context, id).length === 0
-  )
-  return highestIdEntries(
-    state,
-    atRisk.map(([context]) => context)
-  )
+  const isAtRisk = (context: string, id: number): boolean =>
+    state.notedIds.get(context) !== id && state.withId(context, id).length === 0
+  const contexts = [...state.highestIds].flatMap(([context, id]) => (isAtRisk(context, id) ? context : []))
+  return highestIdEntries(state, contexts)
 }
 
 function highestIdEntries(state: RegistryState, contexts: Iterable<string>): Entry[] {

@@ -7,6 +7,8 @@ export const registryError = (code: number, message: string): HttpError =>
 
 /** The errors of Confluent's API. Clients also match on the short messages, so those keep Confluent's wording. */
 export const errors = {
+  unreadableSchema: (principal: string) =>
+    registryError(40301, `${principal} does not have Describe permission on any topic that uses this schema.`),
   noSubject: (subject: string) => registryError(40401, `Subject '${subject}' not found.`),
   noVersion: (version: number | string) => registryError(40402, `Version ${version} not found.`),
   noSchema: (name?: number | string) =>

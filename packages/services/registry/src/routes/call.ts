@@ -75,8 +75,8 @@ export class Call {
 
   /** Returns the subjects that match `subjectPrefix` and that the caller may read. */
   listedSubjects(state: RegistryState): string[] {
-    const asked = this.request.query.get('subjectPrefix') ?? anyContext
-    const prefix = this.#context === undefined ? asked : this.inContext(asked.replace(anyContext, ''))
+    const requested = this.request.query.get('subjectPrefix') ?? anyContext
+    const prefix = this.#context === undefined ? requested : this.inContext(requested.replace(anyContext, ''))
     return state.subjects().filter((subject) => hasPrefix(subject, prefix) && mayRead(this.caller, subject))
   }
 

@@ -11,7 +11,7 @@ export const compatibilityEndpoints: readonly Endpoint[] = [
     doc: 'Checks whether a schema could be registered. `verbose=true` adds the reasons.',
     permission: needs.read,
     isReadOnly: true,
-    answer: (call) => check(call, undefined)
+    respond: (call) => check(call, undefined)
   },
   {
     method: 'POST',
@@ -19,7 +19,7 @@ export const compatibilityEndpoints: readonly Endpoint[] = [
     doc: 'Checks whether a schema is compatible with one version. `verbose=true` adds the reasons.',
     permission: needs.read,
     isReadOnly: true,
-    answer: (call) => check(call, call.version)
+    respond: (call) => check(call, call.version)
   }
 ]
 

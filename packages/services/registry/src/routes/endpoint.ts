@@ -4,7 +4,7 @@ import { responseType, preferredType } from './media-types.ts'
 
 export interface Endpoint extends Omit<Route, 'handle'> {
   /** Returns the value to send as JSON. A string or stream is sent unchanged, and null means no content. */
-  readonly answer: (call: Call) => unknown
+  readonly respond: (call: Call) => unknown
 }
 
 export const needs = {
@@ -18,12 +18,12 @@ export const needs = {
 }
 
 /** `contextOf` extracts the context from the request path. */
-export function routeOf({ answer, ...route }: Endpoint, contextOf?: (request: HttpRequest) => string): Route {
+export function routeOf({ respond, ...route }: Endpoint, contextOf?: (request: HttpRequest) => string): Route {
   const handle = async (request: HttpRequest): Promise<HttpResponse> => {
     const type = responseType(request.headers['accept'])
     try {
       if (type === undefined) throw new HttpError(406, 'HTTP 406 Not Acceptable')
-      return responseOf(type, await answer(new Call(request, contextOf?.(request))))
+      return responseOf(type, await respond(new Call(request, contextOf?.(request))))
     } catch (error) {
       if (!(error instanceof HttpError)) throw error
       return content(type ?? preferredType, JSON.stringify(errorBody(error)), error)

@@ -10,9 +10,9 @@ export async function schemaText(call: Call, schema: ResolvedSchema): Promise<st
   return format === undefined ? schema.schema : valueOf(await call.registry.formats.format(schema.source, format))
 }
 
-function formatFor({ schemaType }: Version, asked: string): SchemaFormat | undefined {
-  if (schemaType === 'PROTOBUF' && asked === 'serialized') return asked
-  return schemaType === 'AVRO' && asked === 'resolved' ? asked : undefined
+function formatFor({ schemaType }: Version, requested: string): SchemaFormat | undefined {
+  if (schemaType === 'PROTOBUF' && requested === 'serialized') return requested
+  return schemaType === 'AVRO' && requested === 'resolved' ? requested : undefined
 }
 
 export function schemaFields(call: Call, found: Version): Fields {

@@ -16,56 +16,56 @@ export const schemaEndpoints: readonly Endpoint[] = [
     path: '/schemas',
     doc: 'Lists the versions of all subjects. Takes `subjectPrefix`, `latestOnly` and `deleted`.',
     permission: needs.list,
-    answer: listSchemas
+    respond: listSchemas
   },
   {
     method: 'GET',
     path: '/schemas/types',
-    doc: 'Lists the types of schemas.',
+    doc: 'Lists the supported schema types.',
     permission: needs.nothing,
-    answer: () => schemaTypes
+    respond: () => schemaTypes
   },
   {
     method: 'GET',
     path: '/schemas/ids/{id}',
     doc: 'Returns the schema with this id. Takes `subject`, `format`, `fetchMaxId` and `includeSubjects`.',
     permission: needs.read,
-    answer: (call) => schemaResponse(call, idIn(call))
+    respond: (call) => schemaResponse(call, idIn(call))
   },
   {
     method: 'GET',
     path: '/schemas/ids/{id}/schema',
     doc: 'Returns only the text of the schema with this id.',
     permission: needs.read,
-    answer: async (call) => schemaText(call, await schemaOf(call, idIn(call)))
+    respond: async (call) => schemaText(call, await schemaOf(call, idIn(call)))
   },
   {
     method: 'GET',
     path: '/schemas/ids/{id}/subjects',
     doc: 'Lists the subjects that use this id. Takes `deleted`.',
     permission: needs.list,
-    answer: async (call) => call.page(await subjectsOf(call, idIn(call)))
+    respond: async (call) => call.page(await subjectsOf(call, idIn(call)))
   },
   {
     method: 'GET',
     path: '/schemas/ids/{id}/versions',
     doc: 'Lists the subjects and versions that use this id. Takes `deleted`.',
     permission: needs.list,
-    answer: async (call) => call.page(await usesOfId(call)).map(({ subject, version }) => ({ subject, version }))
+    respond: async (call) => call.page(await usesOfId(call)).map(({ subject, version }) => ({ subject, version }))
   },
   {
     method: 'GET',
     path: '/schemas/guids/{guid}',
     doc: 'Returns the schema with this GUID. Takes `format`.',
     permission: needs.read,
-    answer: (call) => schemaResponse(call, guidIn(call))
+    respond: (call) => schemaResponse(call, guidIn(call))
   },
   {
     method: 'GET',
     path: '/schemas/guids/{guid}/ids',
-    doc: 'Lists the id of this GUID in each context.',
+    doc: 'Lists the schema id that this GUID has in each context.',
     permission: needs.list,
-    answer: listIds
+    respond: listIds
   }
 ]
 

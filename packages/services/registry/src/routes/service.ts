@@ -13,14 +13,14 @@ export const serviceEndpoints: readonly Endpoint[] = [
     path: '/contexts',
     doc: 'Lists the contexts.',
     permission: needs.nothing,
-    answer: async (call) => call.page((await call.state()).contexts())
+    respond: async (call) => call.page((await call.state()).contexts())
   },
   {
     method: 'DELETE',
     path: '/contexts/{name}',
     doc: 'Deletes an empty context.',
     permission: needs.administer,
-    answer: (call) =>
+    respond: (call) =>
       call.change('DeleteSchemaContext', { scope: scopeOfContext(contextNamed(call.request.param('name'))) })
   },
   {
@@ -28,14 +28,14 @@ export const serviceEndpoints: readonly Endpoint[] = [
     path: '/associations/resources/{namespace}/{name}',
     doc: 'Returns an empty list, so that serializers name subjects after the topic.',
     permission: needs.nothing,
-    answer: () => []
+    respond: () => []
   },
   {
     method: 'GET',
     path: '/v1/metadata/id',
     doc: 'Returns the cluster id.',
     permission: needs.nothing,
-    answer: ({ request }) => {
+    respond: ({ request }) => {
       const clusters = {
         'kafka-cluster': request.node.metadata.image.clusterId,
         'schema-registry-cluster': 'schema-registry'
@@ -48,14 +48,14 @@ export const serviceEndpoints: readonly Endpoint[] = [
     path: '/v1/metadata/version',
     doc: 'Returns the Gregor version.',
     permission: needs.nothing,
-    answer: ({ request }) => ({ version: request.node.version, commitId: '' })
+    respond: ({ request }) => ({ version: request.node.version, commitId: '' })
   },
   {
     method: 'GET',
     path: '/master_available',
     doc: "Reports whether the registry's leader, which handles all writes, is reachable.",
     permission: needs.nothing,
-    answer: async ({ registry }) => ({ master_available: await registry.store.isAvailable() })
+    respond: async ({ registry }) => ({ master_available: await registry.store.isAvailable() })
   }
 ]
 

@@ -14,32 +14,32 @@ interface Row {
   readonly does: string
   /** The permission required when the scope is a subject. */
   readonly permission: string
-  readonly answer: (call: Call, scope: string) => Promise<Fields>
+  readonly respond: (call: Call, scope: string) => Promise<Fields>
 }
 
 const rows: readonly Row[] = [
-  { method: 'GET', path: '/config', does: 'Returns the config', permission: needs.read, answer: getConfig },
-  { method: 'PUT', path: '/config', does: 'Changes the config', permission: needs.configure, answer: putConfig },
-  { method: 'DELETE', path: '/config', does: 'Resets the config', permission: needs.configure, answer: deleteConfig },
-  { method: 'GET', path: '/mode', does: 'Returns the mode', permission: needs.read, answer: getMode },
-  { method: 'PUT', path: '/mode', does: 'Sets the mode', permission: needs.administer, answer: putMode },
-  { method: 'DELETE', path: '/mode', does: 'Resets the mode', permission: needs.administer, answer: deleteMode }
+  { method: 'GET', path: '/config', does: 'Returns the config', permission: needs.read, respond: getConfig },
+  { method: 'PUT', path: '/config', does: 'Changes the config', permission: needs.configure, respond: putConfig },
+  { method: 'DELETE', path: '/config', does: 'Resets the config', permission: needs.configure, respond: deleteConfig },
+  { method: 'GET', path: '/mode', does: 'Returns the mode', permission: needs.read, respond: getMode },
+  { method: 'PUT', path: '/mode', does: 'Sets the mode', permission: needs.administer, respond: putMode },
+  { method: 'DELETE', path: '/mode', does: 'Resets the mode', permission: needs.administer, respond: deleteMode }
 ]
 
-export const settingEndpoints = rows.flatMap(({ method, path, does, permission, answer }): Endpoint[] => [
+export const settingEndpoints = rows.flatMap(({ method, path, does, permission, respond }): Endpoint[] => [
   {
     method,
     path,
     doc: `${does} of the registry.`,
     permission: method === 'GET' ? needs.nothing : needs.administer,
-    answer: (call) => answer(call, call.inContext(globalScope))
+    respond: (call) => respond(call, call.inContext(globalScope))
   },
   {
     method,
     path: `${path}/{subject}`,
     doc: `${does} of a subject.`,
     permission,
-    answer: (call) => answer(call, call.subject)
+    respond: (call) => respond(call, call.subject)
   }
 ])
 

@@ -15,7 +15,7 @@ export const subjectEndpoints: readonly Endpoint[] = [
     path: '/subjects',
     doc: 'Lists the subjects. Takes `subjectPrefix`, `deleted` and `deletedOnly`.',
     permission: needs.list,
-    answer: listSubjects
+    respond: listSubjects
   },
   {
     method: 'POST',
@@ -23,63 +23,63 @@ export const subjectEndpoints: readonly Endpoint[] = [
     doc: 'Looks up the version under which a schema is registered. Takes `normalize`, `deleted` and `format`.',
     permission: needs.read,
     isReadOnly: true,
-    answer: lookUp
+    respond: lookUp
   },
   {
     method: 'DELETE',
     path: '/subjects/{subject}',
     doc: 'Soft-deletes all versions of a subject. After that, `permanent=true` removes them.',
     permission: needs.delete,
-    answer: async (call) => call.change('DeleteSubject', await deletion(call))
+    respond: async (call) => call.change('DeleteSubject', await deletion(call))
   },
   {
     method: 'GET',
     path: '/subjects/{subject}/metadata',
     doc: 'Returns the latest version whose metadata matches every given `key` and `value`.',
     permission: needs.read,
-    answer: latestWithMetadata
+    respond: latestWithMetadata
   },
   {
     method: 'GET',
     path: '/subjects/{subject}/versions',
     doc: 'Lists the versions of a subject. Takes `deleted` and `deletedOnly`.',
     permission: needs.read,
-    answer: listVersions
+    respond: listVersions
   },
   {
     method: 'POST',
     path: '/subjects/{subject}/versions',
     doc: 'Registers a schema and returns its id. Takes `normalize`.',
     permission: needs.register,
-    answer: register
+    respond: register
   },
   {
     method: 'GET',
     path: '/subjects/{subject}/versions/{version}',
     doc: 'Returns a version, which may be `latest`. Takes `deleted` and `format`.',
     permission: needs.read,
-    answer: async (call) => versionResponse(call, await namedVersion(call))
+    respond: async (call) => versionResponse(call, await namedVersion(call))
   },
   {
     method: 'DELETE',
     path: '/subjects/{subject}/versions/{version}',
     doc: 'Soft-deletes a version. After that, `permanent=true` removes it.',
     permission: needs.delete,
-    answer: async (call) => call.change('DeleteSchemaVersion', { version: call.version, ...(await deletion(call)) })
+    respond: async (call) => call.change('DeleteSchemaVersion', { version: call.version, ...(await deletion(call)) })
   },
   {
     method: 'GET',
     path: '/subjects/{subject}/versions/{version}/schema',
     doc: 'Returns only the schema text of a version.',
     permission: needs.read,
-    answer: async (call) => schemaText(call, await namedVersion(call))
+    respond: async (call) => schemaText(call, await namedVersion(call))
   },
   {
     method: 'GET',
     path: '/subjects/{subject}/versions/{version}/referencedby',
     doc: 'Lists the ids of the schemas that refer to a version.',
     permission: needs.read,
-    answer: listReferrers
+    respond: listReferrers
   }
 ]
 

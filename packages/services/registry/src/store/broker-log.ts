@@ -69,7 +69,7 @@ export class BrokerLog implements SchemasLog {
       maxBytes: FETCH_BYTES,
       topics: [{ topicId: term.topicId, partitions }]
     }
-    const { responses } = await this.#ask(term, FetchApi, {
+    const { responses } = await this.#request(term, FetchApi, {
       version: TOPIC_IDS_VERSION,
       request,
       deadlineMs: maxWaitMs + RESPONSE_TIMEOUT_MS
@@ -98,7 +98,7 @@ export class BrokerLog implements SchemasLog {
     const request = { transactionalId: null, acks: -1, timeoutMs: APPEND_MS, topicData }
     // A local request reaches the partition in the same event-loop iteration, so the term cannot end after this check.
     if (!isSameTerm(this.#knownTerm(), term)) throw new Unavailable('its leader has changed')
-    const { responses } = await this.#ask(term, ProduceApi, {
+    const { responses } = await this.#request(term, ProduceApi, {
       version: TOPIC_IDS_VERSION,
       request,
       deadlineMs: APPEND_MS
@@ -117,7 +117,7 @@ export class BrokerLog implements SchemasLog {
   async #offsetAt(term: Term, timestamp: number): Promise<number> {
     const partitions = [{ partitionIndex: 0, currentLeaderEpoch: term.epoch, timestamp }]
     const request = { ...asConsumer, timeoutMs: RESPONSE_TIMEOUT_MS, topics: [{ name: schemasTopic, partitions }] }
-    const { topics } = await this.#ask(term, ListOffsetsApi, {
+    const { topics } = await this.#request(term, ListOffsetsApi, {
       version: LIST_OFFSETS_VERSION,
       request,
       deadlineMs: RESPONSE_TIMEOUT_MS
@@ -125,13 +125,13 @@ export class BrokerLog implements SchemasLog {
     return served(topics[0]?.partitions[0]).offset
   }
 
-  #ask<Request, RequestInput, Response, ResponseInput>(
+  #request<Request, RequestInput, Response, ResponseInput>(
     { leader }: Term,
     api: Api<Request, RequestInput, Response, ResponseInput>,
     call: { readonly version: number; readonly request: RequestInput; readonly deadlineMs: number }
   ): Promise<Response> {
     return this.#node.brokers.ask(leader, api, call).catch((cause: unknown) => {
-      throw new Unavailable(`its leader, broker ${leader}, does not respond (${asError(cause).message})`, { cause })
+      throw new Unavailable(`its leader, broker ${leader}, did not respond (${asError(cause).message})`, { cause })
     })
   }
 

@@ -25,7 +25,7 @@ const protection = 'gregor.protected'
 
 /** Queries the active controller, which learns about a new topic before this broker does. */
 export async function topicExists(node: HttpNode): Promise<boolean> {
-  const { errorCode, errorMessage } = await requestCreation(node, { replicationFactor: 1, validateOnly: true })
+  const { errorCode, errorMessage } = await requestCreation(node, 1, { validateOnly: true })
   if (errorCode === ErrorCode.REQUEST_TIMED_OUT || errorCode === ErrorCode.NOT_CONTROLLER) {
     throw new Unavailable(responseText(errorCode, errorMessage))
   }
@@ -37,16 +37,12 @@ export async function createTopic(node: HttpNode): Promise<void> {
     node.config.values['offsets.topic.replication.factor'],
     node.metadata.image.brokers.size
   )
-  const { errorCode, errorMessage } = await requestCreation(node, { replicationFactor, validateOnly: false })
+  const { errorCode, errorMessage } = await requestCreation(node, replicationFactor)
   if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) return
   throw new Unavailable(`it cannot be created: ${responseText(errorCode, errorMessage)}`)
 }
 
-function requestCreation(
-  node: HttpNode,
-  options: { readonly replicationFactor: number; readonly validateOnly: boolean }
-) {
-  const { replicationFactor, validateOnly } = options
+function requestCreation(node: HttpNode, replicationFactor: number, { validateOnly = false } = {}) {
   const configs = [...neededConfigs, ...defaultConfigs].map(([name, value]) => ({ name, value }))
   const topics = [{ name: schemasTopic, numPartitions: 1, replicationFactor, assignments: [], configs }]
   return asBroker(node, async (cluster) => {

@@ -56,11 +56,8 @@ export class StoreWriter {
         await log.claim()
         if (!isSameTerm(this.#settled?.term, term)) await this.#append(term, [noopRecord])
         else if (this.#reader.position === position) {
-          const entries = [...idsToKeep(state), ...decision.entries]
-          await this.#append(
-            term,
-            entries.flatMap((entry) => state.recordsOf(entry))
-          )
+          const records = [...idsToKeep(state), ...decision.entries].flatMap((entry) => state.recordsOf(entry))
+          await this.#append(term, records)
           return decision
         }
       }

@@ -59,7 +59,7 @@ export class RecordChecker {
   async #searchPlain(batch: Buffer, rules: readonly FieldRule[]): Promise<RecordsFault | undefined> {
     const found: RecordError[] = []
     try {
-      for (const rule of rules) found.push(...(await this.#breaking(batch, rule)))
+      for (const rule of rules) found.push(...(await this.#violations(batch, rule)))
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
       return { code: ErrorCode.INVALID_RECORD, message: `The records of the batch cannot be read (${error.message}).` }
@@ -67,23 +67,23 @@ export class RecordChecker {
     return found.length === 0 ? undefined : faultOf(found)
   }
 
-  async #breaking(batch: Buffer, rule: FieldRule): Promise<RecordError[]> {
-    const judges = new Map<number | string | undefined, FieldValidator>()
+  async #violations(batch: Buffer, rule: FieldRule): Promise<RecordError[]> {
+    const validators = new Map<number | string | undefined, FieldValidator>()
     const found: RecordError[] = []
     let count = 0
-    let turnStart = 0
+    let yieldedAt = 0
     for (const record of recordsIn(batch)) {
       const batchIndex = count++
-      if (record.start - turnStart > BYTES_PER_YIELD) {
-        turnStart = record.start
+      if (record.start - yieldedAt > BYTES_PER_YIELD) {
+        yieldedAt = record.start
         await yieldToEventLoop(this.#ports)
       }
       const claim = claimOf(batch, record, rule.field)
       if (claim === undefined) continue
       const { tag } = claim
       const name = tag && ('id' in tag ? tag.id : tag.guid)
-      if (!judges.has(name)) judges.set(name, await validatorOf(this.#ports.registry, rule, tag))
-      const problem = judges.get(name)!(claim)
+      if (!validators.has(name)) validators.set(name, await validatorOf(this.#ports.registry, rule, tag))
+      const problem = validators.get(name)!(claim)
       if (problem !== undefined)
         found.push({ batchIndex, message: `${rule.field} of record ${batchIndex}: ${problem}` })
       if (found.length === NAMED_MAX) break

@@ -1,4 +1,4 @@
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 
 const [quote, backslash, openBrace, closeBrace, openBracket, closeBracket, space] = Buffer.from('"\\{}[] ')
 
@@ -22,7 +22,7 @@ export async function* documentsOf(chunks: AsyncIterable<Buffer>, bytesMax: numb
 /** Finds the boundaries of concatenated JSON objects in a stream, without validating their contents. */
 class DocumentSplitter {
   readonly #bytesMax: number
-  #begun: Buffer[] = []
+  #pending: Buffer[] = []
   #bytes = 0
   #depth = 0
   #inString = false
@@ -39,34 +39,30 @@ class DocumentSplitter {
     for (let at = 0; at < chunk.length; at++) {
       if (this.#depth === 0 && chunk[at]! <= space!) start = at + 1
       else if (this.#isLast(chunk[at]!)) {
-        yield Buffer.concat([...this.#begun, chunk.subarray(start, at + 1)])
-        this.#begun = []
+        yield Buffer.concat([...this.#pending, chunk.subarray(start, at + 1)])
+        this.#pending = []
         this.#bytes = 0
         this.#isEmpty = false
         start = at + 1
       }
     }
-    if (start < chunk.length) this.#begun.push(chunk.subarray(start))
+    if (start < chunk.length) this.#pending.push(chunk.subarray(start))
   }
 
   end(): void {
-    if (this.#depth > 0) throw refusal(RestCode.malformed, 'The body ends in the middle of a record.')
-    if (this.#isEmpty)
-      throw refusal(RestCode.invalid, 'The body is empty. A record is {"value":{"type":"JSON","data":…}}.')
+    if (this.#depth > 0) throw errors.malformed('The body ends in the middle of a record.')
+    if (this.#isEmpty) throw errors.invalid('The body is empty. A record is {"value":{"type":"JSON","data":…}}.')
   }
 
   #isLast(byte: number): boolean {
     if (++this.#bytes > this.#bytesMax)
-      throw refusal(
-        RestCode.tooLarge,
-        `A record has more than ${this.#bytesMax} bytes. Raise the topic's max.message.bytes.`
-      )
+      throw errors.tooLarge(`A record has more than ${this.#bytesMax} bytes. Raise the topic's max.message.bytes.`)
     if (this.#inString) {
       this.#inString = this.#escaped || byte !== quote
       this.#escaped = !this.#escaped && byte === backslash
     } else if (byte === openBrace || byte === openBracket) this.#depth++
     else if (this.#depth === 0)
-      throw refusal(RestCode.malformed, 'Each record must be a JSON object, with only whitespace between records.')
+      throw errors.malformed('Each record must be a JSON object, with only whitespace between records.')
     else if (byte === closeBrace || byte === closeBracket) this.#depth--
     else if (byte === quote) this.#inString = true
     return this.#depth === 0

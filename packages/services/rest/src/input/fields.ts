@@ -12,16 +12,16 @@ import {
   type JsonObject,
   parseJson
 } from '@gregor/schemas'
-import { refusal, RestCode } from '../errors.ts'
+import { errors, RestCode, restError } from '../errors.ts'
 
 const DEPTH_MAX = 100
 const ITEMS_MAX = 10_000
 
 /** Parses JSON without losing the precision of numbers. */
 export function parsed(bytes: Buffer, what = 'The body'): Json {
-  if (!isUtf8(bytes)) throw refusal(RestCode.malformed, `${what} is not JSON: it is not UTF-8.`)
+  if (!isUtf8(bytes)) throw errors.malformed(`${what} is not JSON: it is not UTF-8.`)
   const result = parseJson(bytes.toString(), DEPTH_MAX)
-  if (!result.ok) throw refusal(RestCode.malformed, `${what} is not JSON: ${result.error}.`)
+  if (!result.ok) throw errors.malformed(`${what} is not JSON: ${result.error}.`)
   return result.value
 }
 
@@ -46,7 +46,7 @@ export class Fields {
 
   /** `code` is the error code for invalid fields. `path` is the location of the object in the body. */
   constructor(json: Json, code: RestCode, path = '') {
-    if (!isJsonObject(json)) throw refusal(code, `${path === '' ? 'The body' : `"${path}"`} must be a JSON object.`)
+    if (!isJsonObject(json)) throw restError(code, `${path === '' ? 'The body' : `"${path}"`} must be a JSON object.`)
     this.#object = json
     this.#code = code
     this.#prefix = path === '' ? '' : `${path}.`
@@ -56,7 +56,7 @@ export class Fields {
   only(names: readonly string[], code = this.#code): this {
     const unknown = [...this.#object.keys()].find((name) => !names.includes(name))
     if (unknown === undefined) return this
-    throw refusal(code, `"${this.#prefix}${unknown}" is not a known field. Known fields: ${names.join(', ')}.`)
+    throw restError(code, `"${this.#prefix}${unknown}" is not a known field. Known fields: ${names.join(', ')}.`)
   }
 
   json(name: string): NonNullable<Json> | undefined {
@@ -144,10 +144,7 @@ export class Fields {
     if (items === undefined) return undefined
     if (!isJsonArray(items)) throw this.wrong(name, 'a list')
     if (items.length > ITEMS_MAX)
-      throw refusal(
-        RestCode.tooLarge,
-        `"${this.#prefix}${name}" has more than ${ITEMS_MAX} items. Send several requests.`
-      )
+      throw errors.tooLarge(`"${this.#prefix}${name}" has more than ${ITEMS_MAX} items. Send several requests.`)
     return items.map((value, index) => {
       const at = `${this.#prefix}${name}[${index}]`
       const item = new Fields(new Map([[at, value]]), this.#code)
@@ -160,10 +157,10 @@ export class Fields {
   }
 
   missing(name: string): never {
-    throw refusal(this.#code, `"${this.#prefix}${name}" is missing.`)
+    throw restError(this.#code, `"${this.#prefix}${name}" is missing.`)
   }
 
   wrong(name: string, expected: string): HttpError {
-    return refusal(this.#code, `"${this.#prefix}${name}" must be ${expected}.`)
+    return restError(this.#code, `"${this.#prefix}${name}" must be ${expected}.`)
   }
 }

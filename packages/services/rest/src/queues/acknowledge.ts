@@ -9,7 +9,7 @@ import {
   RETRY_TIMEOUT_MS,
   permissions
 } from '@gregor/http'
-import { refusal, RestCode, restErrorOf } from '../errors.ts'
+import { errors, restErrorOf } from '../errors.ts'
 import { queueMembers } from './queue-members.ts'
 import { type Receipt, receiptsIn, receiptText } from './receipts.ts'
 import { shareConfigOf } from './share-config.ts'
@@ -32,8 +32,7 @@ export async function acknowledge(request: HttpRequest, verdict: Verdict): Promi
   request.caller.require(permissions.group.read, group)
   // Check this here, because a leader would report a lost lock even though the receipt is still valid.
   if (verdict === 'renew' && !shareConfigOf(request.node, group)['share.renew.acknowledge.enable'])
-    throw refusal(
-      RestCode.conflict,
+    throw errors.conflict(
       `Group ${group} does not allow lock renewals. Set its share.renew.acknowledge.enable to true.`
     )
   const receipts = await receiptsIn(await request.body(BODY_BYTES_MAX))
@@ -48,9 +47,9 @@ export async function acknowledge(request: HttpRequest, verdict: Verdict): Promi
 function responseOf(results: readonly Result[]): HttpResponse {
   const records = results.reduce((sum, result) => sum + result.records, 0)
   const lockMs = results.find((result) => result.lockMs !== undefined)?.lockMs
-  const errors = results.flatMap(({ error }) => error ?? [])
+  const failures = results.flatMap(({ error }) => error ?? [])
   // Prefer a 503, so that the status shows whether retrying the failed receipts may help.
-  const error = errors.find(({ status }) => status === 503) ?? errors[0]
+  const error = failures.find(({ status }) => status === 503) ?? failures[0]
   if (error === undefined) return json({ records, lockMs })
   const failedReceipts = results.flatMap((result) => result.failedReceipts ?? [])
   return json({ ...errorBody(error), records, lockMs, failedReceipts }, error)
@@ -84,15 +83,14 @@ async function at(broker: number, request: HttpRequest, receipts: readonly Recei
   if (!isAlive) throw lost(`its lock on broker ${broker} no longer exists`)
   const body = receipts.map(receiptText).join('\n')
   const response = await caller.askBroker(broker, { method: 'POST', url, body, signal, timeoutMs: RETRY_TIMEOUT_MS })
-  const told = JSON.parse(response.body.toString()) as Partial<Result> & ReturnType<typeof errorBody>
+  const remote = JSON.parse(response.body.toString()) as Partial<Result> & ReturnType<typeof errorBody>
   const error =
-    response.status === 200 ? undefined : new HttpError(response.status, told.message, { code: told.error_code })
-  if (told.records === undefined) throw error
-  return { records: told.records, lockMs: told.lockMs, failedReceipts: told.failedReceipts, error }
+    response.status === 200 ? undefined : new HttpError(response.status, remote.message, { code: remote.error_code })
+  if (remote.records === undefined) throw error
+  return { records: remote.records, lockMs: remote.lockMs, failedReceipts: remote.failedReceipts, error }
 }
 
 const lost = (why: string): HttpError =>
-  refusal(
-    RestCode.lockLost,
+  errors.lockLost(
     `The receipt is no longer valid: ${why}. Nothing was changed. The record will be delivered again unless it is complete or has reached its delivery limit.`
   )

@@ -1,7 +1,7 @@
 import type { Timer } from '@gregor/base'
 import { type Delivery, type Outcome, type ShareConsumer, takeByPriority, type Verdict } from '@gregor/client'
 import type { HttpNode } from '@gregor/http'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import { type Taker, Takers, type TakeRequest } from './takers.ts'
 
 export const RECORDS_PER_TAKE_MAX = 500
@@ -13,7 +13,7 @@ const ROUND_MS_MAX = 250
 const IDLE_MS_MAX = 5000
 /** An empty take fails once a partition has been unavailable this long. A new group needs time to initialize. */
 const UNAVAILABLE_MS_MAX = 5000
-const LOOK_EVERY_MS = 1000
+const IDLE_CHECK_MS = 1000
 
 export type Consumer = Pick<
   ShareConsumer,
@@ -55,7 +55,7 @@ export class QueueMember {
     this.#options = options
     this.#take = takeByPriority(options.consumer, options.topics, options.priority)
     this.#busyAtMs = this.#nowMs
-    this.#timer = options.node.scheduler.after(LOOK_EVERY_MS, this.#look)
+    this.#timer = options.node.scheduler.after(IDLE_CHECK_MS, this.#checkIdle)
   }
 
   /** A failed member serves no more take requests, but its receipts remain valid. */
@@ -115,7 +115,7 @@ export class QueueMember {
     this.locksHeld = this.#options.consumer.locksHeld
     this.#noteObstacle()
     if (deliveries.length > 0) await this.release(this.#takers.handOut(deliveries))
-    else for (const taker of takers) if (taker.endMs <= this.#nowMs) this.#answerEmpty(taker)
+    else for (const taker of takers) if (taker.endMs <= this.#nowMs) this.#respondEmpty(taker)
   }
 
   #noteObstacle(): void {
@@ -125,11 +125,11 @@ export class QueueMember {
   }
 
   /** An empty response is sent only if all partitions were polled. */
-  #answerEmpty(taker: Taker): void {
+  #respondEmpty(taker: Taker): void {
     if (this.#obstacle === undefined) return taker.resolve([])
     const { why, sinceMs } = this.#obstacle
     if (this.#nowMs - sinceMs < UNAVAILABLE_MS_MAX) return
-    taker.reject(refusal(RestCode.unavailable, `Some partitions are unavailable (${why}). Try again.`))
+    taker.reject(errors.unavailable(`Some partitions are unavailable (${why}). Try again.`))
   }
 
   #subscribe(isSubscribed: boolean): void {
@@ -138,12 +138,12 @@ export class QueueMember {
     this.#options.consumer.subscribe(isSubscribed ? this.#options.topics : [])
   }
 
-  readonly #look = (): void => {
+  readonly #checkIdle = (): void => {
     const { node, consumer, onIdle } = this.#options
     this.locksHeld = consumer.locksHeld
     const isIdle = this.#hasFailed || this.#nowMs - this.#busyAtMs >= IDLE_MS_MAX
     if (isIdle && !this.#isServing && this.locksHeld === 0) return onIdle()
     if (this.#hasJoined && this.#obstacle === undefined) this.#subscribe(false)
-    this.#timer = node.scheduler.after(LOOK_EVERY_MS, this.#look)
+    this.#timer = node.scheduler.after(IDLE_CHECK_MS, this.#checkIdle)
   }
 }

@@ -2,7 +2,7 @@ import { beginAtEarliest } from '@gregor/admin/queues'
 import { retry, ShareConsumer } from '@gregor/client'
 import type { Caller, HttpNode, Part } from '@gregor/http'
 import { HTTP_MEMBER_CLIENT_PREFIX } from '@gregor/protocol'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import { unpackLimits } from '../reading/http-consumer.ts'
 import { QueueMember } from './queue-member.ts'
 import { MEMBER_KEY_BYTES } from './receipts.ts'
@@ -46,8 +46,7 @@ class QueueMembers {
   of(caller: Caller, { group, topics }: Omit<Queue, 'principal'>): Membership {
     const all = [...this.#byKey.values()]
     if (all.reduce((sum, { member }) => sum + member.locksHeld, 0) >= LOCKS_MAX)
-      throw refusal(
-        RestCode.tooMany,
+      throw errors.tooMany(
         `Workers already hold ${LOCKS_MAX} records from this broker. Accept or release some of them first.`
       )
     const ofGroup = all.filter((known) => known.group === group)
@@ -74,8 +73,7 @@ class QueueMembers {
 
   #requireSpace(count: number, countMax: number, where: string): void {
     if (count < countMax) return
-    throw refusal(
-      RestCode.tooMany,
+    throw errors.tooMany(
       `This broker has reached its limit of ${countMax} members in ${where}. It needs one member for each combination of user and topic list. Use fewer combinations, or another broker.`
     )
   }

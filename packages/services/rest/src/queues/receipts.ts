@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream'
 import type { HttpError } from '@gregor/http'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import { documentsOf } from '../input/documents.ts'
 
 /** Identifies one delivery of a record. It is not a secret, because only the member's owner can use it. */
@@ -31,7 +31,7 @@ export async function receiptsIn(body: Buffer): Promise<Receipt[]> {
   const texts = new Set<unknown>()
   for await (const text of textsIn(body))
     if (texts.add(text).size > RECEIPTS_MAX)
-      throw refusal(RestCode.tooLarge, `The body has more than ${RECEIPTS_MAX} receipts. Send several requests.`)
+      throw errors.tooLarge(`The body has more than ${RECEIPTS_MAX} receipts. Send several requests.`)
   if (texts.size === 0) throw noReceipts()
   return Array.from(texts, parseReceipt)
 }
@@ -64,4 +64,4 @@ function parseReceipt(text: unknown): Receipt {
 }
 
 const noReceipts = (): HttpError =>
-  refusal(RestCode.malformed, 'The body must contain receipts from a take, or the complete lines of its response.')
+  errors.malformed('The body must contain receipts from a take, or the complete lines of its response.')

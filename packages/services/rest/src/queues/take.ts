@@ -2,7 +2,7 @@ import { type Delivery, KafkaError, unknownTopic } from '@gregor/client'
 import { type HttpResponse, content, type HttpRequest, noContent, onAbort, permissions, stops } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
 import { concurrencyLimit } from '../concurrency-limit.ts'
-import { refusal, RestCode } from '../errors.ts'
+import { errors, RestCode, restError } from '../errors.ts'
 import { queryOf } from '../input/fields.ts'
 import { Decoder } from '../schemas/decoder.ts'
 import { formatOf, type ReadOptions } from '../v1/read-options.ts'
@@ -45,7 +45,7 @@ export function requirePermissions({ caller }: HttpRequest, queue: Pick<Membersh
 
 function topicsOf({ query }: HttpRequest): string[] {
   const topics = new Set(query.getAll('topic').flatMap((names) => names.split(',')))
-  if (topics.size === 0 || topics.has('')) throw refusal(RestCode.malformed, 'Specify the topic, as in ?topic=jobs.')
+  if (topics.size === 0 || topics.has('')) throw errors.malformed('Specify the topic, as in ?topic=jobs.')
   return [...topics].sort()
 }
 
@@ -68,7 +68,7 @@ const codes = new Map<number | undefined, RestCode>([
 
 function explain(error: unknown): never {
   const code = error instanceof KafkaError ? codes.get(error.code) : undefined
-  throw code === undefined ? error : refusal(code, (error as KafkaError).message)
+  throw code === undefined ? error : restError(code, (error as KafkaError).message)
 }
 
 async function linesOf(

@@ -28,10 +28,10 @@ export class Takers {
   add(takeRequest: TakeRequest): Promise<readonly Delivery[]> {
     return new Promise((resolve, reject) => {
       const leaving =
-        <Value>(answer: (value: Value) => void) =>
+        <Value>(respond: (value: Value) => void) =>
         (value: Value): void => {
           this.#waiting.delete(taker)
-          answer(value)
+          respond(value)
         }
       const taker: Taker = { ...takeRequest, resolve: leaving(resolve), reject: leaving(reject) }
       this.#waiting.add(taker)

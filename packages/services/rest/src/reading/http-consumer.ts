@@ -9,7 +9,7 @@ import {
   UndecodableBatchError
 } from '@gregor/client'
 import type { HttpRequest } from '@gregor/http'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import { readAhead } from './read-ahead.ts'
 
 /**
@@ -45,12 +45,9 @@ export class HttpConsumer extends Consumer {
     try {
       return await this.pollRecords(options, { ...limits, unpack: unpackLimits })
     } catch (error) {
-      if (error instanceof StorageError) throw refusal(RestCode.kafkaFailed, `${error.message}.`)
+      if (error instanceof StorageError) throw errors.kafkaFailed(`${error.message}.`)
       if (!(error instanceof UndecodableBatchError)) throw error
-      throw refusal(
-        RestCode.invalid,
-        `${error.message}. Use a Kafka client, or continue at offset ${error.nextOffset}.`
-      )
+      throw errors.invalid(`${error.message}. Use a Kafka client, or continue at offset ${error.nextOffset}.`)
     }
   }
 }

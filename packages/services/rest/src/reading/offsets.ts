@@ -13,7 +13,7 @@ import {
   without
 } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 
 export type Begin = (places: readonly TopicPartition[]) => Promise<FetchPosition[]>
 
@@ -59,18 +59,17 @@ export class GroupOffsets {
   async tryCommit(offsets: readonly CommittedOffset[], identity = noMember): Promise<void> {
     if (offsets.length === 0) return
     const { cluster, pause } = this.#session
-    const [refused] = await sendCommit(await cluster.coordinator(this.#group, pause), this.#group, {
+    const [rejected] = await sendCommit(await cluster.coordinator(this.#group, pause), this.#group, {
       offsets,
       identity
     })
-    if (refused?.errorCode === ErrorCode.UNKNOWN_MEMBER_ID) throw notMember(this.#group)
-    if (refused !== undefined)
-      checked(refused.errorCode, `Cannot commit ${partitionText(refused)} for group ${this.#group}`)
+    if (rejected?.errorCode === ErrorCode.UNKNOWN_MEMBER_ID) throw notMember(this.#group)
+    if (rejected !== undefined)
+      checked(rejected.errorCode, `Cannot commit ${partitionText(rejected)} for group ${this.#group}`)
   }
 }
 
 export const notMember = (group: string): Error =>
-  refusal(
-    RestCode.wrongState,
+  errors.wrongState(
     `Nothing was committed: group ${group} has active members, and this consumer is not one of them. They continue from the last committed offsets.`
   )

@@ -11,10 +11,10 @@ import {
   type SchemaSource,
   type SchemaTag
 } from '@gregor/schemas'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import { oneLine } from '../reading/json-text.ts'
 import type { OutgoingRecord } from '../writing/topic-writer.ts'
-import { schemaHeaderOf } from './schema-header.ts'
+import { type Field, schemaHeaderOf } from './schema-header.ts'
 
 const SCHEMAS_MAX = 100
 
@@ -37,7 +37,6 @@ export interface NotedJson {
   readonly schema: SchemaNote
 }
 
-type Field = 'key' | 'value'
 type Encoded = Pick<OutgoingRecord, Field | 'headers'> & { readonly topic: string }
 
 interface KnownSchema {
@@ -99,13 +98,11 @@ export class Decoder {
       else framed.push({ index, schema: schema.value, payload })
     }
     for (const [{ source }, own] of groupBy(framed, ({ schema }) => schema)) {
-      const outcomes = await decode(
-        source,
-        own.map(({ payload }) => payload)
-      )
+      const payloads = own.map(({ payload }) => payload)
+      const outcomes = await decode(source, payloads)
       for (const [at, one] of own.entries()) {
         const outcome = outcomes[at]!
-        if (!outcome.ok && outcome.error.kind === 'busy') throw refusal(RestCode.unavailable, outcome.error.message)
+        if (!outcome.ok && outcome.error.kind === 'busy') throw errors.unavailable(outcome.error.message)
         results[one.index] = outcome.ok ? ok({ ...one, decoded: outcome.value }) : err(outcome.error.message)
       }
     }
@@ -129,7 +126,7 @@ export class Decoder {
       return ok({ id: schema.id, source: schema.source, rules })
     } catch (error) {
       if (!(error instanceof HttpError)) throw error
-      if (error.status >= 500) throw refusal(RestCode.unavailable, error.message)
+      if (error.status >= 500) throw errors.unavailable(error.message)
       return err(error.message)
     }
   }

@@ -1,7 +1,7 @@
 import { HttpError, type HttpNode, type HttpRequest } from '@gregor/http'
 import { registryOf, type ResolvedSchema } from '@gregor/registry'
 import { type EncodeOptions, framePayload, type Payload, readPayload, readSchemaTag } from '@gregor/schemas'
-import { faultCodes, refusal, RestCode } from '../errors.ts'
+import { faultCodes, restError, RestCode } from '../errors.ts'
 import { findSchema, type SchemaChoice } from './find-schema.ts'
 
 type NameOf = (index: number) => string
@@ -39,11 +39,11 @@ export class Encoder {
     options: EncodeOptions = {}
   ): Promise<(Buffer | null | HttpError)[]> {
     const { ruleProblem, schema } = this
-    const refused = (code: RestCode, index: number, reason: string) =>
-      refusal(code, `${nameOf(index)} cannot be written with schema ${schema.id}: ${reason}`)
+    const rejected = (code: RestCode, index: number, reason: string) =>
+      restError(code, `${nameOf(index)} cannot be written with schema ${schema.id}: ${reason}`)
     if (ruleProblem !== undefined)
       return items.map(({ text }, index) =>
-        text === null ? null : refused(RestCode.invalidSchema, index, ruleProblem)
+        text === null ? null : rejected(RestCode.invalidSchema, index, ruleProblem)
       )
     const texts = items.flatMap(({ text }) => text ?? [])
     const outcomes = await registryOf(this.#node).formats.encode(schema.source, texts, options)
@@ -51,15 +51,12 @@ export class Encoder {
     return items.map(({ text, header }, index) => {
       if (text === null) return null
       const outcome = outcomes[next++]!
-      if (!outcome.ok) return refused(faultCodes[outcome.error.kind], index, outcome.error.message)
+      if (!outcome.ok) return rejected(faultCodes[outcome.error.kind], index, outcome.error.message)
       if (header === undefined) return framePayload(schema.id, outcome.value)
       // Omit the prefix, because consumers check the header first and would treat a prefix as data.
       if (this.#isNamedBy(header, outcome.value)) return Buffer.from(outcome.value.bytes)
-      return refused(
-        RestCode.misfit,
-        index,
-        'A record header refers to a different schema or message type. Remove that header.'
-      )
+      const reason = 'A record header refers to a different schema or message type. Remove that header.'
+      return rejected(RestCode.misfit, index, reason)
     })
   }
 

@@ -1,7 +1,7 @@
 import { HttpError, type HttpRequest } from '@gregor/http'
 import { registryOf, type ResolvedSchema } from '@gregor/registry'
 import type { SchemaSource, SchemaType } from '@gregor/schemas'
-import { faultCodes, refusal, RestCode } from '../errors.ts'
+import { errors, faultCodes, RestCode, restError } from '../errors.ts'
 
 export const subjectStrategies = ['TOPIC_NAME', 'RECORD_NAME', 'TOPIC_RECORD_NAME'] as const
 
@@ -19,26 +19,19 @@ export interface SchemaChoice {
 export async function findSchema(request: HttpRequest, choice: SchemaChoice): Promise<ResolvedSchema> {
   const { field, type, id } = choice
   const subject = choice.subject ?? (await subjectOf(request, choice))
-  const schema = await askRegistry(request, choice, subject).catch((error: unknown) => {
+  const schema = await resolveChoice(request, choice, subject).catch((error: unknown) => {
     if (!(error instanceof HttpError) || error.status === 403) throw error
     const code = error.status === 409 || error.status >= 500 ? RestCode.registryFailed : RestCode.invalidSchema
-    throw refusal(code, `The schema of the ${field} cannot be used under subject ${subject}: ${error.message}`)
+    throw restError(code, `The schema of the ${field} cannot be used under subject ${subject}: ${error.message}`)
   })
   if (schema === undefined)
-    throw refusal(RestCode.invalidSchema, `Schema ${id} is not in the registry. GET /schemas lists all schemas.`)
+    throw errors.invalidSchema(`Schema ${id} is not in the registry. GET /schemas lists all schemas.`)
   if (type !== undefined && schema.source.type !== type)
-    throw refusal(
-      RestCode.invalidSchema,
-      `Schema ${schema.id} has type ${schema.source.type}, but the request specifies ${type}.`
-    )
+    throw errors.invalidSchema(`Schema ${schema.id} has type ${schema.source.type}, but the request specifies ${type}.`)
   return schema
 }
 
-function askRegistry(
-  { caller, node }: HttpRequest,
-  choice: SchemaChoice,
-  subject: string
-): Promise<ResolvedSchema | undefined> {
+function resolveChoice({ caller, node }: HttpRequest, choice: SchemaChoice, subject: string) {
   const { id, text, type = 'AVRO', version = 'latest' } = choice
   const registry = registryOf(node)
   if (id !== undefined) return registry.schemaOf(caller, { id }, subject)
@@ -51,14 +44,14 @@ async function subjectOf(request: HttpRequest, choice: SchemaChoice): Promise<st
   const topic = request.param('topic')
   if (strategy === 'TOPIC_NAME' || id !== undefined) return `${topic}-${field}`
   if (text === undefined)
-    throw refusal(RestCode.malformed, `With ${strategy}, the ${field} needs "schema", "schema_id" or "subject".`)
+    throw errors.malformed(`With ${strategy}, the ${field} needs "schema", "schema_id" or "subject".`)
   const name = await recordNameOf(request, { type, text, references: [] })
   return strategy === 'RECORD_NAME' ? name : `${topic}-${name}`
 }
 
 async function recordNameOf({ node }: HttpRequest, source: SchemaSource): Promise<string> {
   const facts = await registryOf(node).formats.inspect(source)
-  if (!facts.ok) throw refusal(faultCodes[facts.error.kind], facts.error.message)
+  if (!facts.ok) throw restError(faultCodes[facts.error.kind], facts.error.message)
   if (facts.value.recordName !== undefined) return facts.value.recordName
-  throw refusal(RestCode.invalidSchema, 'The schema has no name from which to derive a subject. Specify "subject".')
+  throw errors.invalidSchema('The schema has no name from which to derive a subject. Specify "subject".')
 }

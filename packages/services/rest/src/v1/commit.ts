@@ -6,7 +6,7 @@ import {
   ConsumerGroupDescribeApi,
   type ConsumerGroupDescribeResponse
 } from '@gregor/protocol/messages/consumer-group-describe'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import { bodyOf, queryOf } from '../input/fields.ts'
 import { GroupOffsets } from '../reading/offsets.ts'
 import { partitionOf, topicInPath } from '../topics.ts'
@@ -27,24 +27,19 @@ export async function commitEvent(request: HttpRequest): Promise<HttpResponse> {
   const offsets = new GroupOffsets(session, group)
   const before = new Map((await offsets.of(wanted)).map(({ partition, offset }) => [partition, offset]))
   const ahead = wanted.filter(({ partition, offset }) => offset > (before.get(partition) ?? -1))
-  const committed = await retry(
-    session,
-    async () => {
-      const member = id.member && (await findMember(session, id.member))
-      const own = member === undefined ? ahead : ahead.filter((position) => owns(member, position))
-      await offsets.tryCommit(
-        own,
-        member && { memberId: member.memberId, generationIdOrMemberEpoch: member.memberEpoch }
-      )
-      return own
-    },
-    {
-      retryIf: (error) =>
-        isTransient(error) || (error instanceof KafkaError && error.code === ErrorCode.STALE_MEMBER_EPOCH)
-    }
-  )
+  const attempt = async (): Promise<FetchPosition[]> => {
+    const member = id.member && (await findMember(session, id.member))
+    const own = member === undefined ? ahead : ahead.filter((position) => owns(member, position))
+    const identity = member && { memberId: member.memberId, generationIdOrMemberEpoch: member.memberEpoch }
+    await offsets.tryCommit(own, identity)
+    return own
+  }
+  const committed = await retry(session, attempt, { retryIf: isRetriable })
   return json({ group, committed: committed.map(({ partition, offset }) => ({ partition, offset })) })
 }
+
+const isRetriable = (error: unknown): boolean =>
+  isTransient(error) || (error instanceof KafkaError && error.code === ErrorCode.STALE_MEMBER_EPOCH)
 
 async function eventIdIn(request: HttpRequest): Promise<EventId> {
   const text = (await request.body()).toString().trim()
@@ -55,9 +50,9 @@ async function eventIdIn(request: HttpRequest): Promise<EventId> {
 function groupOf(request: HttpRequest, { member }: EventId): string {
   const group = queryOf(request).only(['group']).name('group') ?? member?.group
   if (group === undefined)
-    throw refusal(RestCode.malformed, 'This id is from a stream without a group. Specify the group with ?group=.')
+    throw errors.malformed('This id is from a stream without a group. Specify the group with ?group=.')
   if (member !== undefined && member.group !== group)
-    throw refusal(RestCode.malformed, `This id is from group ${member.group}, not ${group}.`)
+    throw errors.malformed(`This id is from group ${member.group}, not ${group}.`)
   return group
 }
 

@@ -1,4 +1,4 @@
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 
 /** The next offset to read, by partition. */
 export type Offsets = ReadonlyMap<number, number>
@@ -21,10 +21,7 @@ export function eventIdText({ offsets, member }: EventId): string {
 export function parseEventId(text: string, what: string): EventId {
   const [, pairs, id, group = ''] = form.exec(text) ?? []
   if (pairs === undefined)
-    throw refusal(
-      RestCode.malformed,
-      `${what} must be the id of an event: partitions with their next offsets, as in 0:12,1:7.`
-    )
+    throw errors.malformed(`${what} must be the id of an event: partitions with their next offsets, as in 0:12,1:7.`)
   return {
     offsets: new Map(pairs.split(',').map((pair) => pair.split(':').map(Number) as [number, number])),
     member: id === undefined ? undefined : { id, group: Buffer.from(group, 'base64url').toString() }

@@ -4,10 +4,8 @@ import { isSameJson, type Json, parseJson, printJson } from '@gregor/schemas'
 import type { Fields } from '../input/fields.ts'
 import { Decoder } from '../schemas/decoder.ts'
 import { Encoder } from '../schemas/encoder.ts'
-import { schemaHeaderOf } from '../schemas/schema-header.ts'
+import { type Field, schemaHeaderOf } from '../schemas/schema-header.ts'
 import type { OutgoingRecord } from '../writing/topic-writer.ts'
-
-type Field = 'key' | 'value'
 
 const ENCODERS_MAX = 100
 

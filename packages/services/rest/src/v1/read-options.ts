@@ -1,7 +1,7 @@
 import { EARLIEST_PLAUSIBLE_MS } from '@gregor/admin'
 import { logPlace } from '@gregor/client'
 import type { HttpRequest } from '@gregor/http'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import { type Fields, queryOf } from '../input/fields.ts'
 import { isEventId, type Offsets, parseEventId } from './event-id.ts'
 
@@ -21,7 +21,7 @@ export function readOptionsOf(request: Pick<HttpRequest, 'query' | 'headers'>): 
   const group = query.name('group')
   const partition = query.integer('partition')
   if (group !== undefined && partition !== undefined)
-    throw refusal(RestCode.malformed, '"group" and "partition" cannot be combined: the group assigns the partitions.')
+    throw errors.malformed('"group" and "partition" cannot be combined: the group assigns the partitions.')
   const lastId = request.headers['last-event-id']
   return {
     // A group resumes from its committed offsets, because the client may not have processed everything it received.

@@ -8,7 +8,7 @@ import {
   type SendEvents,
   type ServerEvent
 } from '@gregor/http'
-import { refusal, RestCode, restErrorOf } from '../errors.ts'
+import { errors, restErrorOf } from '../errors.ts'
 import { preferred } from '../input/accept.ts'
 import { readOptionsOf } from './read-options.ts'
 import { planStream, TopicStream } from './topic-stream.ts'
@@ -20,7 +20,7 @@ const SPACE_EVERY_MS = 15_000
 
 export async function readTopic(request: HttpRequest): Promise<HttpResponse> {
   const type = preferred(request.headers['accept'], [eventsType, linesType])
-  if (type === undefined) throw refusal(RestCode.notAcceptable, `Accept must allow ${eventsType} or ${linesType}.`)
+  if (type === undefined) throw errors.notAcceptable(`Accept must allow ${eventsType} or ${linesType}.`)
   const plan = await planStream(request, readOptionsOf(request))
   return (type === eventsType ? eventStream : lineStream)(request, (send) =>
     new TopicStream(request, plan).run(send).catch((error: unknown) => Promise.reject(restErrorOf(error)))

@@ -7,7 +7,7 @@ export const v1Routes: readonly Route[] = [
   {
     method: 'POST',
     path: '/v1/topics/{topic}',
-    doc: 'Writes the body as one record, or each line of JSON as a record.',
+    doc: 'Writes the body as one record, or each JSON line as a separate record.',
     permission: 'Write on the topic',
     handle: writeTopic
   },
@@ -22,7 +22,7 @@ export const v1Routes: readonly Route[] = [
   {
     method: 'POST',
     path: '/v1/topics/{topic}/commit',
-    doc: 'Commits the id of an event for its group.',
+    doc: 'Commits the offsets in an event id for the consumer group.',
     permission: 'Read on the topic and the group',
     handle: commitEvent
   }

@@ -1,7 +1,7 @@
 import { whyDelayIsTooLong } from '@gregor/admin/queues'
 import { type HttpRequest, permissions } from '@gregor/http'
 import { readTimeHeader } from '@gregor/protocol'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import type { Fields } from '../input/fields.ts'
 
 /** Maps each scheduling header to the query parameter that sets it relative to the current time. */
@@ -16,7 +16,7 @@ export const scheduleParameters = Object.entries(fromNow).flat()
 export function scheduleHeaders(query: Fields, nowMs: number): { key: string; value: Buffer }[] {
   const times = { 'deliver-at': timeOf(query, 'deliver-at', nowMs), 'expires-at': timeOf(query, 'expires-at', nowMs) }
   if ((times['expires-at'] ?? Infinity) <= (times['deliver-at'] ?? -Infinity))
-    throw refusal(RestCode.malformed, 'The record would expire before it can be delivered.')
+    throw errors.malformed('The record would expire before it can be delivered.')
   return Object.entries(times).flatMap(([key, ms]) => (ms === undefined ? [] : { key, value: headerValueOf(ms) }))
 }
 
@@ -26,13 +26,13 @@ export async function checkDelay({ caller, node, param, session }: HttpRequest, 
   const dueMs = timeOf(query, 'deliver-at', nowMs)
   if (dueMs === undefined || !caller.may(permissions.topic.describeConfigs, param('topic'))) return
   const problem = await whyDelayIsTooLong(session, param('topic'), dueMs - nowMs)
-  if (problem !== undefined) throw refusal(RestCode.invalid, `Nothing was written: ${problem}.`)
+  if (problem !== undefined) throw errors.invalid(`Nothing was written: ${problem}.`)
 }
 
 function timeOf(query: Fields, header: keyof typeof fromNow, nowMs: number): number | undefined {
   const [atMs, inMs] = [query.time(header), query.span(fromNow[header])]
   if (atMs !== undefined && inMs !== undefined)
-    throw refusal(RestCode.malformed, `"${header}" and "${fromNow[header]}" cannot be combined.`)
+    throw errors.malformed(`"${header}" and "${fromNow[header]}" cannot be combined.`)
   if (atMs !== undefined && Number.isNaN(readTimeHeader(headerValueOf(atMs))))
     throw query.wrong(header, 'a time in ISO 8601, or in milliseconds since 1970 rather than seconds')
   return inMs === undefined ? atMs : nowMs + inMs

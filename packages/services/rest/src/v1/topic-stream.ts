@@ -7,7 +7,7 @@ import {
   without
 } from '@gregor/client'
 import { type HttpRequest, type OpenSession, permissions, type SendEvents, type ServerEvent } from '@gregor/http'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import { positionsAt } from '../reading/offsets.ts'
 import { HttpConsumer } from '../reading/http-consumer.ts'
 import { Decoder } from '../schemas/decoder.ts'
@@ -41,12 +41,8 @@ export async function planStream(request: HttpRequest, options: ReadOptions): Pr
   const known = places.flatMap((place) =>
     given.has(place.partition) ? { ...place, offset: given.get(place.partition)! } : []
   )
-  const found = await positionsAt(
-    session,
-    without(places, known),
-    typeof from === 'number' ? from : logPlace.earliest,
-    options
-  )
+  const timestamp = typeof from === 'number' ? from : logPlace.earliest
+  const found = await positionsAt(session, without(places, known), timestamp, options)
   const ends = options.follow ? undefined : offsetsOf(await positionsAt(session, places, logPlace.latest, options))
   return { ...options, topic, start: [...known, ...found], ends }
 }
@@ -175,10 +171,7 @@ export class TopicStream {
     this.#topicAtMs = nowMs
     const current = await findTopic(this.#session, topic.name)
     if (current.topicId !== topic.topicId)
-      throw refusal(
-        RestCode.conflict,
-        `Topic ${topic.name} was deleted and recreated. Start a new stream without the old ids.`
-      )
+      throw errors.conflict(`Topic ${topic.name} was deleted and recreated. Start a new stream without the old ids.`)
     if (partition === undefined && group === undefined)
       this.#consumer.assign(this.#startOf(without(placesOf(current), this.#consumer.positions)))
   }
@@ -186,8 +179,7 @@ export class TopicStream {
   #skipGap(position: FetchPosition, { start, end }: { readonly start: number; readonly end: number }): number {
     const { partition, offset } = position
     if (offset > end)
-      throw refusal(
-        RestCode.malformed,
+      throw errors.malformed(
         `${partitionText(position)} ends at offset ${end}, before ${offset}. Use from=latest to wait for new records.`
       )
     const message = `Offsets ${offset} to ${start - 1} were deleted before they were read.`

@@ -4,7 +4,7 @@ import { holdBack, linesOf, LongLineError, type RecordMetadata } from '@gregor/c
 import { type HttpResponse, errorBody, HttpError, type HttpRequest, json } from '@gregor/http'
 import { isJsonObject, printJson } from '@gregor/schemas'
 import { concurrencyLimit } from '../concurrency-limit.ts'
-import { refusal, RestCode, restErrorOf } from '../errors.ts'
+import { errors, RestCode, restErrorOf } from '../errors.ts'
 import { Fields, parsed } from '../input/fields.ts'
 import type { OutgoingRecord, TopicWriter } from '../writing/topic-writer.ts'
 import type { LineEncoder, LineRecord } from './line-encoder.ts'
@@ -15,6 +15,10 @@ const LINES_PER_TURN = 1000
 /** A smaller body needs about as much memory as its connection, so it does not count towards the upload limit. */
 const UPLOAD_BYTES_MIN = 64 << 10
 const countUpload = concurrencyLimit(32, 'large line uploads')
+
+const writtenFields = ['key', 'keySchema', 'value', 'valueSchema', 'headers', 'partition', 'timestamp']
+/** Reads add these fields, so they are accepted and ignored. */
+const ignoredFields = ['topic', 'offset', 'id']
 
 interface LineWriting {
   readonly writer: TopicWriter
@@ -34,7 +38,7 @@ interface Block {
 export async function writeLines(request: HttpRequest, writing: LineWriting): Promise<HttpResponse> {
   if (Number(request.headers['content-length'] ?? Infinity) >= UPLOAD_BYTES_MIN) countUpload(request)
   const tally = new Tally()
-  const refused: { readonly line: number; readonly error: HttpError }[] = []
+  const rejected: { readonly line: number; readonly error: HttpError }[] = []
   let nextLine = 1
   try {
     const blocks = holdBack(blocksOf(request, writing), ({ bytes }) => bytes, {
@@ -43,20 +47,18 @@ export async function writeLines(request: HttpRequest, writing: LineWriting): Pr
     })
     for await (const { records } of blocks) {
       for (const [index, result] of (await writing.writer.write(records)).entries())
-        if ('error' in result) refused.push({ line: records[index]!.line, ...result })
+        if ('error' in result) rejected.push({ line: records[index]!.line, ...result })
         else tally.add(result)
       nextLine = records.at(-1)!.line + 1
-      if (refused[0] !== undefined) throw inLine(refused[0].line, refused[0].error)
+      if (rejected[0] !== undefined) throw inLine(rejected[0].line, rejected[0].error)
     }
     return json(tally.summary)
   } catch (cause) {
     const error = restErrorOf(cause)
     const { summary } = tally
     const message = `${error.message} (${count(summary.records, 'record')} written)`
-    return json(
-      { ...errorBody(error), message, ...summary, failedLines: refused.map(({ line }) => line), nextLine },
-      error
-    )
+    const failedLines = rejected.map(({ line }) => line)
+    return json({ ...errorBody(error), message, ...summary, failedLines, nextLine }, error)
   }
 }
 
@@ -84,8 +86,8 @@ async function* linesIn(request: HttpRequest, bytesMax: number): AsyncGenerator<
     yield* linesOf(request.chunks(), bytesMax)
   } catch (error) {
     if (error instanceof LongLineError)
-      throw refusal(RestCode.tooLarge, `In the body, ${error.message}. Raise the topic's max.message.bytes.`)
-    throw error instanceof HttpError ? error : refusal(RestCode.malformed, restErrorOf(error).message)
+      throw errors.tooLarge(`In the body, ${error.message}. Raise the topic's max.message.bytes.`)
+    throw error instanceof HttpError ? error : errors.malformed(restErrorOf(error).message)
   }
 }
 
@@ -96,18 +98,7 @@ function recordOf(text: Buffer, line: number, { common, lines, encoder }: LineWr
   if (lines === 'values')
     return { ...common, value: text, line, pending: encoder.encodesAllValues ? { value: { json: document } } : {} }
   const fields = new Fields(document, RestCode.malformed, `line ${line}`)
-  fields.only([
-    'key',
-    'value',
-    'headers',
-    'partition',
-    'timestamp',
-    'topic',
-    'offset',
-    'id',
-    'keySchema',
-    'valueSchema'
-  ])
+  fields.only([...writtenFields, ...ignoredFields])
   const pending = { key: encoder.pendingIn(fields, 'key'), value: encoder.pendingIn(fields, 'value') }
   const headers = (fields.objects('headers') ?? []).map((header) => ({
     key: header.text('key') ?? header.missing('key'),

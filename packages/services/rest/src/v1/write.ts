@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { type HttpResponse, type HttpRequest, json } from '@gregor/http'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import { type Fields, parsed, queryOf } from '../input/fields.ts'
 import { Encoder } from '../schemas/encoder.ts'
 import { schemaHeaderOf } from '../schemas/schema-header.ts'
@@ -30,7 +30,7 @@ export async function writeTopic(request: HttpRequest): Promise<HttpResponse> {
     })
   const body = await request.body(writer.recordBytesMax)
   const isTombstone = query.flag('tombstone') === true
-  if (isTombstone && body.length > 0) throw refusal(RestCode.malformed, 'A tombstone has no value. Send an empty body.')
+  if (isTombstone && body.length > 0) throw errors.malformed('A tombstone has no value. Send an empty body.')
   const value = isTombstone ? null : await valueOf(request, body, { encoder, header: schemaHeaderOf(common, 'value') })
   const result = (await writer.write([{ ...common, value }]))[0]!
   if ('error' in result) throw result.error
@@ -44,7 +44,7 @@ async function valueOf(
 ): Promise<Buffer | null> {
   if (contentType === 'application/json') parsed(body)
   if (encoder === undefined) return body
-  if (!isUtf8(body)) throw refusal(RestCode.malformed, 'The body is not JSON: it is not UTF-8.')
+  if (!isUtf8(body)) throw errors.malformed('The body is not JSON: it is not UTF-8.')
   const [value = null] = await encoder.encodeOrFail([{ text: body.toString(), header }], () => 'The body')
   return value
 }

@@ -1,7 +1,7 @@
 import { compilePattern } from '@gregor/base'
 import type { FetchPosition, TopicPartition } from '@gregor/client'
 import { type HttpResponse, content, type HttpRequest, permissions } from '@gregor/http'
-import { refusal, RestCode } from '../errors.ts'
+import { errors, RestCode } from '../errors.ts'
 import { preferred } from '../input/accept.ts'
 import { bodyOf, type Fields } from '../input/fields.ts'
 import { allTopics, checkPlaces } from '../topics.ts'
@@ -48,8 +48,7 @@ export async function subscribe({ request, body, instance }: Call): Promise<void
   const topics = body.list('topics', (item, at) => item.name(at))
   const pattern = body.name('topic_pattern')
   if (pattern !== undefined) {
-    if (topics !== undefined)
-      throw refusal(RestCode.wrongState, 'Subscribe to "topics" or to a "topic_pattern", not to both.')
+    if (topics !== undefined) throw errors.wrongState('Subscribe to "topics" or to a "topic_pattern", not to both.')
     const fault = compilePattern(pattern)
     if (typeof fault === 'string') throw body.wrong('topic_pattern', `a regular expression (${fault})`)
     return instance.subscribe({ subscribedTopicRegex: pattern })
@@ -78,10 +77,7 @@ export async function read(request: HttpRequest, instance: ConsumerInstance): Pr
   const { format } = instance.settings
   const type = preferred(request.headers['accept'], [typeOf(format), ...plainTypes])
   if (type === undefined)
-    throw refusal(
-      RestCode.otherFormat,
-      `The instance has the format ${format}, so Accept must allow ${typeOf(format)}.`
-    )
+    throw errors.otherFormat(`The instance has the format ${format}, so Accept must allow ${typeOf(format)}.`)
   return content(type, await instance.exclusively(() => instance.read(request)))
 }
 

@@ -12,7 +12,7 @@ import {
   without
 } from '@gregor/client'
 import { type HttpRequest, onAbort, type OpenSession, permissions } from '@gregor/http'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import { GroupOffsets, notMember, positionsAt } from '../reading/offsets.ts'
 import { HttpConsumer } from '../reading/http-consumer.ts'
 import type { Format } from './media-types.ts'
@@ -41,7 +41,7 @@ export class ConsumerInstance {
   readonly #context: Pick<HttpRequest, 'caller' | 'node'>
   readonly #session: OpenSession
   readonly #consumer: HttpConsumer
-  readonly #gate = new Semaphore(1)
+  readonly #lock = new Semaphore(1)
   /** The last offset that this instance committed for each of its partitions. */
   readonly #committed = new Map<string, number>()
   #subscription: Subscription | undefined
@@ -74,8 +74,8 @@ export class ConsumerInstance {
   }
 
   exclusively<Value>(work: () => Promise<Value>): Promise<Value> {
-    return this.#gate.run(() => {
-      if (this.#isClosed) throw refusal(RestCode.noInstance, 'The consumer instance was deleted.')
+    return this.#lock.run(() => {
+      if (this.#isClosed) throw errors.noInstance('The consumer instance was deleted.')
       return work()
     })
   }
@@ -127,10 +127,7 @@ export class ConsumerInstance {
 
   async read(request: HttpRequest): Promise<string> {
     if (this.#subscription === undefined && this.partitions.length === 0)
-      throw refusal(
-        RestCode.wrongState,
-        'The instance has nothing to read. POST to its subscription or assignments first.'
-      )
+      throw errors.wrongState('The instance has nothing to read. POST to its subscription or assignments first.')
     // Prefetched records must not be returned after the Read permission is revoked.
     if (this.partitions.some(({ topic }) => !request.caller.may(permissions.topic.read, topic)))
       this.#consumer.dropBuffered()
@@ -158,7 +155,7 @@ export class ConsumerInstance {
   async close({ confirmed }: { readonly confirmed: boolean }): Promise<void> {
     this.#isClosed = true
     this.#endRead()
-    await this.#gate.run(async () => {
+    await this.#lock.run(async () => {
       if (!confirmed) this.#consumer.unassign(this.partitions)
       await this.unsubscribe().finally(this.#session.close)
     })
@@ -210,8 +207,7 @@ export class ConsumerInstance {
   #resetOf(place: TopicPartition): keyof typeof logPlace {
     const { offsetReset, group } = this.settings
     if (offsetReset !== 'none') return offsetReset
-    throw refusal(
-      RestCode.wrongState,
+    throw errors.wrongState(
       `Group ${group} has no valid offset in ${partitionText(place)}, and auto.offset.reset is none. Commit one first.`
     )
   }
@@ -219,15 +215,13 @@ export class ConsumerInstance {
   #checkAssigned(places: readonly TopicPartition[]): void {
     const foreign = places.find((place) => !this.#consumer.has(place))
     if (foreign !== undefined)
-      throw refusal(
-        RestCode.wrongState,
+      throw errors.wrongState(
         `${partitionText(foreign)} is not assigned to this instance. GET its assignments to list the assigned partitions.`
       )
   }
 }
 
 const otherwise = (state: string): Error =>
-  refusal(
-    RestCode.subscribedOtherwise,
+  errors.subscribedOtherwise(
     `The instance ${state}. First DELETE its subscription, which also clears manual assignments.`
   )

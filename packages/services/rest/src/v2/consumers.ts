@@ -14,7 +14,7 @@ import {
   subscription
 } from './consumer-calls.ts'
 import { onHostBroker, deleteInstance, instancePath, presenceRoute } from './instance-homes.ts'
-import { answering } from './media-types.ts'
+import { jsonHandler } from './media-types.ts'
 
 const permission = 'Read on the group and the topics, as the creator of the instance'
 
@@ -25,7 +25,7 @@ const onInstance = (method: Method, path: string, doc: string, call: (call: Call
   permission,
   handle: onHostBroker(async (request, instance) => {
     const body = await bodyOf(request)
-    return instance.exclusively(() => answering(() => call({ request, body, instance }))(request))
+    return instance.exclusively(() => jsonHandler(() => call({ request, body, instance }))(request))
   })
 })
 
@@ -35,7 +35,7 @@ export const v2ConsumerRoutes: readonly Route[] = [
     path: '/consumers/{group}',
     doc: 'Creates a consumer instance.',
     permission: 'Read on the group',
-    handle: answering(create)
+    handle: jsonHandler(create)
   },
   { method: 'DELETE', path: instancePath, doc: 'Deletes a consumer instance.', permission, handle: deleteInstance },
   onInstance('POST', 'subscription', 'Joins the group and subscribes to `topics` or a `topic_pattern`.', subscribe),

@@ -9,7 +9,7 @@ import {
   type Route
 } from '@gregor/http'
 import { LruMap } from '@gregor/base'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import { ConsumerInstance, type ConsumerSettings } from './consumer-instance.ts'
 import { IDLE_MS_MAX, Instances } from './instances.ts'
 import { TIMEOUT_MS_MAX } from './poll.ts'
@@ -21,7 +21,7 @@ import { TIMEOUT_MS_MAX } from './poll.ts'
  */
 
 const generatedId = /^gregor-(\d{1,10})-[\w-]{22}$/
-const ASK_MS = 5000
+const PRESENCE_TIMEOUT_MS = 5000
 
 const instances: Part<Instances<ConsumerInstance>> = {
   open: ({ scheduler }) => new Instances(scheduler),
@@ -57,8 +57,7 @@ export async function createInstance(
   const name = chosenName ?? `gregor-${node.nodeId}-${session.newId()}`
   const key = keyOf(request, name)
   const here = node.part(instances)
-  const exists = refusal(
-    RestCode.instanceExists,
+  const exists = errors.instanceExists(
     `Consumer instance ${name} already exists. Use it, delete it, or choose another name.`
   )
   if (here.has(key)) throw exists
@@ -86,8 +85,7 @@ export function onHostBroker(
     if (here.has(key)) return here.use(key, (instance) => handle(request, instance))
     const response = request.isForwarded ? undefined : await forwardHome(request)
     if (response !== undefined) return response
-    throw refusal(
-      RestCode.noInstance,
+    throw errors.noInstance(
       `Consumer instance ${request.param('instance')} of ${request.caller.principal} was not found. An instance is deleted when its broker stops, or after ${IDLE_MS_MAX / 60_000} minutes without a request. Create it again; the group's offsets are kept.`
     )
   }
@@ -109,14 +107,13 @@ async function forwardHome(request: HttpRequest): Promise<HttpResponse | undefin
 
 /** Brokers that do not respond are ignored, because their instances would be unusable anyway. */
 async function findHost(request: HttpRequest, name: string): Promise<number | undefined> {
-  const question = { method: 'GET', url: `${pathOf(request, name)}/presence`, timeoutMs: ASK_MS } as const
+  const question = { method: 'GET', url: `${pathOf(request, name)}/presence`, timeoutMs: PRESENCE_TIMEOUT_MS } as const
   const brokers = await otherBrokers(request)
   const responses = await Promise.allSettled(brokers.map((broker) => request.caller.askBroker(broker, question)))
-  return brokers[
-    responses.findIndex(
-      (response) => response.status === 'fulfilled' && response.value.body.toString().trim() === 'true'
-    )
-  ]
+  return brokers.find((_, index) => {
+    const response = responses[index]!
+    return response.status === 'fulfilled' && response.value.body.toString().trim() === 'true'
+  })
 }
 
 const otherBrokers = async ({ session, node }: HttpRequest): Promise<number[]> =>

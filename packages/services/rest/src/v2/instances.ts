@@ -1,5 +1,5 @@
 import type { Scheduler, Timer } from '@gregor/base'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 
 export const IDLE_MS_MAX = 5 * 60_000
 export const INSTANCES_MAX = 1000
@@ -29,8 +29,7 @@ export class Instances<Instance extends Closable> {
 
   add(key: string, create: () => Instance): void {
     if (this.#entries.size >= INSTANCES_MAX)
-      throw refusal(
-        RestCode.tooMany,
+      throw errors.tooMany(
         `This broker has ${INSTANCES_MAX} consumer instances. Delete unused ones, or use another broker.`
       )
     const entry = { instance: create(), calls: 0 }

@@ -1,5 +1,5 @@
 import { type HttpResponse, content, type HttpRequest, noContent } from '@gregor/http'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import { preferred } from '../input/accept.ts'
 
 export const formats = ['binary', 'json', 'avro', 'jsonschema', 'protobuf'] as const
@@ -22,20 +22,19 @@ export function formatOf(type: string): Format {
   if (plainTypes.includes(type) || type === 'application/octet-stream') return 'binary'
   const format = formats.find((name) => name === vendorType.exec(type)?.[1])
   if (format !== undefined) return format
-  throw refusal(
-    RestCode.unsupportedType,
+  throw errors.unsupportedType(
     `Content-Type must be application/vnd.kafka.FORMAT.v2+json, with one of: ${formats.join(', ')}. POST /v1/topics/{topic} takes a plain value.`
   )
 }
 
 export function responseType({ headers }: HttpRequest, offers = [...plainTypes, ...formats.map(typeOf)]): string {
   const type = preferred(headers['accept'], offers)
-  if (type === undefined) throw refusal(RestCode.notAcceptable, `Accept must allow ${offers[0]}.`)
+  if (type === undefined) throw errors.notAcceptable(`Accept must allow ${offers[0]}.`)
   return type
 }
 
 /** Checks the Accept header before the handler runs. Sends the result as JSON, or 204 if it is undefined. */
-export const answering =
+export const jsonHandler =
   (handle: (request: HttpRequest) => unknown) =>
   async (request: HttpRequest): Promise<HttpResponse> => {
     const type = responseType(request)

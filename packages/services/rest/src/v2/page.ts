@@ -1,7 +1,7 @@
 import { err, ok } from '@gregor/base'
 import { type ConsumerRecord, type FetchPosition, partitionText, recordSize } from '@gregor/client'
 import type { HttpRequest } from '@gregor/http'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import { asBase64, asJsonLine, TEXT_BYTES_MAX } from '../reading/json-text.ts'
 import type { HttpConsumer } from '../reading/http-consumer.ts'
 import { type Decoded, Decoder } from '../schemas/decoder.ts'
@@ -61,8 +61,7 @@ export class Page {
     const { topic, partition, offset, timestamp } = record
     const place = partitionText(record)
     if (!value.ok)
-      throw refusal(
-        RestCode.misfit,
+      throw errors.misfit(
         `The value at offset ${offset} of ${place} cannot be read as ${this.#format}: ${value.error}. Read it as binary, or continue at offset ${offset + 1}.`
       )
     // Most topics have plain keys regardless of their value format. Karapace clients expect such keys in base64.

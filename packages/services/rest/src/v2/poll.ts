@@ -1,6 +1,6 @@
 import { partitionText } from '@gregor/client'
 import { type HttpRequest, RETRY_TIMEOUT_MS } from '@gregor/http'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import { queryOf } from '../input/fields.ts'
 import type { HttpConsumer } from '../reading/http-consumer.ts'
 import type { Format } from './media-types.ts'
@@ -68,8 +68,7 @@ export async function pollPartition(
     if (position.offset >= (end ??= await options.endOf())) return text
     if (clock.monotonicMs() < deadline) continue
     const name = partitionText(position)
-    throw refusal(
-      RestCode.unavailable,
+    throw errors.unavailable(
       `The records at offset ${position.offset} of ${name} did not arrive in time. Try again, or run \`gregor why ${name}\`.`
     )
   }

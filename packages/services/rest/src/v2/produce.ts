@@ -1,8 +1,9 @@
 import type { HttpRequest } from '@gregor/http'
 import { printJson } from '@gregor/schemas'
-import { refusal, RestCode } from '../errors.ts'
+import { errors, RestCode, restError } from '../errors.ts'
 import { Fields, parsed } from '../input/fields.ts'
 import { Encoder } from '../schemas/encoder.ts'
+import type { Field } from '../schemas/schema-header.ts'
 import { partitionOf } from '../topics.ts'
 import { TopicWriter, type WriteResult } from '../writing/topic-writer.ts'
 import { type Format, formatOf, schemaTypeOf } from './media-types.ts'
@@ -41,18 +42,13 @@ export async function produce(request: HttpRequest, fixedPartition?: number): Pr
 function recordsIn(body: Fields): Fields[] {
   const records = body.objects('records') ?? []
   if (records.length === 0)
-    throw refusal(
-      RestCode.invalid,
+    throw errors.invalid(
       '"records" must have at least one record, as in {"records":[{"value":…}]}. To send a record without that list, use POST /v3/clusters/{cluster}/topics/{topic}/records. To send a plain value, use POST /v1/topics/{topic}.'
     )
   return records.map((record) => record.only(['key', 'value', 'partition'], RestCode.invalid))
 }
 
-async function columnOf(
-  request: HttpRequest,
-  { format, fields, records }: Body,
-  field: 'key' | 'value'
-): Promise<Column> {
+async function columnOf(request: HttpRequest, { format, fields, records }: Body, field: Field): Promise<Column> {
   if (format === 'binary') return { data: records.map((record) => record.base64(field) ?? null), schemaId: null }
   const texts = records.map((record) => record.json(field)).map((json) => (json === undefined ? null : printJson(json)))
   if (format === 'json')
@@ -62,30 +58,19 @@ async function columnOf(
   if (id === undefined && text === undefined) {
     if (texts.every((given) => given === null)) return { data: texts, schemaId: null }
     const code = field === 'key' ? RestCode.noKeySchema : RestCode.noValueSchema
-    throw refusal(code, `The records have ${field}s, so the body needs "${field}_schema" or "${field}_schema_id".`)
+    throw restError(code, `The records have ${field}s, so the body needs "${field}_schema" or "${field}_schema_id".`)
   }
   // A schema id implies its own type, so keys and values can use different schema types.
-  const encoder = await Encoder.find(
-    request,
-    id === undefined ? { field, type: schemaTypeOf[format], text } : { field, id }
-  )
-  return {
-    data: await encoder.encodeOrFail(
-      texts.map((text) => ({ text })),
-      (index) => `"records[${index}].${field}"`,
-      { isStandardJson: true }
-    ),
-    schemaId: encoder.schema.id
-  }
+  const choice = id === undefined ? { field, type: schemaTypeOf[format], text } : { field, id }
+  const encoder = await Encoder.find(request, choice)
+  const items = texts.map((text) => ({ text }))
+  const data = await encoder.encodeOrFail(items, (index) => `"records[${index}].${field}"`, { isStandardJson: true })
+  return { data, schemaId: encoder.schema.id }
 }
 
 function offsetOf(result: WriteResult): object {
   if (!('error' in result)) return { partition: result.partition, offset: result.offset, error_code: null, error: null }
   const { status, code, message } = result.error
-  return {
-    partition: null,
-    offset: null,
-    error_code: status === 403 || status === 503 ? code : RestCode.kafkaFailed,
-    error: message
-  }
+  const errorCode = status === 403 || status === 503 ? code : RestCode.kafkaFailed
+  return { partition: null, offset: null, error_code: errorCode, error: message }
 }

@@ -1,14 +1,14 @@
-import { configsOf } from '@gregor/admin/configs'
+import { configsOfOne } from '@gregor/admin/configs'
 import { logPlace, partitionText } from '@gregor/client'
-import { type HttpResponse, content, type HttpRequest, permissions, type Route } from '@gregor/http'
+import { content, type HttpRequest, type HttpResponse, type Method, permissions, type Route } from '@gregor/http'
 import type { MetadataResponsePartition } from '@gregor/protocol/messages/metadata'
 import { concurrencyLimit } from '../concurrency-limit.ts'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import { queryOf } from '../input/fields.ts'
 import { positionsAt } from '../reading/offsets.ts'
 import { HttpConsumer } from '../reading/http-consumer.ts'
 import { allTopics, numberInPath, partitionInPath, topicInPath } from '../topics.ts'
-import { answering, responseType, formatOf, formats, plainTypes, typeOf } from './media-types.ts'
+import { jsonHandler, responseType, formatOf, formats, plainTypes, typeOf } from './media-types.ts'
 import { pollPartition, TIMEOUT_MS_DEFAULT } from './poll.ts'
 import { produce } from './produce.ts'
 
@@ -18,59 +18,37 @@ const describe = 'Describe on the topic'
 const write = 'Write on the topic'
 const partitionPath = '/topics/{topic}/partitions/{partition}'
 
+type Responder = Parameters<typeof jsonHandler>[0]
+
+const route = (method: Method, path: string, doc: string, permission: string, respond: Responder): Route => ({
+  method,
+  path,
+  doc,
+  permission,
+  handle: jsonHandler(respond)
+})
+
 export const v2TopicRoutes: readonly Route[] = [
-  {
-    method: 'GET',
-    path: '/brokers',
-    doc: 'Lists the ids of the live brokers.',
-    permission: 'none',
-    handle: answering(async ({ session }) => ({ brokers: [...(await session.cluster.refresh()).keys()] }))
-  },
-  {
-    method: 'GET',
-    path: '/topics',
-    doc: 'Lists the names of the topics.',
-    permission: 'Describe on each listed topic',
-    handle: answering(async ({ session }) =>
-      (await allTopics(session)).filter(({ isInternal }) => !isInternal).map(({ name }) => name)
-    )
-  },
-  {
-    method: 'GET',
-    path: '/topics/{topic}',
-    doc: 'Shows the configs and partitions of a topic.',
-    permission: `${describe}, and DescribeConfigs for its configs`,
-    handle: answering(describeTopic)
-  },
-  { method: 'POST', path: '/topics/{topic}', doc: 'Writes records.', permission: write, handle: answering(produce) },
-  {
-    method: 'GET',
-    path: '/topics/{topic}/partitions',
-    doc: 'Lists the partitions of a topic.',
-    permission: describe,
-    handle: answering(async (request) => (await topicInPath(request)).partitions.map(partitionJson))
-  },
-  {
-    method: 'GET',
-    path: partitionPath,
-    doc: 'Shows the leader and replicas of a partition.',
-    permission: describe,
-    handle: answering(async (request) => partitionJson(await partitionInPath(request)))
-  },
-  {
-    method: 'POST',
-    path: partitionPath,
-    doc: 'Writes records to one partition.',
-    permission: write,
-    handle: answering((request) => produce(request, numberInPath(request, 'partition')))
-  },
-  {
-    method: 'GET',
-    path: `${partitionPath}/offsets`,
-    doc: 'Shows the start and end offsets of a partition.',
-    permission: describe,
-    handle: answering(describeOffsets)
-  },
+  route('GET', '/brokers', 'Lists the ids of the live brokers.', 'none', listBrokers),
+  route('GET', '/topics', 'Lists the names of the topics.', 'Describe on each listed topic', listTopics),
+  route(
+    'GET',
+    '/topics/{topic}',
+    'Shows the configs and partitions of a topic.',
+    `${describe}, and DescribeConfigs for its configs`,
+    describeTopic
+  ),
+  route('POST', '/topics/{topic}', 'Writes records.', write, produce),
+  route('GET', '/topics/{topic}/partitions', 'Lists the partitions of a topic.', describe, async (request) =>
+    (await topicInPath(request)).partitions.map(partitionJson)
+  ),
+  route('GET', partitionPath, 'Shows the leader and replicas of a partition.', describe, async (request) =>
+    partitionJson(await partitionInPath(request))
+  ),
+  route('POST', partitionPath, 'Writes records to one partition.', write, (request) =>
+    produce(request, numberInPath(request, 'partition'))
+  ),
+  route('GET', `${partitionPath}/offsets`, 'Shows the start and end offsets of a partition.', describe, offsetsOf),
   {
     method: 'GET',
     path: `${partitionPath}/records`,
@@ -80,12 +58,18 @@ export const v2TopicRoutes: readonly Route[] = [
   }
 ]
 
+async function listBrokers({ session }: HttpRequest): Promise<object> {
+  return { brokers: [...(await session.cluster.refresh()).keys()] }
+}
+
+async function listTopics({ session }: HttpRequest): Promise<string[]> {
+  return (await allTopics(session)).filter(({ isInternal }) => !isInternal).map(({ name }) => name)
+}
+
 async function describeTopic(request: HttpRequest): Promise<object> {
   const { name, partitions } = await topicInPath(request)
-  const resources = request.caller.may(permissions.topic.describeConfigs, name)
-    ? [{ kind: 'topic', name } as const]
-    : []
-  const [configs = []] = (await configsOf(request.session.cluster, resources)).values()
+  const mayRead = request.caller.may(permissions.topic.describeConfigs, name)
+  const configs = mayRead ? await configsOfOne(request.session.cluster, { kind: 'topic', name }) : []
   return {
     name,
     configs: Object.fromEntries(configs.map((config) => [config.name, config.value])),
@@ -107,7 +91,7 @@ const placeInPath = async (request: HttpRequest) => ({
   partition: (await partitionInPath(request)).partitionIndex
 })
 
-async function describeOffsets(request: HttpRequest): Promise<object> {
+async function offsetsOf(request: HttpRequest): Promise<object> {
   const places = [await placeInPath(request)]
   const [beginning] = await positionsAt(request.session, places, logPlace.earliest)
   const [end] = await positionsAt(request.session, places, logPlace.latest)
@@ -123,21 +107,19 @@ async function readPartition(request: HttpRequest): Promise<HttpResponse> {
     readCommitted: false,
     outOfRange({ offset }, { start, end }) {
       if (offset < start) return start
-      throw refusal(RestCode.refusedByKafka, `${partitionText(position)} ends at offset ${end}, before ${offset}.`)
+      throw errors.rejectedByKafka(`${partitionText(position)} ends at offset ${end}, before ${offset}.`)
     }
   })
   try {
     consumer.assign([position])
-    return content(
-      type,
-      await pollPartition(request, consumer, {
-        format: formatOf(type),
-        timeoutMs: TIMEOUT_MS_DEFAULT,
-        bytesMin: 0,
-        signal: request.signal,
-        endOf: async () => (await positionsAt(request.session, [position], logPlace.latest))[0]!.offset
-      })
-    )
+    const records = await pollPartition(request, consumer, {
+      format: formatOf(type),
+      timeoutMs: TIMEOUT_MS_DEFAULT,
+      bytesMin: 0,
+      signal: request.signal,
+      endOf: async () => (await positionsAt(request.session, [position], logPlace.latest))[0]!.offset
+    })
+    return content(type, records)
   } finally {
     await consumer.close()
   }

@@ -1,5 +1,5 @@
 import { type HttpRequest, json, type Route } from '@gregor/http'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import { allTopics, numberInPath } from '../topics.ts'
 import { replicasOf } from './partitions.ts'
 import { clusterIdOf, collectionRoutes, getRoute, listOf, ResourcePath } from './resources.ts'
@@ -37,7 +37,7 @@ export const v3ClusterRoutes: readonly Route[] = [
 export async function brokerInPath(request: HttpRequest): Promise<number> {
   const id = numberInPath(request, 'broker')
   if ((await request.session.cluster.brokers()).has(id)) return id
-  throw refusal(RestCode.notFound, `Broker ${id} is down, or does not exist.`)
+  throw errors.notFound(`Broker ${id} is down, or does not exist.`)
 }
 
 async function describeCluster({ session }: HttpRequest, cluster: ResourcePath): Promise<object> {

@@ -7,7 +7,7 @@ import {
   resourceText
 } from '@gregor/admin/configs'
 import { checked } from '@gregor/client'
-import type { HttpRequest, Route } from '@gregor/http'
+import type { HttpRequest, Method, Route } from '@gregor/http'
 import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
 import { bodyOf, type Fields } from '../input/fields.ts'
 import { topicInPath } from '../topics.ts'
@@ -80,18 +80,23 @@ const owners: readonly Owner[] = [
   }
 ]
 
+type ChangeParser = (body: Fields, request: HttpRequest) => ConfigChange
+
+const valueIn = (fields: Fields): string => fields.name('value') ?? fields.missing('value')
+const setOne: ChangeParser = (body, { param }) => ({ set: { [param('config')]: valueIn(body) }, unset: [] })
+const unsetOne: ChangeParser = (_, { param }) => ({ set: {}, unset: [param('config')] })
+
 export const v3ConfigRoutes: readonly Route[] = owners.flatMap(routesOf)
 
 function routesOf(owner: Owner): Route[] {
   const { kind, path, what, permissionOn } = owner
   const permission = `AlterConfigs on ${permissionOn}`
-  const altering =
-    (changeOf: (body: Fields, request: HttpRequest) => ConfigChange): Handler<void> =>
-    async (request, cluster) => {
+  const altering = (method: Method, suffix: string, doc: string, changeOf: ChangeParser): Route =>
+    clusterRoute({ method, path: path + suffix, doc, permission }, async (request, cluster) => {
       const { resource } = await owner.find(request, cluster)
       const { validateOnly: dryRun, ...change } = changeOf(await bodyOf(request), request)
       await alterConfigs.run(request.session, { ...resource, ...change, dryRun })
-    }
+    })
   return [
     ...collectionRoutes({
       kind,
@@ -101,23 +106,10 @@ function routesOf(owner: Owner): Route[] {
       all: (request: HttpRequest, cluster: ResourcePath) => configsOf(owner, request, cluster),
       item: { path: '/{config}', keys: { config: 'name' } }
     }),
-    clusterRoute(
-      { method: 'PUT', path: `${path}/{config}`, doc: `Sets a config of ${what}.`, permission },
-      altering((body, { param }) => ({ set: { [param('config')]: valueIn(body) }, unset: [] }))
-    ),
-    clusterRoute(
-      { method: 'DELETE', path: `${path}/{config}`, doc: `Resets a config of ${what}.`, permission },
-      altering((_, { param }) => ({ set: {}, unset: [param('config')] }))
-    ),
-    clusterRoute(
-      { method: 'POST', path: `${path}:alter`, doc: `Atomically sets and resets configs of ${what}.`, permission },
-      altering(changesIn)
-    )
+    altering('PUT', '/{config}', `Sets a config of ${what}.`, setOne),
+    altering('DELETE', '/{config}', `Resets a config of ${what}.`, unsetOne),
+    altering('POST', ':alter', `Atomically sets and resets configs of ${what}.`, changesIn)
   ]
-}
-
-function valueIn(fields: Fields): string {
-  return fields.name('value') ?? fields.missing('value')
 }
 
 function changesIn(body: Fields): ConfigChange {

@@ -2,7 +2,7 @@ import type { Session } from '@gregor/admin'
 import { allGroups, findGroup, type GroupMember, type GroupState } from '@gregor/admin/groups'
 import type { HttpRequest, Route } from '@gregor/http'
 import { retry } from '@gregor/client'
-import { refusal, RestCode, restErrorOf } from '../errors.ts'
+import { errors, restErrorOf } from '../errors.ts'
 import { collectionRoutes, constantCase, getRoute, listOf, type ResourcePath } from './resources.ts'
 
 export const groupPath = '/consumer-groups/{group}'
@@ -44,7 +44,7 @@ interface Group extends GroupState {
 
 export async function groupInPath({ session, param }: HttpRequest): Promise<Group> {
   const group = await describe(session, param('group'))
-  if (group === undefined) throw refusal(RestCode.notFound, `Consumer group ${param('group')} does not exist.`)
+  if (group === undefined) throw errors.notFound(`Consumer group ${param('group')} does not exist.`)
   return group
 }
 
@@ -62,7 +62,7 @@ function describe(session: Session, id: string): Promise<Group | undefined> {
 async function list(request: HttpRequest, cluster: ResourcePath): Promise<object> {
   const { session } = request
   const { groups, missing } = await allGroups(session.cluster)
-  if (missing.length > 0) throw refusal(RestCode.unavailable, `The list would be incomplete: ${missing.join('; ')}`)
+  if (missing.length > 0) throw errors.unavailable(`The list would be incomplete: ${missing.join('; ')}`)
   const data: object[] = []
   for (const { id } of groups) {
     // Permission to list groups does not imply permission to describe them or their topics.
@@ -105,8 +105,7 @@ async function consumers(request: HttpRequest, cluster: ResourcePath) {
 async function assignments(request: HttpRequest, cluster: ResourcePath) {
   const group = await groupInPath(request)
   const member = group.members.find(({ id }) => id === request.param('consumer'))
-  if (member === undefined)
-    throw refusal(RestCode.notFound, `Group ${group.id} has no member ${request.param('consumer')}.`)
+  if (member === undefined) throw errors.notFound(`Group ${group.id} has no member ${request.param('consumer')}.`)
   const place = cluster.at('consumer-group', group.id)
   return assignedTo(member).map(({ topic, partition }) =>
     place

@@ -1,7 +1,7 @@
 import { committedOffsets, partitionLags, totalLag } from '@gregor/admin/groups'
 import { partitionText, retry } from '@gregor/client'
 import type { HttpRequest, Route } from '@gregor/http'
-import { refusal, RestCode } from '../errors.ts'
+import { errors } from '../errors.ts'
 import { assignedTo, groupInPath, groupPath, partitionItem } from './groups.ts'
 import { collectionRoutes, getRoute, type ResourcePath } from './resources.ts'
 
@@ -58,8 +58,7 @@ async function summary(request: HttpRequest, cluster: ResourcePath): Promise<obj
   const id = request.param('group')
   const all = await lags(request, cluster)
   const [worst] = all
-  if (worst === undefined)
-    throw refusal(RestCode.notFound, `Group ${id} has no lag yet, because it has committed no offsets.`)
+  if (worst === undefined) throw errors.notFound(`Group ${id} has no lag yet, because it has committed no offsets.`)
   const group = cluster.at('consumer-group', id)
   return group.at('lag-summary').resource('KafkaConsumerGroupLagSummary', {
     consumer_group_id: id,

@@ -30,7 +30,7 @@ export async function produceEach(
   const jobs = parsers.map(jobOf)
   await encode(request, jobs, 'key')
   await encode(request, jobs, 'value')
-  const ready = jobs.filter(isSound)
+  const ready = jobs.filter(isPending)
   const results = await writer.write(
     ready.map(({ record, key, value }) => ({ ...record, key: key?.bytes ?? null, value: value?.bytes ?? null }))
   )
@@ -41,7 +41,7 @@ export async function produceEach(
   return jobs.map(({ outcome }) => outcome!)
 }
 
-const isSound = ({ outcome }: Job): boolean => outcome === undefined
+const isPending = ({ outcome }: Job): boolean => outcome === undefined
 
 function jobOf(parse: () => RecordRequest): Job {
   try {
@@ -54,7 +54,7 @@ function jobOf(parse: () => RecordRequest): Job {
 /** Records that use the same schema are encoded together. */
 async function encode(request: HttpRequest, jobs: readonly Job[], field: 'key' | 'value'): Promise<void> {
   const withSchema = []
-  for (const job of jobs.filter(isSound)) {
+  for (const job of jobs.filter(isPending)) {
     const data = job.record?.[field]
     if (data === undefined) continue
     if ('choice' in data) withSchema.push({ job, ...data })

@@ -1,6 +1,6 @@
 import { yieldToEventLoop } from '@gregor/base'
 import { type HttpResponse, content, errorBody, HttpError, type HttpRequest, json, type Route } from '@gregor/http'
-import { refusal, RestCode, restErrorOf } from '../errors.ts'
+import { errors, RestCode, restErrorOf } from '../errors.ts'
 import { Fields, parsed } from '../input/fields.ts'
 import { TopicWriter } from '../writing/topic-writer.ts'
 import { documentsOf } from '../input/documents.ts'
@@ -11,31 +11,21 @@ import { clusterRoute } from './resources.ts'
 const ENTRIES_MAX = 10
 /** A body below this size gets a single, immediate response, and does not count towards the broker's stream limit. */
 const STREAMED_BYTES_MIN = 16 << 10
-const permission = 'Write on the topic'
+
+const route = (name: string, doc: string, handle: (request: HttpRequest) => Promise<HttpResponse>): Route =>
+  clusterRoute({ method: 'POST', path: `/topics/{topic}/${name}`, doc, permission: 'Write on the topic' }, handle)
 
 export const v3ProduceRoutes: readonly Route[] = [
-  clusterRoute(
-    {
-      method: 'POST',
-      path: '/topics/{topic}/records',
-      doc: 'Writes a stream of records from the body, and returns a result for each as it is written.',
-      permission
-    },
+  route(
+    'records',
+    'Writes a stream of records from the body, and returns a result for each as it is written.',
     produceStream
   ),
-  clusterRoute(
-    {
-      method: 'POST',
-      path: '/topics/{topic}/records:batch',
-      doc: `Writes up to ${ENTRIES_MAX} \`entries\`.`,
-      permission
-    },
-    produceBatch
-  )
+  route('records:batch', `Writes up to ${ENTRIES_MAX} \`entries\`.`, produceBatch)
 ]
 
 async function produceStream(request: HttpRequest): Promise<HttpResponse> {
-  const responses = answersTo(request, await TopicWriter.open(request, request.param('topic')))
+  const responses = responseLines(request, await TopicWriter.open(request, request.param('topic')))
   if (Number(request.headers['content-length']) < STREAMED_BYTES_MIN) {
     let text = ''
     for await (const lines of responses) text += lines
@@ -46,14 +36,11 @@ async function produceStream(request: HttpRequest): Promise<HttpResponse> {
   })
 }
 
-async function* answersTo(request: HttpRequest, writer: TopicWriter): AsyncGenerator<string> {
+async function* responseLines(request: HttpRequest, writer: TopicWriter): AsyncGenerator<string> {
   try {
     for await (const documents of documentsOf(request.chunks(), writer.recordBytesMax)) {
       if (request.signal.aborted)
-        throw refusal(
-          RestCode.unavailable,
-          'The broker is shutting down. Resend unacknowledged records to another broker.'
-        )
+        throw errors.unavailable('The broker is shutting down. Resend unacknowledged records to another broker.')
       const parsers = documents.map((bytes) => () => streamedRecord(parsed(bytes, 'The record'), writer.topic.name))
       yield (await produceEach(request, writer, parsers)).map(lineOf).join('')
       await yieldToEventLoop(request.node)
@@ -77,11 +64,8 @@ async function produceBatch(request: HttpRequest): Promise<HttpResponse> {
     )
   const ids = entries.map((entry) => entry.text('id') ?? entry.missing('id'))
   if (new Set(ids).size < ids.length) throw body.wrong('entries', 'records with unique ids')
-  const outcomes = await produceEach(
-    request,
-    writer,
-    entries.map((entry) => () => batchedRecord(entry))
-  )
+  const parsers = entries.map((entry) => () => batchedRecord(entry))
+  const outcomes = await produceEach(request, writer, parsers)
   const successes: object[] = []
   const failures: object[] = []
   for (const [index, outcome] of outcomes.entries())

@@ -1,5 +1,5 @@
 import { isJsonArray, isJsonObject, type Json, printJson } from '@gregor/schemas'
-import { refusal, RestCode } from '../errors.ts'
+import { errors, RestCode } from '../errors.ts'
 import { Fields } from '../input/fields.ts'
 import { type SchemaChoice, subjectStrategies } from '../schemas/find-schema.ts'
 import type { OutgoingRecord } from '../writing/topic-writer.ts'
@@ -22,14 +22,12 @@ export interface RecordRequest extends Omit<OutgoingRecord, 'key' | 'value'> {
 /** Parses one document sent to the `records` endpoint. For common mistakes, the error explains the fix. */
 export function streamedRecord(document: Json, topic: string): RecordRequest {
   if (isJsonArray(document))
-    throw refusal(
-      RestCode.malformed,
+    throw errors.malformed(
       'The body is a list. Send the records one after the other, without brackets and commas, or POST {"entries":[…]} to records:batch.'
     )
   const fields = new Fields(document, RestCode.malformed)
   if (fields.json('records') !== undefined)
-    throw refusal(
-      RestCode.malformed,
+    throw errors.malformed(
       `"records" belongs to v2: POST it to /topics/${topic} as application/vnd.kafka.json.v2+json. Here a record is {"value":{"type":"JSON","data":…}}.`
     )
   return recordOf(fields.only(recordFields))

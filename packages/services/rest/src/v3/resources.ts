@@ -1,5 +1,5 @@
-import { type HttpResponse, type HttpRequest, json, type Method, noContent, type Route } from '@gregor/http'
-import { refusal, RestCode } from '../errors.ts'
+import { type HttpResponse, type HttpRequest, json, noContent, type Route } from '@gregor/http'
+import { errors, RestCode, restError } from '../errors.ts'
 
 /** The location of a resource in the API. Provides the URL and the resource name for links in responses. */
 export class ResourcePath {
@@ -44,30 +44,24 @@ export const clusterIdOf = async ({ session }: HttpRequest): Promise<string> =>
 /** `cluster` is the location of the cluster in the request path. */
 export type Handler<Result> = (request: HttpRequest, cluster: ResourcePath) => Promise<Result>
 
+type Row = Pick<Route, 'path' | 'doc' | 'permission'>
+
 /** Defines a route under `/v3/clusters/{cluster}`. If the handler returns nothing, the status is 204. */
-export function clusterRoute(
-  row: { readonly method: Method; readonly path: string; readonly doc: string; readonly permission: string },
-  handle: Handler<HttpResponse | void>
-): Route {
+export function clusterRoute(row: Row & Pick<Route, 'method'>, handle: Handler<HttpResponse | void>): Route {
   return {
     ...row,
     path: `/v3/clusters/{cluster}${row.path}`,
     async handle(request) {
       const id = await clusterIdOf(request)
       if (request.param('cluster') !== id)
-        throw refusal(
-          RestCode.notFound,
-          `This is not cluster ${request.param('cluster')}. GET /v3/clusters shows its id.`
-        )
+        throw errors.notFound(`This is not cluster ${request.param('cluster')}. GET /v3/clusters shows its id.`)
       return (await handle(request, ResourcePath.ofCluster(request, id))) ?? noContent
     }
   }
 }
 
-export const getRoute = (
-  row: { readonly path: string; readonly doc: string; readonly permission: string },
-  find: Handler<object>
-): Route => clusterRoute({ method: 'GET', ...row }, async (request, cluster) => json(await find(request, cluster)))
+export const getRoute = (row: Row, find: Handler<object>): Route =>
+  clusterRoute({ method: 'GET', ...row }, async (request, cluster) => json(await find(request, cluster)))
 
 interface Collection<Item> {
   readonly kind: string
@@ -84,14 +78,8 @@ interface Collection<Item> {
   readonly all: Handler<readonly Item[]>
 }
 
-export function collectionRoutes<Item extends object>({
-  kind,
-  path,
-  what,
-  permission,
-  item,
-  all
-}: Collection<Item>): Route[] {
+export function collectionRoutes<Item extends object>(collection: Collection<Item>): Route[] {
+  const { kind, path, what, permission, item, all } = collection
   const keys = Object.entries(item.keys)
   return [
     getRoute({ path, doc: `Lists ${what}.`, permission }, async (request, cluster) =>
@@ -103,10 +91,8 @@ export function collectionRoutes<Item extends object>({
       )
       if (found !== undefined) return found
       const wanted = keys.map(([param]) => `${param} ${request.param(param)}`).join(', ')
-      throw refusal(
-        item.missing ?? RestCode.notFound,
-        `There is no ${wanted} here. Request the parent path to list the existing items.`
-      )
+      const message = `There is no ${wanted} here. Request the parent path to list the existing items.`
+      throw restError(item.missing ?? RestCode.notFound, message)
     })
   ]
 }

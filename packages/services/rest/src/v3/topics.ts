@@ -46,7 +46,7 @@ const shapeOf = ({ name, isInternal, partitions }: Topic): Shape => ({
 
 function topicJson(request: HttpRequest, cluster: ResourcePath, topic: Shape): object {
   const place = cluster.at('topic', topic.name)
-  const asked = queryOf(request).flag('include_authorized_operations') === true ? operations : []
+  const requested = queryOf(request).flag('include_authorized_operations') === true ? operations : []
   return place.resource('KafkaTopic', {
     topic_name: topic.name,
     is_internal: topic.isInternal ?? false,
@@ -54,7 +54,7 @@ function topicJson(request: HttpRequest, cluster: ResourcePath, topic: Shape): o
     partitions_count: topic.numPartitions,
     partitions: place.at('partitions').related,
     configs: place.at('configs').related,
-    authorized_operations: asked
+    authorized_operations: requested
       .filter((operation) => request.caller.may(permissions.topic[operation], topic.name))
       .map(constantCase)
   })
@@ -62,11 +62,8 @@ function topicJson(request: HttpRequest, cluster: ResourcePath, topic: Shape): o
 
 async function list(request: HttpRequest, cluster: ResourcePath): Promise<object> {
   const topics = (await allTopics(request.session)).filter(({ isInternal }) => !isInternal)
-  return listOf(
-    'KafkaTopic',
-    request,
-    topics.map((topic) => topicJson(request, cluster, shapeOf(topic)))
-  )
+  const data = topics.map((topic) => topicJson(request, cluster, shapeOf(topic)))
+  return listOf('KafkaTopic', request, data)
 }
 
 async function create(request: HttpRequest, cluster: ResourcePath): Promise<HttpResponse> {

@@ -9,11 +9,8 @@ const RETRY_TIMEOUT_MS = 4000
 export function createFetcher({ session, signal }: HttpRequest, topic: string, readCommitted: boolean): FetchBatches {
   const fetchOnce: FetchBatches = async (partition, offset, bytesMax) => {
     const options = { bytesMax, readCommitted, skipDeleted: true }
-    const { records, logStartOffset, nextOffset } = await fetchAt(
-      session.cluster,
-      { topic, partition, offset },
-      options
-    )
+    const position = { topic, partition, offset }
+    const { records, logStartOffset, nextOffset } = await fetchAt(session.cluster, position, options)
     if (nextOffset > offset)
       return { bytes: records.bytes, batches: records.batches, startOffset: logStartOffset, nextOffset }
     throw new KafkaError(

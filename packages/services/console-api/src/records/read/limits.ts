@@ -49,7 +49,7 @@ export class Throttle {
   }
 }
 
-const SEATS_MAX = 2
+const SLOTS_MAX = 2
 
 /** Limits long scans to one per user and two per broker. */
 export class ScanSlots {
@@ -59,9 +59,9 @@ export class ScanSlots {
   /** Acquires or keeps a slot, or returns why the scan must stop. A user's newer scan replaces the older one. */
   claim(user: string, scan: object): 'replaced' | 'busy' | undefined {
     if (this.#replaced.has(scan)) return 'replaced'
-    const seated = this.#byUser.get(user)
-    if (seated === undefined && this.#byUser.size >= SEATS_MAX) return 'busy'
-    if (seated !== undefined && seated !== scan) this.#replaced.add(seated)
+    const running = this.#byUser.get(user)
+    if (running === undefined && this.#byUser.size >= SLOTS_MAX) return 'busy'
+    if (running !== undefined && running !== scan) this.#replaced.add(running)
     this.#byUser.set(user, scan)
     return undefined
   }

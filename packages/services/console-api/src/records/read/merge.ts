@@ -34,7 +34,7 @@ export class Merge {
   readonly #order: ScanOrder
   /** The row limit for one read: twice a partition's even share, so that few rows are held back. */
   readonly #share: number
-  #room: number
+  #rowsLeft: number
   #reachedMs: number | undefined
 
   constructor(range: readonly Span[], order: ScanOrder, rowsMax: number) {
@@ -42,11 +42,11 @@ export class Merge {
     this.#lanes = new Map(range.map((span) => [span.partition, laneOf(span)]))
     this.#order = order
     this.#share = Math.ceil((2 * rowsMax) / range.length)
-    this.#room = rowsMax
+    this.#rowsLeft = rowsMax
   }
 
   get isFull(): boolean {
-    return this.#room === 0
+    return this.#rowsLeft === 0
   }
 
   get reachedMs(): number | undefined {
@@ -64,7 +64,7 @@ export class Merge {
 
   wanted(): Wanted | undefined {
     const lane = this.isFull ? undefined : this.#first(hasMore)
-    return lane && { span: lane.unread, rowsMax: Math.min(this.#room, this.#share + lane.shown) }
+    return lane && { span: lane.unread, rowsMax: Math.min(this.#rowsLeft, this.#share + lane.shown) }
   }
 
   /** Adds the result of reading `wanted`, and returns the rows that are now ready. */
@@ -96,7 +96,7 @@ export class Merge {
       if (lane === undefined || row === undefined) break
       rows.push(row)
       lane.shown++
-      this.#room--
+      this.#rowsLeft--
       if (this.isFull) this.#reachedMs = row.timestamp
     }
     return rows

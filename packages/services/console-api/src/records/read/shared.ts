@@ -3,20 +3,12 @@ import type { Part } from '@gregor/http'
 import { RecordProcess } from '../../io/record-process.ts'
 import { Throttle, ScanSlots } from './limits.ts'
 
-export interface Shared {
-  readonly worker: RecordProcess
-  readonly throttle: Throttle
-  readonly slots: ScanSlots
+export class Shared {
+  readonly worker = new RecordProcess()
+  readonly throttle = new Throttle()
+  readonly slots = new ScanSlots()
   /** Limits the slices in memory per principal, so that a user who is throttled by a quota does not block others. */
-  readonly slices: KeyedSemaphore<string>
+  readonly slices = new KeyedSemaphore<string>(4)
 }
 
-export const shared: Part<Shared> = {
-  open: () => ({
-    worker: new RecordProcess(),
-    throttle: new Throttle(),
-    slots: new ScanSlots(),
-    slices: new KeyedSemaphore(4)
-  }),
-  close: ({ worker }) => worker.close()
-}
+export const shared: Part<Shared> = { open: () => new Shared(), close: ({ worker }) => worker.close() }

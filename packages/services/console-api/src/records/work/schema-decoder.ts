@@ -5,14 +5,14 @@ import type { Decoded } from './decode.ts'
 
 export type Engine = Pick<typeof SchemaEngine, 'compileCodec' | 'inspectSchema'>
 
-export type KnownSchema = Result<
-  {
-    readonly id: number
-    readonly source: SchemaSource
-    /** A warning about schema rules that consumers are expected to run. */ readonly note?: string | undefined
-  },
-  string
->
+interface FoundSchema {
+  readonly id: number
+  readonly source: SchemaSource
+  /** A warning about schema rules that consumers are expected to run. */
+  readonly note?: string | undefined
+}
+
+export type KnownSchema = Result<FoundSchema, string>
 
 /** Keyed by `tagText`. */
 export type KnownSchemas = ReadonlyMap<string, KnownSchema>

@@ -33,7 +33,7 @@ function Actions({ access }: { readonly access: AccessResponse }) {
   const denied = access.denied.change
   return (
     <>
-      <DialogButton denied={denied} dialog={(close) => <AddUser onClose={close} />}>
+      <DialogButton denied={denied} dialog={<AddUser />}>
         Add user
       </DialogButton>
       <DialogButton
@@ -41,7 +41,7 @@ function Actions({ access }: { readonly access: AccessResponse }) {
         icon="plus"
         denied={denied}
         off={access.hasAuthorizer ? undefined : 'No authorizer'}
-        dialog={(close) => <Grant access={access} onClose={close} />}
+        dialog={<Grant access={access} />}
       >
         Grant access
       </DialogButton>

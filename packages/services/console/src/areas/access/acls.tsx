@@ -3,11 +3,13 @@ import type { AccessResponse } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import {
   ActDialog,
+  actionColumn,
   Badge,
   Button,
   Checkbox,
   type Column,
   Command,
+  dialogFor,
   Empty,
   notify,
   plural,
@@ -39,21 +41,17 @@ const columns: readonly Column<Rule>[] = [
 export function Acls({ access: { acls, hasAuthorizer, superUsers, denied } }: { readonly access: AccessResponse }) {
   const deleted = useSignal<Rule | undefined>(undefined)
   if (!hasAuthorizer) return <NoAuthorizer />
-  const actions: Column<Rule> = {
-    title: 'Actions',
-    kind: 'actions',
-    cell: (rule) => (
-      <Button
-        small
-        changes
-        label={`Delete: ${ruleText(rule)}`}
-        denied={denied.change}
-        onClick={() => (deleted.value = rule)}
-      >
-        Delete
-      </Button>
-    )
-  }
+  const actions = actionColumn<Rule>((rule) => (
+    <Button
+      small
+      changes
+      label={`Delete: ${ruleText(rule)}`}
+      denied={denied.change}
+      onClick={() => (deleted.value = rule)}
+    >
+      Delete
+    </Button>
+  ))
   return (
     <>
       {acls.length === 0 ? (
@@ -74,7 +72,9 @@ export function Acls({ access: { acls, hasAuthorizer, superUsers, denied } }: { 
           Super users need no ACL: <Text value={superUsers.join('; ')} />
         </small>
       )}
-      {deleted.value && <DeleteRule rule={deleted.value} onClose={() => (deleted.value = undefined)} />}
+      {dialogFor(deleted, (rule) => (
+        <DeleteRule rule={rule} />
+      ))}
     </>
   )
 }
@@ -91,7 +91,7 @@ function NoAuthorizer() {
   )
 }
 
-function DeleteRule({ rule, onClose }: { readonly rule: Rule; readonly onClose: () => void }) {
+function DeleteRule({ rule }: { readonly rule: Rule }) {
   const chosen = useSignal(rule.acls)
   const acls = chosen.value
   const losses = useLosses(acls.length === 0 ? undefined : { remove: acls })
@@ -109,7 +109,6 @@ function DeleteRule({ rule, onClose }: { readonly rule: Rule; readonly onClose: 
       disabled={losses.isPending}
       command={aclCommands('remove', acls).join('\n')}
       onAct={remove}
-      onClose={onClose}
     >
       {rule.acls.length > 1 && (
         <div class="toolbar" role="group" aria-label="Operations">

@@ -8,14 +8,9 @@ import { aclsFor, type GrantForm, type Need, needs, type Purpose, type Permissio
 import { PermissionFields } from './right-fields.tsx'
 import { aclCommands, kinds, knownPrincipals } from './rules.ts'
 
-const purposes = [
-  ['reads', 'Reads'],
-  ['writes', 'Writes'],
-  ['transactional', 'Transactional'],
-  ['custom', 'Custom']
-] as const
+const purposes = { reads: 'Reads', writes: 'Writes', transactional: 'Transactional', custom: 'Custom' }
 
-export function Grant({ access, onClose }: { readonly access: AccessResponse; readonly onClose: () => void }) {
+export function Grant({ access }: { readonly access: AccessResponse }) {
   const who = useSignal('')
   const purpose = useSignal<Purpose>('reads')
   const names = useSignal<GrantForm['names']>({})
@@ -35,7 +30,6 @@ export function Grant({ access, onClose }: { readonly access: AccessResponse; re
       command={command}
       disabled={losses.isPending}
       onAct={() => grant(acls)}
-      onClose={onClose}
     >
       <div class="columns">
         <TextField label="User" required suggestions={knownPrincipals(access)} {...bound(who)} />
@@ -57,13 +51,8 @@ export function Grant({ access, onClose }: { readonly access: AccessResponse; re
   )
 }
 
-function NameField({
-  need: { resource, isOptional },
-  names
-}: {
-  readonly need: Need
-  readonly names: Signal<GrantForm['names']>
-}) {
+function NameField({ need, names }: { readonly need: Need; readonly names: Signal<GrantForm['names']> }) {
+  const { resource, isOptional } = need
   if (resource === 'cluster') return null
   return (
     <TextField

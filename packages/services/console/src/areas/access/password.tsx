@@ -8,9 +8,9 @@ import {
   bound,
   Callout,
   Command,
-  commandLine,
   Dialog,
   Form,
+  gregor,
   navigate,
   session,
   TextField
@@ -19,7 +19,7 @@ import {
 export const isMe = (name: string): boolean => session.value?.principal === `User:${name}`
 
 export const userCommand = (verb: 'add' | 'remove', name: string): string =>
-  commandLine('gregor', 'users', verb, name.startsWith('-') && '--', name)
+  gregor('users', verb, name.startsWith('-') && '--', name)
 
 /**
  * Asks the broker to generate a password, and shows the password in a dialog. The dialog is rendered outside the page
@@ -55,7 +55,7 @@ function PasswordOnce({ name, password, mechanisms, onClose }: PasswordResponse 
   )
 }
 
-export function AddUser({ onClose }: { readonly onClose: () => void }) {
+export function AddUser() {
   const typed = useSignal('')
   const name = typed.value.trim()
   async function add(): Promise<void> {
@@ -69,7 +69,6 @@ export function AddUser({ onClose }: { readonly onClose: () => void }) {
       disabled={name === ''}
       command={userCommand('add', name || 'NAME')}
       onAct={add}
-      onClose={onClose}
     >
       <TextField
         label="Name"
@@ -81,7 +80,7 @@ export function AddUser({ onClose }: { readonly onClose: () => void }) {
   )
 }
 
-export function ReplacePassword({ name, onClose }: { readonly name: string; readonly onClose: () => void }) {
+export function ReplacePassword({ name }: { readonly name: string }) {
   return (
     <ActDialog
       title={`New password for ${name}`}
@@ -89,7 +88,6 @@ export function ReplacePassword({ name, onClose }: { readonly name: string; read
       danger
       command={userCommand('add', name)}
       onAct={() => givePassword(name, { replace: true })}
-      onClose={onClose}
     >
       <p>
         The old password stops working immediately and cannot be restored. Clients need the new password when they next

@@ -44,14 +44,7 @@ export function aclsFor(wanted: readonly Need[], { who, names, host, deny }: Gra
     .map((need) => {
       const prefixed = /.\*$/.test(nameOf(need))
       const name = prefixed ? nameOf(need).slice(0, -1) : nameOf(need)
-      return {
-        principal,
-        operation: need.operation,
-        resource: need.resource,
-        name,
-        prefixed,
-        host: host.trim() || '*',
-        deny
-      }
+      const { operation, resource } = need
+      return { principal, operation, resource, name, prefixed, host: host.trim() || '*', deny }
     })
 }

@@ -6,13 +6,8 @@ import { kinds } from './rules.ts'
 
 const resources = Object.entries(kinds).map(([kind, { words }]) => [kind as AclResourceKind, words] as const)
 
-export function PermissionFields({
-  permission,
-  withAll = false
-}: {
-  readonly permission: Signal<Permission>
-  readonly withAll?: boolean
-}) {
+export function PermissionFields(props: { readonly permission: Signal<Permission>; readonly withAll?: boolean }) {
+  const { permission, withAll = false } = props
   const { operation, resource } = permission.value
   const operationsOn = (kind: AclResourceKind): string[] => [...kinds[kind].operations, ...(withAll ? ['All'] : [])]
   function choose(kind: AclResourceKind): void {
@@ -23,7 +18,7 @@ export function PermissionFields({
     <>
       <Select
         label="Operation"
-        options={operationsOn(resource).map((name) => [name, name] as const)}
+        options={operationsOn(resource)}
         value={operation}
         onChange={(chosen) => (permission.value = { resource, operation: chosen })}
       />

@@ -1,6 +1,6 @@
 import type { AclEntry } from '@gregor/admin/acls'
 import type { AccessResponse, AclResourceKind } from '@gregor/console-api/responses'
-import { commandLine } from '../../ui/command-line.ts'
+import { gregor } from '../../ui/command-line.ts'
 
 interface Kind {
   readonly words: string
@@ -63,19 +63,9 @@ export function ruleText(rule: Rule): string {
 export function aclCommands(verb: 'add' | 'remove', acls: readonly AclEntry[]): string[] {
   return rulesOf(acls).map((rule) => {
     const { principal, resource, name, prefixed, host, deny } = rule
+    const target = [kinds[resource].option, resource !== 'cluster' && name, prefixed && '--prefix']
     const from = host === '*' ? [] : ['--host', host]
-    return commandLine(
-      'gregor',
-      'acls',
-      verb,
-      principal,
-      ...operationsOf(rule),
-      kinds[resource].option,
-      resource !== 'cluster' && name,
-      prefixed && '--prefix',
-      ...from,
-      deny && '--deny'
-    )
+    return gregor('acls', verb, principal, ...operationsOf(rule), ...target, ...from, deny && '--deny')
   })
 }
 

@@ -3,6 +3,7 @@ import type { AccessResponse, UserRow } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import {
   ActDialog,
+  actionColumn,
   api,
   Badge,
   bound,
@@ -10,6 +11,7 @@ import {
   Checkbox,
   type Column,
   DialogButton,
+  dialogFor,
   Empty,
   notify,
   path,
@@ -27,37 +29,25 @@ export function Users({ access }: { readonly access: AccessResponse }) {
   const denied = access.denied.change
   const deleted = useSignal<DeletedUser | undefined>(undefined)
   const columns: readonly Column<UserRow>[] = [
-    {
-      title: 'User',
-      cell: ({ name }) => <Text strong value={name} />
-    },
+    { title: 'User', cell: ({ name }) => <Text strong value={name} /> },
     { title: 'Login mechanism', cell: ({ mechanisms }) => mechanisms.join(', ') },
     { title: 'Permissions', cell: ({ name }) => <Permissions access={access} name={name} /> },
-    {
-      title: 'Actions',
-      kind: 'actions',
-      cell: ({ name }) => (
-        <div class="row">
-          <DialogButton
-            small
-            label={`New password for ${name}`}
-            denied={denied}
-            dialog={(close) => <ReplacePassword name={name} onClose={close} />}
-          >
-            New password
-          </DialogButton>
-          <Button
-            small
-            changes
-            label={`Delete ${name}`}
-            denied={denied}
-            onClick={() => (deleted.value = { name, acls: isMe(name) ? [] : aclsOf(access, name) })}
-          >
-            Delete
-          </Button>
-        </div>
-      )
-    }
+    actionColumn(({ name }) => (
+      <div class="row">
+        <DialogButton small label={`New password for ${name}`} denied={denied} dialog={<ReplacePassword name={name} />}>
+          New password
+        </DialogButton>
+        <Button
+          small
+          changes
+          label={`Delete ${name}`}
+          denied={denied}
+          onClick={() => (deleted.value = { name, acls: isMe(name) ? [] : aclsOf(access, name) })}
+        >
+          Delete
+        </Button>
+      </div>
+    ))
   ]
   if (access.users.length === 0)
     return (
@@ -76,7 +66,9 @@ export function Users({ access }: { readonly access: AccessResponse }) {
         rowKey={({ name }) => name}
         words={({ name }) => [name]}
       />
-      {deleted.value && <DeleteUser {...deleted.value} onClose={() => (deleted.value = undefined)} />}
+      {dialogFor(deleted, (user) => (
+        <DeleteUser {...user} />
+      ))}
     </>
   )
 }
@@ -98,7 +90,7 @@ interface DeletedUser {
   readonly acls: readonly AclEntry[]
 }
 
-function DeleteUser({ name, acls, onClose }: DeletedUser & { readonly onClose: () => void }) {
+function DeleteUser({ name, acls }: DeletedUser) {
   const withAcls = useSignal(true)
   const remove = withAcls.value ? acls : []
   const losses = useLosses({ user: name, remove })
@@ -111,7 +103,6 @@ function DeleteUser({ name, acls, onClose }: DeletedUser & { readonly onClose: (
       disabled={losses.isPending}
       command={command}
       onAct={() => deleteUser({ name, acls: remove })}
-      onClose={onClose}
     >
       <p>The user's connections are closed immediately. You can restore the user, but only with a new password.</p>
       {acls.length > 0 && (

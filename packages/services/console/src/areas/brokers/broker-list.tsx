@@ -1,6 +1,6 @@
 import type { BrokerRow, BrokersResponse } from '@gregor/console-api/responses'
 import { countText, Loaded, Page, path, plural, Table, Text, Time, useResource, type Column } from '../../ui/index.ts'
-import { inSyncText, MemoryUse, Roles, Room, State } from './parts.tsx'
+import { inSyncText, MemoryUse, Roles, DiskSpace, State } from './parts.tsx'
 
 const columns: readonly Column<BrokerRow>[] = [
   {
@@ -12,9 +12,7 @@ const columns: readonly Column<BrokerRow>[] = [
           <a href={path`#/brokers/${broker.id}`}>Broker {broker.id}</a>
           <Roles {...broker} />
         </div>
-        <small>
-          <Text value={[broker.listeners[0]?.address, broker.rack].filter(Boolean).join(' · ')} />
-        </small>
+        <Text small value={[broker.listeners[0]?.address, broker.rack].filter(Boolean).join(' · ')} />
       </>
     )
   },
@@ -44,7 +42,7 @@ const columns: readonly Column<BrokerRow>[] = [
 
 function fullestDisk({ report }: BrokerRow) {
   const dir = report?.dirs.toSorted((a, b) => (a.freeBytes ?? 0) - (b.freeBytes ?? 0))[0]
-  return dir && <Room {...dir} />
+  return dir && <DiskSpace {...dir} />
 }
 
 function summaryOf({ brokers, clusterId }: BrokersResponse): string {

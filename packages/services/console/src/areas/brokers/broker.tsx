@@ -22,7 +22,7 @@ import {
 } from '../../ui/index.ts'
 import { Configs } from '../configs/index.tsx'
 import { BrokerActions, DrainProgress } from './drain.tsx'
-import { inSyncText, MemoryUse, Roles, Room, State } from './parts.tsx'
+import { inSyncText, MemoryUse, Roles, DiskSpace, State } from './parts.tsx'
 
 export function Broker({ params: { id } }: PageProps<'id'>) {
   return (
@@ -36,13 +36,12 @@ export function BrokerConfigs({ params: { id } }: PageProps<'id'>) {
   return <BrokerPage id={id}>{() => <Configs type="broker" name={id} />}</BrokerPage>
 }
 
-function BrokerPage({
-  id,
-  children
-}: {
-  id: string
-  children: (resource: Resource<BrokerResponse>) => ComponentChildren
-}) {
+interface BrokerPageProps {
+  readonly id: string
+  readonly children: (resource: Resource<BrokerResponse>) => ComponentChildren
+}
+
+function BrokerPage({ id, children }: BrokerPageProps) {
   const resource = useResource<BrokerResponse>(path`brokers/${id}`)
   const broker = resource.data
   const tabs = [
@@ -145,7 +144,7 @@ const dirColumns: readonly Column<BrokerReport['dirs'][number]>[] = [
     title: 'Disk',
     cell: (dir) => (
       <>
-        <Room {...dir} />
+        <DiskSpace {...dir} />
         {dir.fullInMs !== null && <small>full in {durationText(dir.fullInMs)} at the current rate</small>}
       </>
     )

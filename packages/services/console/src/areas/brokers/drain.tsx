@@ -15,18 +15,15 @@ import {
   type Resource
 } from '../../ui/index.ts'
 
-interface DialogProps {
-  readonly id: number
-  readonly close: () => void
-}
+type DialogProps = Pick<BrokerResponse, 'id'>
 
 const drainPath = (id: number): string => `/admin/v1/brokers/${id}/drain`
 
 export function BrokerActions({ id, state, isDraining, replicas, denied }: BrokerResponse) {
-  const Asking = isDraining ? ReturnDialog : DrainDialog
+  const DrainOrReturn = isDraining ? ReturnDialog : DrainDialog
   return (
     <>
-      <DialogButton denied={denied.drain} dialog={(close) => <Asking id={id} close={close} />}>
+      <DialogButton denied={denied.drain} dialog={<DrainOrReturn id={id} />}>
         {isDraining ? 'Return to service' : 'Drain'}
       </DialogButton>
       {state === 'fenced' && (
@@ -34,7 +31,7 @@ export function BrokerActions({ id, state, isDraining, replicas, denied }: Broke
           kind="danger"
           denied={denied.remove}
           off={replicas > 0 ? 'Drain it first' : undefined}
-          dialog={(close) => <RemoveDialog id={id} close={close} />}
+          dialog={<RemoveDialog id={id} />}
         >
           Remove
         </DialogButton>
@@ -59,11 +56,8 @@ const previewText = ({ broker, replicas, bytes }: DrainStatus): string =>
 
 const REASONS_MAX = 20
 
-function DrainCallout({
-  data,
-  error,
-  textOf
-}: Resource<DrainStatus> & { readonly textOf: (status: DrainStatus) => string }) {
+function DrainCallout(props: Resource<DrainStatus> & { readonly textOf: (status: DrainStatus) => string }) {
+  const { data, error, textOf } = props
   const summary = error?.message ?? (data && textOf(data))
   if (summary === undefined) return <Loading />
   const stuck = error === undefined ? (data?.stuck ?? []) : []
@@ -73,7 +67,7 @@ function DrainCallout({
   return <Message tone={error !== undefined || stuck.length > 0 ? 'warn' : 'info'} value={summary + details} />
 }
 
-function DrainDialog({ id, close }: DialogProps) {
+function DrainDialog({ id }: DialogProps) {
   const preview = useResource<DrainStatus>(`${drainPath(id)}/preview`, { everyMs: 0, body: {} })
   async function drain(): Promise<void> {
     await api.put(drainPath(id))
@@ -82,11 +76,9 @@ function DrainDialog({ id, close }: DialogProps) {
   return (
     <ActDialog
       title={`Drain broker ${id}`}
-      act={`Drain broker ${id}`}
       command={`gregor brokers drain ${id}`}
       disabled={preview.data === undefined}
       onAct={drain}
-      onClose={close}
     >
       <p>
         All of its replicas move to other brokers, and it gets no new ones. Clients are not interrupted. You can cancel
@@ -97,7 +89,7 @@ function DrainDialog({ id, close }: DialogProps) {
   )
 }
 
-function ReturnDialog({ id, close }: DialogProps) {
+function ReturnDialog({ id }: DialogProps) {
   async function undrain(): Promise<void> {
     await api.delete(drainPath(id))
     notify(`Broker ${id} accepts replicas again.`)
@@ -108,14 +100,13 @@ function ReturnDialog({ id, close }: DialogProps) {
       act={`Return broker ${id}`}
       command={`gregor brokers undrain ${id}`}
       onAct={undrain}
-      onClose={close}
     >
       <p>The broker keeps its remaining replicas and accepts new ones. Reassignments in progress are completed.</p>
     </ActDialog>
   )
 }
 
-function RemoveDialog({ id, close }: DialogProps) {
+function RemoveDialog({ id }: DialogProps) {
   async function remove(): Promise<void> {
     const { voters } = await api.delete<ResultOf<typeof removeBroker>>(`/admin/v1/brokers/${id}`)
     const risk = (voters?.length ?? 3) < 3 ? ' With fewer than three voters, the quorum cannot survive a failure.' : ''
@@ -126,11 +117,9 @@ function RemoveDialog({ id, close }: DialogProps) {
     <ActDialog
       danger
       title={`Remove broker ${id}`}
-      act={`Remove broker ${id}`}
       confirmName={String(id)}
       command={`gregor brokers remove ${id}`}
       onAct={remove}
-      onClose={close}
     >
       <p>
         The broker is unregistered from the cluster. If it is a quorum voter, it is also removed from the voters. No

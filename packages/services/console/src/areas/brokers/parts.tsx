@@ -24,7 +24,7 @@ export function Roles({ isController, isDraining, replicas }: BrokerRow) {
 
 export const inSyncText = ({ inSync, replicas }: BrokerRow): string => `${countText(inSync)} of ${countText(replicas)}`
 
-export function Room({ failure, freeBytes, totalBytes, isShort }: BrokerDir) {
+export function DiskSpace({ failure, freeBytes, totalBytes, isShort }: BrokerDir) {
   if (failure !== null) return <Status tone="bad">Offline</Status>
   if (freeBytes === null || totalBytes === null) return <span class="muted">Unknown</span>
   return (

@@ -12,16 +12,16 @@ darkSystem.addEventListener('change', ({ matches }) => (isSystemDark.value = mat
 
 interface ChartProps {
   readonly name: ChartName
-  readonly answer: ChartsResponse
+  readonly response: ChartsResponse
 }
 
 /** Draws one line per broker. The legend shows the values under the pointer, and defaults to the latest values. */
-export function Chart({ name, answer }: ChartProps) {
+export function Chart({ name, response }: ChartProps) {
   const { title, text } = measures[name]
   const pointed = useSignal<number | null>(null)
-  const box = usePlot({ name, answer }, (index) => (pointed.value = index))
-  const index = pointed.value ?? answer.timesMs.length - 1
-  const peaks = answer.brokers.map(
+  const box = usePlot({ name, response }, (index) => (pointed.value = index))
+  const index = pointed.value ?? response.timesMs.length - 1
+  const peaks = response.brokers.map(
     ({ id, series }) => `broker ${id} at most ${text(Math.max(...series[name].map(Number)))}`
   )
   return (
@@ -29,12 +29,12 @@ export function Chart({ name, answer }: ChartProps) {
       <div class="row">
         <h2>{title}</h2>
         <small class="push">
-          <Time ms={answer.timesMs[index] ?? 0} />
+          <Time ms={response.timesMs[index] ?? 0} />
         </small>
       </div>
       <div ref={box} role="img" aria-label={`${title}: ${peaks.join(', ')}`} />
       <ul>
-        {answer.brokers.map(({ id, series }, line) => {
+        {response.brokers.map(({ id, series }, line) => {
           const value = series[name][index] ?? null
           const { colour, dash } = lineStyle(line)
           return (
@@ -52,7 +52,7 @@ export function Chart({ name, answer }: ChartProps) {
 }
 
 /** CSS does not apply to a canvas, so the plot is recreated when the theme changes. */
-function usePlot({ name, answer: { timesMs, brokers } }: ChartProps, onPoint: (index: number | null) => void) {
+function usePlot({ name, response: { timesMs, brokers } }: ChartProps, onPoint: (index: number | null) => void) {
   const box = useRef<HTMLDivElement>(null)
   const plot = useRef<UPlot | undefined>(undefined)
   const data = (): UPlot.AlignedData => [[...timesMs], ...brokers.map(({ series }) => series[name])]

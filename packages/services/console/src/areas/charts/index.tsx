@@ -19,19 +19,19 @@ function Charts() {
   )
   return (
     <Page title="Charts" summary={`The last hour of each broker, in ${zoneText()}.`} actions={resource.data && pause}>
-      <Loaded resource={resource}>{(answer) => <ChartGrid answer={paused.value ?? answer} />}</Loaded>
+      <Loaded resource={resource}>{(response) => <ChartGrid response={paused.value ?? response} />}</Loaded>
     </Page>
   )
 }
 
-function ChartGrid({ answer }: { readonly answer: ChartsResponse }) {
-  if (answer.brokers.length === 0) {
+function ChartGrid({ response }: { readonly response: ChartsResponse }) {
+  if (response.brokers.length === 0) {
     return <Empty title="No samples yet">A running broker takes a sample every 10 seconds.</Empty>
   }
   return (
     <div class="charts">
       {Object.keys(measures).map((name) => (
-        <Chart key={name} name={name as ChartName} answer={answer} />
+        <Chart key={name} name={name as ChartName} response={response} />
       ))}
     </div>
   )

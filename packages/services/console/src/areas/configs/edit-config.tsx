@@ -4,8 +4,8 @@ import {
   ActDialog,
   api,
   Checkbox,
-  commandLine,
   Facts,
+  gregor,
   Message,
   notify,
   path,
@@ -25,14 +25,8 @@ export interface ConfigOwner {
 
 export const configsPath = ({ type, name }: ConfigOwner): string => path`configs/${type}/${name}`
 
-interface Props {
-  readonly owner: ConfigOwner
-  readonly config: ConfigRow
-  readonly onClose: () => void
-}
-
 /** Changes one config. The button is disabled until the preview for the current value is shown. */
-export function EditConfig({ owner, config, onClose }: Props) {
+export function EditConfig({ owner, config }: { readonly owner: ConfigOwner; readonly config: ConfigRow }) {
   const { key, value, isOwn, isSecret, fallback } = config
   const [typed, setTyped] = useState(value ?? '')
   const [isReset, setReset] = useState(false)
@@ -47,9 +41,8 @@ export function EditConfig({ owner, config, onClose }: Props) {
       act={`${isReset ? 'Reset' : 'Set'} ${key}`}
       danger={effects.some(({ isHarmful }) => isHarmful)}
       disabled={!preview.isCurrent || refusal !== null}
-      command={commandLine('gregor', 'configs', isReset ? 'unset' : 'set', owner.type, owner.name, setting)}
+      command={gregor('configs', isReset ? 'unset' : 'set', owner.type, owner.name, setting)}
       onAct={() => change(owner, edit)}
-      onClose={onClose}
     >
       <p class="muted">
         <Text value={config.doc} />

@@ -1,14 +1,16 @@
 import type { ConfigList, ConfigRow } from '@gregor/console-api/responses'
-import { useState } from 'preact/hooks'
+import { useSignal } from '@preact/signals'
 import {
   Badge,
   Button,
   Checkbox,
   type Column,
+  dialogFor,
   Empty,
   Loaded,
   plural,
   query,
+  queryField,
   SearchField,
   setQuery,
   Table,
@@ -21,7 +23,7 @@ import { type ConfigOwner, configsPath, EditConfig } from './edit-config.tsx'
 const whyFixed = {
   'at once': undefined,
   restart: 'Set it in the properties file, and restart the broker',
-  none: 'It has no effect in Gregor'
+  none: 'This config has no effect in Gregor'
 }
 
 const isSet = ({ source }: ConfigRow): boolean => source !== 'default'
@@ -44,7 +46,7 @@ export function Configs({ keys = /^/, ...owner }: ConfigOwner & { readonly keys?
 
 function ConfigTable({ owner, list }: { readonly owner: ConfigOwner; readonly list: ConfigList }) {
   // The row as it was when the dialog opened, so that a concurrent change is detected.
-  const [edited, setEdited] = useState<ConfigRow | undefined>(undefined)
+  const edited = useSignal<ConfigRow | undefined>(undefined)
   const search = query.value.get('search') ?? ''
   const onlySet = query.value.has('set')
   const has = (text: string): boolean => text.toLowerCase().includes(search.trim().toLowerCase())
@@ -58,7 +60,7 @@ function ConfigTable({ owner, list }: { readonly owner: ConfigOwner; readonly li
       label={`Edit ${config.key}`}
       denied={list.denied.change}
       off={config.isOwn ? undefined : whyFixed[config.effect]}
-      onClick={() => setEdited(config)}
+      onClick={() => (edited.value = config)}
     >
       Edit
     </Button>
@@ -66,11 +68,7 @@ function ConfigTable({ owner, list }: { readonly owner: ConfigOwner; readonly li
   return (
     <>
       <div class="toolbar">
-        <SearchField
-          label="Search configs"
-          value={search}
-          onChange={(text) => setQuery({ search: text || undefined })}
-        />
+        <SearchField label="Search configs" {...queryField('search')} />
         <Checkbox label="Hide defaults" value={onlySet} onChange={(isOn) => setQuery({ set: isOn || undefined })} />
         <span class="muted push" role="status">
           {plural(found.length, 'config')}
@@ -86,7 +84,9 @@ function ConfigTable({ owner, list }: { readonly owner: ConfigOwner; readonly li
           <Empty title={search === '' ? 'All configs have their default values' : `No config matches "${search}"`} />
         }
       />
-      {edited && <EditConfig owner={owner} config={edited} onClose={() => setEdited(undefined)} />}
+      {dialogFor(edited, (config) => (
+        <EditConfig owner={owner} config={config} />
+      ))}
     </>
   )
 }
@@ -98,9 +98,7 @@ const columns: readonly Column<ConfigRow>[] = [
     cell: ({ key, doc }) => (
       <>
         <Text strong value={key} />
-        <small>
-          <Text value={doc} />
-        </small>
+        <Text small value={doc} />
       </>
     )
   },

@@ -1,16 +1,5 @@
 import type { GroupResponse, GroupPartition, OffsetsMovedResponse } from '@gregor/console-api/responses'
-import {
-  ActDialog,
-  api,
-  type Column,
-  commandLine,
-  Count,
-  navigate,
-  notify,
-  Table,
-  Text,
-  withQuery
-} from '../../ui/index.ts'
+import { ActDialog, api, type Column, Count, gregor, navigate, notify, Table, Text, withQuery } from '../../ui/index.ts'
 import { applyMoves, StopFirst } from './move-dialog.tsx'
 import { partitionName } from './offsets.ts'
 
@@ -20,7 +9,7 @@ const columnsOf = (isShare: boolean): readonly Column<GroupPartition>[] => [
   { title: 'Lag in records', kind: 'number', cell: ({ lag }) => <Count value={lag} /> }
 ]
 
-export function DeleteGroup({ group, onClose }: { readonly group: GroupResponse; readonly onClose: () => void }) {
+export function DeleteGroup({ group }: { readonly group: GroupResponse }) {
   const { id, members } = group
   const isShare = group.share !== null
   const offsets = group.partitions.filter(({ committed }) => committed !== null)
@@ -32,7 +21,7 @@ export function DeleteGroup({ group, onClose }: { readonly group: GroupResponse;
       undoLabel: 'Restore'
     })
   }
-  const command = commandLine('gregor', 'groups', 'delete', id.startsWith('-') && '--', id)
+  const command = gregor('groups', 'delete', id.startsWith('-') && '--', id)
   return (
     <ActDialog
       title={`Delete group ${id}`}
@@ -41,7 +30,6 @@ export function DeleteGroup({ group, onClose }: { readonly group: GroupResponse;
       disabled={members.length > 0}
       command={command}
       onAct={remove}
-      onClose={onClose}
     >
       <StopFirst members={members.length} />
       <p>

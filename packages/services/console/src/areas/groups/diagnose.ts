@@ -42,7 +42,7 @@ function leaderless({ partitions }: Observed): Reason | undefined {
   if (found.length === 0) return undefined
   return {
     tone: 'warn',
-    title: 'A leader does not respond.',
+    title: 'A leader is not responding.',
     text: `The lag in ${named(found)} is unknown.`,
     link: { label: 'See what is wrong', href: '#/' }
   }

@@ -75,14 +75,10 @@ function Actions({ group }: { readonly group: GroupResponse }) {
   const { denied } = group
   return (
     <>
-      <DialogButton denied={denied.move} dialog={(close) => <MoveOffsets group={group} onClose={close} />}>
+      <DialogButton denied={denied.move} dialog={<MoveOffsets group={group} />}>
         Move offsets
       </DialogButton>
-      <DialogButton
-        kind="danger"
-        denied={denied.delete}
-        dialog={(close) => <DeleteGroup group={group} onClose={close} />}
-      >
+      <DialogButton kind="danger" denied={denied.delete} dialog={<DeleteGroup group={group} />}>
         Delete group
       </DialogButton>
     </>
@@ -101,10 +97,7 @@ function Summary({ group }: { readonly group: GroupResponse }) {
           Members: countText(members.length),
           Protocol: (
             <>
-              {type}{' '}
-              <small>
-                <Text value={assignor} />
-              </small>
+              {type} <Text small value={assignor} />
             </>
           ),
           Coordinator: <a href={path`#/brokers/${coordinator}`}>Broker {coordinator}</a>

@@ -11,10 +11,7 @@ const columns: readonly Column<GroupEventRow>[] = [
     cell: ({ clientId, host }) =>
       clientId !== null && (
         <>
-          <Text value={clientId} />{' '}
-          <span class="muted">
-            <Text value={host ?? ''} />
-          </span>
+          <Text value={clientId} /> <Text muted value={host ?? ''} />
         </>
       )
   },

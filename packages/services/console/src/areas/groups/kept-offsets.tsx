@@ -1,9 +1,11 @@
 import type { GroupResponse, KeptOffsetsRow } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import {
+  actionColumn,
   Button,
   type Column,
   countText,
+  dialogFor,
   Empty,
   Loaded,
   Section,
@@ -70,34 +72,28 @@ function KeptTable({ label, rows, members, first }: KeptTableProps) {
     { title: 'When', cell: ({ atMs }) => <Time ms={atMs} /> },
     { title: 'By', cell: ({ principal }) => <Text value={principal} /> },
     { title: 'Partitions', kind: 'number', cell: ({ partitions }) => countText(partitions) },
-    {
-      title: 'Actions',
-      kind: 'actions',
-      cell: (row) => (
-        <Button small changes denied={row.denied} onClick={() => (chosen.value = row)}>
-          Restore
-        </Button>
-      )
-    }
+    actionColumn((row) => (
+      <Button small changes denied={row.denied} onClick={() => (chosen.value = row)}>
+        Restore
+      </Button>
+    ))
   ]
-  const kept = chosen.value
   return (
     <>
       <Table label={label} columns={columns} rows={rows} rowKey={({ id }) => id} />
-      {kept && (
+      {dialogFor(chosen, (kept) => (
         <MoveDialog
           title={`Restore the offsets of ${kept.group}`}
           act="Restore offsets"
           group={kept.group}
           members={members}
           question={{ kept: kept.id }}
-          onClose={() => (chosen.value = undefined)}
         >
           <p>
             The group returns to the offsets that it had at <Time ms={kept.atMs} />.
           </p>
         </MoveDialog>
-      )}
+      ))}
     </>
   )
 }

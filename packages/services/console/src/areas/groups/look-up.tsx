@@ -1,10 +1,11 @@
 import type { DeliveriesResponse, GroupResponse, GroupPartition } from '@gregor/console-api/responses'
 import {
   Command,
-  commandLine,
   Empty,
+  gregor,
   Loaded,
   query,
+  queryField,
   Select,
   Sentence,
   setQuery,
@@ -18,9 +19,9 @@ import { PartitionStory } from './share.tsx'
 
 export function LookUp({ group: { id, partitions } }: { readonly group: GroupResponse }) {
   const chosen = partitions.find((row) => partitionName(row) === query.value.get('partition')) ?? partitions[0]
-  const typed = query.value.get('offset') ?? ''
+  const typed = queryField('offset')
   // Offsets are displayed with commas, and users may paste them in that form.
-  const offset = useSettled(typed.replaceAll(/[\s,]/g, ''))
+  const offset = useSettled(typed.value.replaceAll(/[\s,]/g, ''))
   if (chosen === undefined)
     return <Empty title="No partitions">No worker has subscribed to a topic that you may see.</Empty>
   const isNumber = /^\d{0,15}$/.test(offset)
@@ -29,7 +30,7 @@ export function LookUp({ group: { id, partitions } }: { readonly group: GroupRes
       <div class="columns">
         <Select
           label="Partition"
-          options={partitions.map(partitionName).map((name) => [name, name])}
+          options={partitions.map(partitionName)}
           value={partitionName(chosen)}
           onChange={(partition) => setQuery({ partition })}
         />
@@ -38,8 +39,7 @@ export function LookUp({ group: { id, partitions } }: { readonly group: GroupRes
           label="Offset"
           placeholder="Oldest unfinished record"
           error={isNumber ? undefined : 'An offset is a whole number.'}
-          value={typed}
-          onChange={(text) => setQuery({ offset: text || undefined })}
+          {...typed}
         />
       </div>
       {isNumber && <Story id={id} place={chosen} offset={offset || undefined} />}
@@ -65,13 +65,7 @@ function Story(props: { readonly id: string; readonly place: GroupPartition; rea
         )}
       </Loaded>
       <Command
-        line={commandLine(
-          'gregor',
-          'why',
-          `${partitionName(place)}${offset === undefined ? '' : `@${offset}`}`,
-          '--group',
-          id
-        )}
+        line={gregor('why', `${partitionName(place)}${offset === undefined ? '' : `@${offset}`}`, '--group', id)}
       />
     </>
   )

@@ -35,9 +35,7 @@ function Client({ id, clientId, instanceId }: GroupMemberRow) {
           Instance <Text value={instanceId} />
         </small>
       )}
-      <small>
-        <Text value={id} />
-      </small>
+      <Text small value={id} />
     </>
   )
 }

@@ -54,7 +54,6 @@ interface MoveDialogProps {
   readonly question: object | undefined
   /** Defaults to one command per partition. */
   readonly command?: string
-  readonly onClose: () => void
   readonly children: ComponentChildren
 }
 

@@ -28,12 +28,7 @@ const options = Object.entries(ways).map(([name, { words }]) => [name as WayName
 
 const HOUR_MS = 3_600_000
 
-export function MoveOffsets(props: {
-  readonly group: GroupResponse
-  readonly only?: GroupPartition
-  readonly onClose: () => void
-}) {
-  const { group, only, onClose } = props
+export function MoveOffsets({ group, only }: { readonly group: GroupResponse; readonly only?: GroupPartition }) {
   const to = useSignal<WayName>('earliest')
   const typed = useSignal('')
   const topic = useSignal(only?.topic ?? '')
@@ -54,7 +49,6 @@ export function MoveOffsets(props: {
       members={group.members.length}
       question={isComplete ? { to: to.value, [to.value]: position, topic: scope } : undefined}
       command={resetCommand(group.id, scope, field === undefined ? [option] : [option, position])}
-      onClose={onClose}
     >
       <Segments label="Move to" options={options} value={to.value} onChange={choose} />
       <div class="columns">

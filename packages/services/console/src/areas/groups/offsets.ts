@@ -1,6 +1,6 @@
 import { plural } from '@gregor/base/format'
 import type { OffsetMove } from '@gregor/console-api/responses'
-import { commandLine } from '../../ui/command-line.ts'
+import { commandLine, gregor } from '../../ui/command-line.ts'
 
 export const partitionName = ({ topic, partition }: Pick<OffsetMove, 'topic' | 'partition'>): string =>
   `${topic}-${partition}`
@@ -40,16 +40,7 @@ function removeCommand(group: string, [type, topic]: readonly [string, string]):
 
 export function resetCommand(group: string, topic: string | undefined, target: readonly string[]): string {
   const partitions = topic === undefined ? ['--all-topics'] : ['--topic', topic]
-  return commandLine(
-    'gregor',
-    'groups',
-    'reset-offsets',
-    ...partitions,
-    ...target,
-    '--execute',
-    group.startsWith('-') && '--',
-    group
-  )
+  return gregor('groups', 'reset-offsets', ...partitions, ...target, '--execute', group.startsWith('-') && '--', group)
 }
 
 /** The broker treats a time without a zone as UTC, so a local time is converted to UTC first. */

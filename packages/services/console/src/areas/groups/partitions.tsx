@@ -1,11 +1,13 @@
 import type { GroupResponse, GroupMemberRow, GroupPartition } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import {
+  actionColumn,
   Button,
   type Column,
   Count,
   countText,
   Dash,
+  dialogFor,
   Empty,
   path,
   Table,
@@ -56,21 +58,17 @@ export function Partitions({ group }: { readonly group: GroupResponse }) {
       )
     },
     ...lagColumns.map((column) => ({ ...column, cell: (row: GroupPartition) => column.cell({ ...row, scheduled }) })),
-    {
-      title: 'Actions',
-      kind: 'actions',
-      cell: (row) => (
-        <Button
-          small
-          changes
-          label={`Move ${partitionName(row)}`}
-          denied={group.denied.move}
-          onClick={() => (moved.value = row)}
-        >
-          Move
-        </Button>
-      )
-    }
+    actionColumn((row) => (
+      <Button
+        small
+        changes
+        label={`Move ${partitionName(row)}`}
+        denied={group.denied.move}
+        onClick={() => (moved.value = row)}
+      >
+        Move
+      </Button>
+    ))
   ]
   const empty = <Empty title="No offsets">The group has no offsets in the topics that you may describe.</Empty>
   return (
@@ -83,7 +81,9 @@ export function Partitions({ group }: { readonly group: GroupResponse }) {
         detail={detail}
         empty={empty}
       />
-      {moved.value && <MoveOffsets group={group} only={moved.value} onClose={() => (moved.value = undefined)} />}
+      {dialogFor(moved, (row) => (
+        <MoveOffsets group={group} only={row} />
+      ))}
     </>
   )
 }
@@ -96,10 +96,7 @@ function Reader({ member }: { readonly member: GroupMemberRow | undefined }) {
   if (member === undefined) return <Dash />
   return (
     <>
-      <Text value={member.instanceId ?? member.clientId} />{' '}
-      <span class="muted">
-        <Text value={member.host} />
-      </span>
+      <Text value={member.instanceId ?? member.clientId} /> <Text muted value={member.host} />
     </>
   )
 }

@@ -12,6 +12,7 @@ import {
   timeText,
   withQuery
 } from '../../ui/index.ts'
+import { Incomplete } from './incomplete.tsx'
 
 const states = Object.entries({
   acquired: 'In flight',
@@ -32,11 +33,7 @@ export function Deliveries({ partitions, missing, deadLetters }: ShareGroupFacts
           'Dead-letter topic': <DeadLetterTopic deadLetters={deadLetters} />
         }}
       />
-      {missing.length > 0 && (
-        <Callout tone="warn">
-          <strong>These figures may be too low.</strong> <Sentence value={missing.join('\n')} />
-        </Callout>
-      )}
+      <Incomplete title="These figures may be too low." reasons={missing} />
       {deadLetters?.fault != null && <Message tone="warn" value={deadLetters.fault} />}
       {deadLetters?.areCopies === false && (
         <Callout>

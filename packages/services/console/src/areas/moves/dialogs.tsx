@@ -19,10 +19,7 @@ import { partitionName } from '../groups/offsets.ts'
 type PartitionRef = Pick<ReassignmentRow, 'topic' | 'partition'>
 type Brokers = readonly number[]
 
-interface DialogProps {
-  readonly bootstrap: string
-  readonly close: () => void
-}
+type DialogProps = { readonly bootstrap: string }
 
 const brokersText = (ids: Brokers): string => `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}`
 
@@ -39,7 +36,7 @@ function commandOf({ topic, partition }: PartitionRef, replicas: Brokers, bootst
   return `${plan} > move.json\n${tool} --reassignment-json-file move.json ${flags}`
 }
 
-export function MoveDialog({ bootstrap, close }: DialogProps) {
+export function MoveDialog({ bootstrap }: DialogProps) {
   const typed = useSignal({ topic: '', partition: '0' })
   const chosen = useSignal<Brokers | undefined>(undefined)
   const place = { topic: typed.value.topic.trim(), partition: Number(typed.value.partition) }
@@ -65,7 +62,6 @@ export function MoveDialog({ bootstrap, close }: DialogProps) {
       command={commandOf(place, after, bootstrap, '--execute --additional')}
       disabled={after.length === 0 || after.join() === before.join()}
       onAct={move}
-      onClose={close}
     >
       <div class="columns">
         <TextField label="Topic" error={error?.message} {...field('topic')} />
@@ -77,11 +73,8 @@ export function MoveDialog({ bootstrap, close }: DialogProps) {
 }
 
 function BrokerChoice(props: { placement: PlacementResponse; chosen: Brokers; onChange: (brokers: Brokers) => void }) {
-  const {
-    placement: { brokers, replicas, minIsr },
-    chosen,
-    onChange
-  } = props
+  const { placement, chosen, onChange } = props
+  const { brokers, replicas, minIsr } = placement
   return (
     <>
       <fieldset class="field">
@@ -110,8 +103,7 @@ function BrokerChoice(props: { placement: PlacementResponse; chosen: Brokers; on
   )
 }
 
-export function CancelDialog({ move, bootstrap, close }: DialogProps & { readonly move: ReassignmentRow }) {
-  const act = `Stop moving ${partitionName(move)}`
+export function CancelDialog({ move, bootstrap }: DialogProps & { readonly move: ReassignmentRow }) {
   const stays = `${partitionName(move)} stays on ${brokersText(move.original)}.`
   async function cancel(): Promise<void> {
     await api.delete(reassignmentPath(move))
@@ -119,11 +111,9 @@ export function CancelDialog({ move, bootstrap, close }: DialogProps & { readonl
   }
   return (
     <ActDialog
-      title={act}
-      act={act}
+      title={`Stop moving ${partitionName(move)}`}
       command={commandOf(move, move.target, bootstrap, '--cancel --preserve-throttles')}
       onAct={cancel}
-      onClose={close}
     >
       <p>{stays} The data that other brokers have copied so far is deleted.</p>
     </ActDialog>

@@ -2,12 +2,15 @@ import type { ResultOf } from '@gregor/admin'
 import type { describeBalance } from '@gregor/admin/moves'
 import type { ReassignmentRow, ReassignmentsResponse } from '@gregor/console-api/responses'
 import {
+  actionColumn,
+  type Column,
   DialogButton,
   durationText,
   Empty,
   Loaded,
   Meter,
   Page,
+  type Pages,
   path,
   Section,
   Sentence,
@@ -15,9 +18,7 @@ import {
   Status,
   Table,
   TextLink,
-  useResource,
-  type Column,
-  type Pages
+  useResource
 } from '../../ui/index.ts'
 import { partitionName } from '../groups/offsets.ts'
 import { CancelDialog, MoveDialog } from './dialogs.tsx'
@@ -28,11 +29,7 @@ function Reassignments() {
   const resource = useResource<ReassignmentsResponse>('reassignments', { everyMs: 2000 })
   const { data } = resource
   const move = data && (
-    <DialogButton
-      kind="primary"
-      denied={data.denied.alter}
-      dialog={(close) => <MoveDialog bootstrap={data.bootstrap} close={close} />}
-    >
+    <DialogButton kind="primary" denied={data.denied.alter} dialog={<MoveDialog bootstrap={data.bootstrap} />}>
       Move a partition
     </DialogButton>
   )
@@ -95,20 +92,16 @@ const columnsOf = ({ denied, bootstrap }: ReassignmentsResponse): readonly Colum
     sortBy: ({ secondsLeft }) => secondsLeft,
     cell: ({ secondsLeft }) => (secondsLeft === null ? 'Unknown' : durationText(Math.max(1, secondsLeft) * 1000))
   },
-  {
-    title: 'Actions',
-    kind: 'actions',
-    cell: (move) => (
-      <DialogButton
-        small
-        label={`Stop moving ${partitionName(move)}`}
-        denied={denied.alter}
-        dialog={(close) => <CancelDialog move={move} bootstrap={bootstrap} close={close} />}
-      >
-        Stop
-      </DialogButton>
-    )
-  }
+  actionColumn((move) => (
+    <DialogButton
+      small
+      label={`Stop moving ${partitionName(move)}`}
+      denied={denied.alter}
+      dialog={<CancelDialog move={move} bootstrap={bootstrap} />}
+    >
+      Stop
+    </DialogButton>
+  ))
 ]
 
 function Copy({ broker, state, bytes, totalBytes, bytesPerSecond }: ReassignmentRow['copies'][number]) {

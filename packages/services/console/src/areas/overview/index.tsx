@@ -25,21 +25,21 @@ function Overview() {
   return (
     <Page title="Overview">
       <Loaded resource={resource}>
-        {(answer) => (
+        {(response) => (
           <>
             <div class="card health">
-              <Verdict answer={answer} resource={resource} />
-              <Findings label="Problems" findings={answer.problems} />
-              <Checks checks={answer.checks} />
-              {answer.remarks.length > 0 && (
+              <Verdict response={response} resource={resource} />
+              <Findings label="Problems" findings={response.problems} />
+              <Checks checks={response.checks} />
+              {response.remarks.length > 0 && (
                 <details class="remarks">
-                  <summary>{plural(answer.remarks.length, 'remark')}</summary>
-                  <Findings label="Remarks" findings={answer.remarks} />
+                  <summary>{plural(response.remarks.length, 'remark')}</summary>
+                  <Findings label="Remarks" findings={response.remarks} />
                 </details>
               )}
             </div>
-            {answer.trends && <Trends trends={answer.trends} />}
-            {answer.trends && answer.counts.topics === 0 && <FirstSteps />}
+            {response.trends && <Trends trends={response.trends} />}
+            {response.trends && response.counts.topics === 0 && <FirstSteps />}
           </>
         )}
       </Loaded>
@@ -60,9 +60,10 @@ function verdictOf({ problems, checks }: OverviewResponse, isStale: boolean): [T
   return ['ok', 'The cluster is healthy']
 }
 
-function Verdict({ answer, resource }: { readonly answer: OverviewResponse; readonly resource: Resource<unknown> }) {
-  const [tone, words] = verdictOf(answer, resource.isStale)
-  const { brokers, topics, partitions } = answer.counts
+function Verdict(props: { readonly response: OverviewResponse; readonly resource: Resource<unknown> }) {
+  const { response, resource } = props
+  const [tone, words] = verdictOf(response, resource.isStale)
+  const { brokers, topics, partitions } = response.counts
   return (
     <div class={`verdict ${tone}`}>
       <Icon name={tone} />

@@ -12,22 +12,8 @@ export interface Measure {
 
 const bytes = { text: sizeText, least: 1024, steps: Array.from({ length: 50 }, (_, power) => 2 ** power) }
 const byteRate = { ...bytes, text: (value: number) => `${sizeText(value)}/s` }
-const secondSteps = [
-  1,
-  2,
-  5,
-  10,
-  30,
-  60,
-  120,
-  300,
-  600,
-  1800,
-  3600,
-  7200,
-  21_600,
-  ...bytes.steps.map((days) => days * 86_400)
-]
+const stepsWithinDay = [1, 2, 5, 10, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21_600]
+const secondSteps = [...stepsWithinDay, ...bytes.steps.map((days) => days * 86_400)]
 
 export const measures: Readonly<Record<ChartName, Measure>> = {
   bytesIn: { title: 'Bytes in', ...byteRate },

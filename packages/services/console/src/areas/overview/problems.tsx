@@ -2,13 +2,8 @@ import { capitalized, sentence } from '@gregor/base/format'
 import type { ClusterFinding } from '@gregor/console-api/responses'
 import { Badge, countText, Icon, path, Sentence, Text, TextLink, Time } from '../../ui/index.ts'
 
-export function Findings({
-  label,
-  findings
-}: {
-  readonly label: string
-  readonly findings: readonly ClusterFinding[]
-}) {
+export function Findings(props: { readonly label: string; readonly findings: readonly ClusterFinding[] }) {
+  const { label, findings } = props
   if (findings.length === 0) return null
   return (
     <ol class="problems" aria-label={label}>

@@ -12,7 +12,7 @@ interface VoteProps {
 function whyNot({ quorum, member }: VoteProps): string | undefined {
   if (quorum.leader === null) return 'Voters cannot change without a leader'
   if (member.isVoter)
-    return quorum.members.filter(({ isVoter }) => isVoter).length === 1 ? 'It is the only voter' : undefined
+    return quorum.members.filter(({ isVoter }) => isVoter).length === 1 ? 'This is the only voter' : undefined
   return member.state === 'silent' ? 'Start the node first' : undefined
 }
 
@@ -24,18 +24,17 @@ export function VoteButton(props: VoteProps) {
       label={`${words} ${props.member.id}`}
       denied={props.quorum.denied.alter}
       off={whyNot(props)}
-      dialog={(close) => <VoteDialog {...props} close={close} />}
+      dialog={<VoteDialog {...props} />}
     >
       {words}
     </DialogButton>
   )
 }
 
-function VoteDialog({ quorum, member, close }: VoteProps & { readonly close: () => void }) {
+function VoteDialog({ quorum, member }: VoteProps) {
   const { id, state, afterChange } = member
   // If the member's role changes while the dialog is open, the dialog must not switch between add and remove.
   const [removes] = useState(member.isVoter)
-  const act = `${removes ? 'Remove' : 'Add'} voter ${id}`
   async function change(): Promise<void> {
     const [forth, back] = removes ? [api.delete, api.put] : [api.put, api.delete]
     await forth(`/admin/v1/quorum/voters/${id}`)
@@ -45,12 +44,10 @@ function VoteDialog({ quorum, member, close }: VoteProps & { readonly close: () 
   }
   return (
     <ActDialog
-      title={act}
-      act={act}
+      title={`${removes ? 'Remove' : 'Add'} voter ${id}`}
       danger={removes}
       command={commandOf({ quorum, member }, removes)}
       onAct={change}
-      onClose={close}
     >
       <p>
         {removes

@@ -1,12 +1,12 @@
 import type { DatumDraft, RecordDraft, RecordPlace } from '@gregor/console-api/responses'
-import { commandLine } from '../../ui/command-line.ts'
+import { commandLine, gregor } from '../../ui/command-line.ts'
 
 export interface NewRecord extends RecordDraft {
   readonly partition?: string | undefined
   readonly timestamp?: number | undefined
 }
 
-const produce = (topic: string): string => commandLine('gregor', 'produce', topic, '--lines', 'json')
+const produce = (topic: string): string => gregor('produce', topic, '--lines', 'json')
 
 /** `gregor produce` does not support schemas, so a record with a schema is posted to `url`, as in the form. */
 export function writeCommand(topic: string, record: NewRecord, url: string): string {
@@ -45,7 +45,7 @@ export function resendCommand({ topic, to, keepsPartition, records }: Resending)
     .map(({ partition, offset }) => `${partition}:${offset}`)
   return [
     `for at in ${places.join(' ')}; do`,
-    `  ${commandLine('gregor', 'consume', topic)} \\`,
+    `  ${gregor('consume', topic)} \\`,
     `    -p \${at%:*} --from \${at#*:} -n 1 --json`,
     `done | jq -c 'del(.timestamp${keepsPartition ? '' : ', .partition'})' |`,
     `  ${produce(to)}`

@@ -18,23 +18,12 @@ import { PartitionSelect } from '../topics/partition-select.tsx'
 import { parseTypedTime, timeExamples } from './typed-time.ts'
 import { changeView, needsPlace, readAs, type View } from './view.ts'
 
-const starts = Object.entries({
-  newest: 'Newest',
-  oldest: 'Oldest',
-  time: 'Time',
-  offset: 'Offset',
-  key: 'Key',
-  live: 'Live'
-})
-const scopes = Object.entries({ all: 'Anywhere', key: 'In keys', value: 'In values', headers: 'In headers' })
-const hashes = Object.entries({ murmur2: 'By murmur2 (Java)', crc32: 'By CRC32 (librdkafka)', none: 'All' })
-const budgets = Object.entries({ 1: '1 MiB', 16: '16 MiB', 256: '256 MiB', 1024: '1 GiB', 16384: '16 GiB' })
-const counts = ['10', '50', '200'].map((count) => [count, count] as const)
-const formats = [
-  ['auto', 'Detect automatically'],
-  ['text', 'Text'],
-  ['hex', 'Hex']
-] as const
+const starts = { newest: 'Newest', oldest: 'Oldest', time: 'Time', offset: 'Offset', key: 'Key', live: 'Live' }
+const scopes = { all: 'Anywhere', key: 'In keys', value: 'In values', headers: 'In headers' }
+const hashes = { murmur2: 'By murmur2 (Java)', crc32: 'By CRC32 (librdkafka)', none: 'All' }
+const budgets = { 1: '1 MiB', 16: '16 MiB', 256: '256 MiB', 1024: '1 GiB', 16384: '16 GiB' }
+const counts = ['10', '50', '200']
+const formats = { auto: 'Detect automatically', text: 'Text', hex: 'Hex' }
 
 /** Holds the text that the user is typing, and resets it when the URL changes. */
 function useDraft(text: string, kind = ''): Signal<string> {
@@ -108,15 +97,8 @@ function placeOf(from: string, typed: string): string | undefined {
   return /^\d+$/.exec(typed.replaceAll(/[\s,]/g, ''))?.[0]
 }
 
-function PlaceField({
-  from,
-  place,
-  problem
-}: {
-  readonly from: string
-  readonly place: Signal<string>
-  readonly problem: string
-}) {
+function PlaceField(props: { readonly from: string; readonly place: Signal<string>; readonly problem: string }) {
+  const { from, place, problem } = props
   const label = { time: `From (${zoneText()})`, offset: 'From offset' }[from] ?? 'Exact key'
   return (
     <div class="place">

@@ -32,11 +32,7 @@ export function DatumLine({ datum }: { readonly datum: Datum }) {
       <div class="datum-line">
         <DatumText datum={datum} />
       </div>
-      {datum.note !== undefined && (
-        <small>
-          <Text value={datum.note} />
-        </small>
-      )}
+      {datum.note !== undefined && <Text small value={datum.note} />}
     </>
   )
 }

@@ -3,13 +3,8 @@ import { Button, Checkbox, Select, TextField, useResource, useSettled, withQuery
 
 export const emptyDatum: DatumDraft = { isNull: false, encoding: 'text', text: '' }
 
-const plainEncodings = [
-  ['text', 'Text'],
-  ['json', 'JSON'],
-  ['hex', 'Hex'],
-  ['base64', 'Base64']
-] as const
-const encodings = [...plainEncodings, ['schema', 'Schema']] as const
+const encodings = { text: 'Text', json: 'JSON', hex: 'Hex', base64: 'Base64', schema: 'Schema' }
+const plainEncodings = (['text', 'json', 'hex', 'base64'] as const).map((name) => [name, encodings[name]] as const)
 
 interface DatumProps {
   readonly name: string
@@ -77,13 +72,8 @@ function SchemaFields({ name, draft, onChange }: DatumProps) {
 
 type Headers = RecordDraft['headers']
 
-export function HeaderFields({
-  headers,
-  onChange
-}: {
-  readonly headers: Headers
-  readonly onChange: (headers: Headers) => void
-}) {
+export function HeaderFields(props: { readonly value: Headers; readonly onChange: (headers: Headers) => void }) {
+  const { value: headers, onChange } = props
   return (
     <fieldset class="field">
       <legend>Headers</legend>

@@ -35,7 +35,7 @@ export function Found({ topic, question, range }: Props) {
   const identity = JSON.stringify([question, range])
   const search = useMemo(() => new Search(topic.name, question, range ?? ''), [identity])
   useLayoutEffect(() => {
-    if (range !== undefined) search.goOn()
+    if (range !== undefined) search.resume()
     return () => search.stop()
   }, [search])
   const top = useRef<HTMLDivElement>(null)
@@ -67,7 +67,7 @@ export function Found({ topic, question, range }: Props) {
 function nextStep(search: Search): ButtonProps {
   const { stop } = search.state.value
   if (stop === undefined) return { icon: 'pause', children: 'Stop', onClick: () => search.stop() }
-  if (stop in pauses) return { kind: 'primary', icon: 'play', children: 'Continue', onClick: () => search.goOn() }
+  if (stop in pauses) return { kind: 'primary', icon: 'play', children: 'Continue', onClick: () => search.resume() }
   return { icon: 'refresh', children: 'Refresh', onClick: () => changeView() }
 }
 
@@ -91,13 +91,8 @@ function Progress({ state, order }: { readonly state: SearchState; readonly orde
   )
 }
 
-function Nothing({
-  state: { stop, passed, left },
-  question
-}: {
-  readonly state: SearchState
-  readonly question: Question
-}) {
+function Nothing({ state, question }: { readonly state: SearchState; readonly question: Question }) {
+  const { stop, passed, left } = state
   if (stop === undefined && passed === 0n) return <Loading />
   if (stop !== 'end') {
     return (

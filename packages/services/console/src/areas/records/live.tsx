@@ -3,7 +3,7 @@ import { signal, type Signal, useSignal } from '@preact/signals'
 import { useLayoutEffect, useMemo } from 'preact/hooks'
 import { after, type ApiError, asApiError, Button, Empty, isVisible, plural, Status } from '../../ui/index.ts'
 import { type Line, Notes, RecordTable } from './record-table.tsx'
-import { eventsOf, isPassing, RETRY_MS } from './stream.ts'
+import { eventsOf, isTransient, RETRY_MS } from './stream.ts'
 import type { Question } from './view.ts'
 
 interface TailState {
@@ -50,7 +50,7 @@ export function Live({ topic, question }: { readonly topic: TopicSummary; readon
 }
 
 function Connection({ state: { error, lastEventId } }: { readonly state: TailState }) {
-  if (error !== undefined && !isPassing(error)) return <Status tone="bad">Ended</Status>
+  if (error !== undefined && !isTransient(error)) return <Status tone="bad">Ended</Status>
   return error === undefined && lastEventId !== undefined ? (
     <Status tone="ok">Following</Status>
   ) : (
@@ -70,6 +70,6 @@ async function follow(topic: string, question: Question, state: Signal<TailState
     if (abort.aborted) return
     const error = asApiError(thrown)
     state.value = { ...state.peek(), error }
-    if (isPassing(error)) after(RETRY_MS, () => void follow(topic, question, state, abort))
+    if (isTransient(error)) after(RETRY_MS, () => void follow(topic, question, state, abort))
   }
 }

@@ -54,11 +54,7 @@ function Part({ name, datum, href }: { readonly name: string; readonly datum: Da
     <div class="field">
       <div class="row record-part">
         <strong>{name}</strong>
-        {format !== 'null' && (
-          <small>
-            <Text value={facts.join(' · ')} />
-          </small>
-        )}
+        {format !== 'null' && <Text small value={facts.join(' · ')} />}
         {bytes > 0 && (
           <span class="push nowrap">
             {!isCut && <CopyButton text={text} />}
@@ -85,13 +81,8 @@ function Download({ name, href }: { readonly name: string; readonly href: string
   )
 }
 
-function Headers({
-  record: { headers, headerCount },
-  bytesUrl
-}: {
-  readonly record: OpenedRecord
-  readonly bytesUrl: BytesUrl
-}) {
+function Headers({ record, bytesUrl }: { readonly record: OpenedRecord; readonly bytesUrl: BytesUrl }) {
+  const { headers, headerCount } = record
   return (
     <div class="field">
       <strong>Headers</strong>
@@ -116,13 +107,8 @@ function Headers({
   )
 }
 
-function Actions({
-  topic,
-  record: { partition, offset, draft }
-}: {
-  readonly topic: string
-  readonly record: OpenedRecord
-}) {
+function Actions({ topic, record }: { readonly topic: string; readonly record: OpenedRecord }) {
+  const { partition, offset, draft } = record
   const range = `${partition}:${offset}-${BigInt(offset) + 1n}`
   const view = { from: 'offset', at: offset, partition, range, uncommitted: currentView().uncommitted || undefined }
   return (
@@ -130,7 +116,7 @@ function Actions({
       <DialogButton
         small
         off={draft === null ? 'The record is too large for the form. Select it and resend it instead' : undefined}
-        dialog={(close) => draft && <WriteRecord topic={topic} draft={draft} onClose={close} />}
+        dialog={draft && <WriteRecord topic={topic} draft={draft} />}
       >
         Copy to form
       </DialogButton>

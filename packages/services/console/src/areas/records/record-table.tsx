@@ -116,15 +116,8 @@ function SkippedLink({ skipped: { count, range } }: { readonly skipped: Skipped 
   )
 }
 
-function Selection({
-  topic,
-  rows,
-  selected
-}: {
-  readonly topic: string
-  readonly rows: readonly RecordRow[]
-  readonly selected: Marks
-}) {
+function Selection(props: { readonly topic: string; readonly rows: readonly RecordRow[]; readonly selected: Marks }) {
+  const { topic, rows, selected } = props
   const chosen = rows.filter((row) => selected.value.has(idOf(row)))
   const select = (places: readonly RecordPlace[]): void => void (selected.value = new Set(places.map(idOf)))
   if (chosen.length === 0) return null
@@ -137,11 +130,7 @@ function Selection({
       <Button small kind="quiet" onClick={() => select([])}>
         Clear
       </Button>
-      <DialogButton
-        small
-        kind="primary"
-        dialog={(close) => <Resend topic={topic} records={chosen} onLeft={select} onClose={close} />}
-      >
+      <DialogButton small kind="primary" dialog={<Resend topic={topic} records={chosen} onLeft={select} />}>
         Resend
       </DialogButton>
     </div>

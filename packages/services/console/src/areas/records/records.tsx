@@ -1,6 +1,6 @@
 import type { RecordRange, TopicSummary } from '@gregor/console-api/responses'
 import { useLayoutEffect, useState } from 'preact/hooks'
-import { Command, commandLine, Empty, Loaded, path, query, setQuery, Text, useResource } from '../../ui/index.ts'
+import { Command, Empty, gregor, Loaded, path, query, setQuery, Text, useResource } from '../../ui/index.ts'
 import { Controls } from './controls.tsx'
 import { Found } from './found.tsx'
 import { Live } from './live.tsx'
@@ -81,7 +81,7 @@ function NoRecords({ topic, view }: Props) {
   return (
     <Empty title="No records yet">
       <p>Write a record with the button above, or from a shell. It appears here automatically.</p>
-      <Command line={`echo hello | ${commandLine('gregor', 'produce', topic.name)}`} />
+      <Command line={`echo hello | ${gregor('produce', topic.name)}`} />
     </Empty>
   )
 }

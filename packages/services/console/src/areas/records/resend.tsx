@@ -9,13 +9,12 @@ interface Props {
   readonly records: readonly RecordPlace[]
   /** Receives the records that were not written, so that a retry does not duplicate those that were. */
   readonly onLeft: (records: readonly RecordPlace[]) => void
-  readonly onClose: () => void
 }
 
 /** Common suffixes of dead-letter topics. */
 const deadLetters = /[._-](?:dl[qt]|dead[._-]?letters?)$/i
 
-export function Resend({ topic, records: rows, onLeft, onClose }: Props) {
+export function Resend({ topic, records: rows, onLeft }: Props) {
   const [to, setTo] = useState(topic.replace(deadLetters, ''))
   const [keepsPartition, setKeepsPartition] = useState(false)
   const records = rows.map(({ partition, offset }) => ({ partition, offset }))
@@ -36,7 +35,6 @@ export function Resend({ topic, records: rows, onLeft, onClose }: Props) {
       act={`Resend ${plural(records.length, 'record')}`}
       command={resendCommand({ topic, to, keepsPartition, records })}
       onAct={resend}
-      onClose={onClose}
     >
       <p class="muted">
         Keys, values and headers are copied byte for byte, with the current time as the timestamp. The original records

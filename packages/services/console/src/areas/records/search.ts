@@ -1,7 +1,7 @@
 import type { ScanProgress, ScanStop } from '@gregor/console-api/responses'
 import { signal, type Signal } from '@preact/signals'
 import { after, type ApiError, asApiError } from '../../ui/index.ts'
-import { eventsOf, isPassing, RETRY_MS } from './stream.ts'
+import { eventsOf, isTransient, RETRY_MS } from './stream.ts'
 import type { Question } from './view.ts'
 
 export interface SearchState extends Pick<ScanProgress, 'rows' | 'notes' | 'rest' | 'reachedMs'> {
@@ -27,7 +27,7 @@ export class Search {
     this.state = signal({ rows: [], notes: [], rest: range, reachedMs: null, passed: 0n, left: 0n })
   }
 
-  goOn(): void {
+  resume(): void {
     this.#running.abort()
     this.#running = new AbortController()
     const abort = this.#running.signal
@@ -35,12 +35,10 @@ export class Search {
     this.#scan(abort).catch((thrown: unknown) => {
       if (abort.aborted) return
       const error = asApiError(thrown)
-      this.#update({ error, stop: isPassing(error) ? undefined : 'stopped' })
-      if (isPassing(error))
-        abort.addEventListener(
-          'abort',
-          after(RETRY_MS, () => this.goOn())
-        )
+      this.#update({ error, stop: isTransient(error) ? undefined : 'stopped' })
+      if (!isTransient(error)) return
+      const cancelRetry = after(RETRY_MS, () => this.resume())
+      abort.addEventListener('abort', cancelRetry)
     })
   }
 

@@ -38,6 +38,6 @@ function failureOf(data: string): ApiError {
 }
 
 /** True for errors of the broker or a proxy that are likely to be temporary. */
-export const isPassing = ({ status }: ApiError): boolean => [0, 429, 502, 503, 504].includes(status)
+export const isTransient = ({ status }: ApiError): boolean => [0, 429, 502, 503, 504].includes(status)
 
 export const RETRY_MS = 1000

@@ -7,15 +7,9 @@ import { TopicField } from './topic-field.tsx'
 import { parseTypedTime, timeExamples } from './typed-time.ts'
 import { changeView, currentView } from './view.ts'
 
-interface Props {
-  readonly topic: string
-  readonly draft?: RecordDraft
-  readonly onClose: () => void
-}
-
 const blank: RecordDraft = { key: { ...emptyDatum, isNull: true }, value: emptyDatum, headers: [] }
 
-export function WriteRecord({ topic, draft = blank, onClose }: Props) {
+export function WriteRecord({ topic, draft = blank }: { readonly topic: string; readonly draft?: RecordDraft }) {
   const [key, setKey] = useState(draft.key)
   const [value, setValue] = useState(draft.value)
   const [headers, setHeaders] = useState(draft.headers)
@@ -39,11 +33,10 @@ export function WriteRecord({ topic, draft = blank, onClose }: Props) {
       disabled={isTimeWrong}
       command={writeCommand(to, record, new URL(apiUrl(address), location.href).href)}
       onAct={write}
-      onClose={onClose}
     >
       <DatumFields name="Key" rows={1} usualSubject={`${to}-key`} draft={key} onChange={setKey} />
       <DatumFields name="Value" rows={6} usualSubject={`${to}-value`} draft={value} onChange={setValue} />
-      <HeaderFields headers={headers} onChange={setHeaders} />
+      <HeaderFields value={headers} onChange={setHeaders} />
       <div class="columns">
         <TopicField value={to} onChange={setTo} />
         <TextField

@@ -15,21 +15,11 @@ const meanings: Readonly<Record<string, string>> = {
 }
 
 /** Without a subject, this changes the registry's default. */
-export function ChangeLevel({
-  subject,
-  own,
-  onClose
-}: {
-  readonly subject?: string
-  readonly own: string | null
-  readonly onClose: () => void
-}) {
+export function ChangeLevel({ subject, own }: { readonly subject?: string; readonly own: string | null }) {
   const before = own ?? inherited
   const chosen = useSignal(before)
   const title = subject === undefined ? 'Default compatibility' : `Compatibility of ${subject}`
-  const options = Object.keys(meanings)
-    .filter((level) => subject !== undefined || level !== inherited)
-    .map((level) => [level, level] as const)
+  const options = Object.keys(meanings).filter((level) => subject !== undefined || level !== inherited)
   const set = (level: string) =>
     api.put(withQuery('subject/level', { subject }), { level: level === inherited ? null : level })
   async function change(): Promise<void> {
@@ -40,14 +30,7 @@ export function ChangeLevel({
   const command =
     chosen.value === inherited ? curl('DELETE', address) : curl('PUT', address, { compatibility: chosen.value })
   return (
-    <ActDialog
-      title={title}
-      act="Change level"
-      disabled={chosen.value === before}
-      command={command}
-      onAct={change}
-      onClose={onClose}
-    >
+    <ActDialog title={title} act="Change level" disabled={chosen.value === before} command={command} onAct={change}>
       <Select label="Level" options={options} hint={meanings[chosen.value]} {...bound(chosen)} />
       <p>
         {chosen.value !== before && (

@@ -10,12 +10,11 @@ interface DeleteSchemaProps {
   readonly permanent: boolean
   /** True if no other version remains. */
   readonly isAll: boolean
-  readonly onClose: () => void
 }
 
 export function DeleteSchema(props: DeleteSchemaProps) {
   // The target must not change while the dialog is open, even if another user registers or deletes a version.
-  const [{ subject, version, permanent, isAll, onClose }] = useState(props)
+  const [{ subject, version, permanent, isAll }] = useState(props)
   const what = version === undefined ? subject : `version ${version} of ${subject}`
   const address = path`subjects/${subject}` + (version === undefined ? '' : `/versions/${version}`)
   async function remove(): Promise<void> {
@@ -32,7 +31,6 @@ export function DeleteSchema(props: DeleteSchemaProps) {
       confirmName={permanent ? subject : undefined}
       command={curl('DELETE', withQuery(address, { permanent: permanent || undefined }))}
       onAct={remove}
-      onClose={onClose}
     >
       {permanent ? (
         <Callout tone="warn">

@@ -20,8 +20,6 @@ import {
 import { ReferenceFields, type TypedReference } from './references.tsx'
 import { curl, typeNames } from './words.tsx'
 
-const types = Object.entries(typeNames) as [SchemaKind, string][]
-
 const examples: Readonly<Record<SchemaKind, string>> = {
   AVRO: '{\n  "type": "record",\n  "name": "Order",\n  "fields": [{ "name": "id", "type": "long" }]\n}',
   JSON: '{\n  "type": "object",\n  "properties": { "id": { "type": "integer" } },\n  "additionalProperties": false\n}',
@@ -29,7 +27,7 @@ const examples: Readonly<Record<SchemaKind, string>> = {
 }
 
 /** Registers a schema, and validates it as the user types. `after` is the version to start from. */
-export function Register({ after: base, onClose }: { readonly after?: SchemaText; readonly onClose: () => void }) {
+export function Register({ after: base }: { readonly after?: SchemaText }) {
   const name = useSignal('')
   const type = useSignal(base?.schemaType ?? 'AVRO')
   const text = useSignal(base?.schema ?? '')
@@ -47,12 +45,8 @@ export function Register({ after: base, onClose }: { readonly after?: SchemaText
     navigate(withQuery(path`#/schemas/${subject}`, { version, against: base?.version }))
     notify(`Registered version ${version} of ${subject}, with id ${id}.`)
   }
-  const request = commandLine(
-    'jq',
-    '-Rs',
-    `{schema: .} + ${JSON.stringify({ schemaType: type.value, references: filled.length > 0 ? filled : undefined })}`,
-    'FILE'
-  )
+  const fields = JSON.stringify({ schemaType: type.value, references: filled.length > 0 ? filled : undefined })
+  const request = commandLine('jq', '-Rs', `{schema: .} + ${fields}`, 'FILE')
   return (
     <ActDialog
       wide
@@ -62,7 +56,6 @@ export function Register({ after: base, onClose }: { readonly after?: SchemaText
       disabled={!trial.isCurrent || !['first', 'compatible'].includes(trial.data?.outcome ?? '')}
       command={`${request} | ${curl('POST', path`subjects/${subject || 'SUBJECT'}/versions`, '-')}`}
       onAct={register}
-      onClose={onClose}
     >
       <div class="columns">
         {base === undefined && (
@@ -73,7 +66,7 @@ export function Register({ after: base, onClose }: { readonly after?: SchemaText
             {...bound(name)}
           />
         )}
-        <Segments label="Type" options={types} {...bound(type)} />
+        <Segments label="Type" options={typeNames} {...bound(type)} />
       </div>
       <TextField label="Schema" mono rows={10} placeholder={examples[type.value]} {...bound(text)} />
       <div role="status">

@@ -45,10 +45,10 @@ export function SubjectList() {
   const { data } = resource
   const actions = data && (
     <>
-      <DialogButton denied={data.denied.configure} dialog={(close) => <ChangeLevel own={data.level} onClose={close} />}>
+      <DialogButton denied={data.denied.configure} dialog={<ChangeLevel own={data.level} />}>
         Default compatibility
       </DialogButton>
-      <DialogButton kind="primary" icon="plus" dialog={(close) => <Register onClose={close} />}>
+      <DialogButton kind="primary" icon="plus" dialog={<Register />}>
         Register schema
       </DialogButton>
     </>

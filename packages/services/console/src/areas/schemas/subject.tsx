@@ -37,25 +37,17 @@ export function Subject({ params: { subject } }: PageProps<'subject'>) {
 function Actions({ subject, latest, ownLevel, deleted, denied }: SubjectResponse) {
   return (
     <>
-      <DialogButton
-        denied={denied.configure}
-        dialog={(close) => <ChangeLevel subject={subject} own={ownLevel} onClose={close} />}
-      >
+      <DialogButton denied={denied.configure} dialog={<ChangeLevel subject={subject} own={ownLevel} />}>
         Compatibility
       </DialogButton>
       <DialogButton
         kind="danger"
         denied={denied.delete}
-        dialog={(close) => <DeleteSchema subject={subject} permanent={deleted} isAll onClose={close} />}
+        dialog={<DeleteSchema subject={subject} permanent={deleted} isAll />}
       >
         {deleted ? 'Purge subject' : 'Delete subject'}
       </DialogButton>
-      <DialogButton
-        kind="primary"
-        icon="plus"
-        denied={denied.register}
-        dialog={(close) => <Register after={latest} onClose={close} />}
-      >
+      <DialogButton kind="primary" icon="plus" denied={denied.register} dialog={<Register after={latest} />}>
         New version
       </DialogButton>
     </>

@@ -51,15 +51,14 @@ export function Version({ of: { subject, versions, latest, denied } }: { readonl
           <DialogButton
             small
             denied={denied.delete}
-            dialog={(close) => (
+            dialog={
               <DeleteSchema
                 subject={subject}
                 version={shown.version}
                 permanent={shown.deleted}
                 isAll={others.length === 0}
-                onClose={close}
               />
-            )}
+            }
           >
             {shown.deleted ? 'Purge' : 'Delete'} version {shown.version}
           </DialogButton>

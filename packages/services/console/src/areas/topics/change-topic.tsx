@@ -5,8 +5,8 @@ import {
   ActDialog,
   api,
   Callout,
-  commandLine,
   durationText,
+  gregor,
   navigate,
   notify,
   path,
@@ -17,14 +17,9 @@ import { PartitionSelect } from './partition-select.tsx'
 
 interface Props {
   readonly topic: TopicSummary
-  readonly onClose: () => void
 }
 
-export function DeleteTopic({
-  topic: { name, undeleteMs },
-  facts,
-  onClose
-}: Props & { readonly facts: ComponentChildren }) {
+export function DeleteTopic({ topic: { name, undeleteMs }, facts }: Props & { readonly facts: ComponentChildren }) {
   async function remove(): Promise<void> {
     // Avoids `api.delete`, which would make this page reload the deleted topic.
     await api.open('DELETE', path`/admin/v1/topics/${name}`)
@@ -37,9 +32,8 @@ export function DeleteTopic({
       title={`Delete ${name}`}
       act={undeleteMs > 0 ? `Delete ${name}` : `Delete ${name} permanently`}
       confirmName={name}
-      command={commandLine('gregor', 'topics', 'delete', name)}
+      command={gregor('topics', 'delete', name)}
       onAct={remove}
-      onClose={onClose}
     >
       {undeleteMs > 0 ? (
         <Callout tone="warn">
@@ -54,7 +48,7 @@ export function DeleteTopic({
   )
 }
 
-export function AddPartitions({ topic: { name, partitions: before }, onClose }: Props) {
+export function AddPartitions({ topic: { name, partitions: before } }: Props) {
   const [partitions, setPartitions] = useState(String(before + 1))
   const added = /^\d+$/.test(partitions) ? Number(partitions) - before : 0
   async function grow(): Promise<void> {
@@ -66,9 +60,8 @@ export function AddPartitions({ topic: { name, partitions: before }, onClose }: 
       title={`Add partitions to ${name}`}
       act={`Add ${added > 0 ? plural(added, 'partition') : 'partitions'}`}
       disabled={added <= 0}
-      command={commandLine('gregor', 'topics', 'alter', name, '--partitions', partitions)}
+      command={gregor('topics', 'alter', name, '--partitions', partitions)}
       onAct={grow}
-      onClose={onClose}
     >
       <TextField
         numeric
@@ -85,11 +78,7 @@ export function AddPartitions({ topic: { name, partitions: before }, onClose }: 
   )
 }
 
-export function DeleteRecords({
-  topic,
-  partitions,
-  onClose
-}: Props & { readonly partitions: readonly TopicPartitionRow[] }) {
+export function DeleteRecords({ topic, partitions }: Props & { readonly partitions: readonly TopicPartitionRow[] }) {
   const { name } = topic
   const [partition, setPartition] = useState('')
   const [typed, setTyped] = useState('')
@@ -111,8 +100,7 @@ export function DeleteRecords({
       act="Delete permanently"
       confirmName={name}
       disabled={!isValid}
-      command={commandLine(
-        'gregor',
+      command={gregor(
         'topics',
         'trim',
         name,
@@ -121,7 +109,6 @@ export function DeleteRecords({
         ...(chosen ? ['--partition', partition] : [])
       )}
       onAct={trim}
-      onClose={onClose}
     >
       <div class="columns">
         <PartitionSelect partitions={topic.partitions} value={partition} onChange={setPartition} />

@@ -4,9 +4,9 @@ import {
   ActDialog,
   api,
   Command,
-  commandLine,
   Empty,
   Form,
+  gregor,
   navigate,
   notify,
   path,
@@ -35,7 +35,7 @@ async function create(name: string, settings: object = {}): Promise<void> {
   navigate(path`#/topics/${name}`)
 }
 
-export function CreateTopic({ onClose }: { readonly onClose: () => void }) {
+export function CreateTopic() {
   const [typed, setTyped] = useState('')
   const [partitions, setPartitions] = useState('')
   const [replicas, setReplicas] = useState('')
@@ -52,15 +52,8 @@ export function CreateTopic({ onClose }: { readonly onClose: () => void }) {
     <ActDialog
       title="Create a topic"
       act={`Create ${name || 'topic'}`}
-      command={commandLine(
-        'gregor',
-        'topics',
-        'create',
-        name || 'NAME',
-        ...options.filter(([, given]) => given).flat()
-      )}
+      command={gregor('topics', 'create', name || 'NAME', ...options.filter(([, given]) => given).flat())}
       onAct={() => create(name, settings)}
-      onClose={onClose}
     >
       <TextField
         required
@@ -104,7 +97,7 @@ export function FirstTopic({ list: { isFiltered, denied } }: { readonly list: To
         <TextField required label="Name of the first topic" placeholder="orders" value={typed} onChange={setTyped} />
       </Form>
       <p>Then write to it, here or from a shell:</p>
-      <Command line={`echo hello | ${commandLine('gregor', 'produce', name || 'orders')}`} />
+      <Command line={`echo hello | ${gregor('produce', name || 'orders')}`} />
     </Empty>
   )
 }

@@ -17,13 +17,8 @@ export function Health({ health }: { readonly health: PartitionHealth }) {
   return <Status tone={tone}>{words}</Status>
 }
 
-export function Size({
-  bytes,
-  denied
-}: {
-  readonly bytes: number | null | undefined
-  readonly denied: string | undefined
-}) {
+export function Size(props: { readonly bytes: number | null | undefined; readonly denied: string | undefined }) {
+  const { bytes, denied } = props
   if (denied !== undefined)
     return (
       <span class="muted" title={`Missing permission: ${denied}`}>

@@ -8,6 +8,6 @@ interface Props {
 }
 
 export function PartitionSelect({ partitions, ...field }: Props) {
-  const options = Array.from({ length: partitions }, (_, index) => [String(index), String(index)] as const)
+  const options = Array.from({ length: partitions }, (_, index) => String(index))
   return <Select label="Partition" options={[['', 'All'], ...options]} {...field} />
 }

@@ -52,14 +52,10 @@ function Toolbar(props: { readonly topic: TopicSummary; readonly partitions: rea
         {countText(inSync)} of {plural(partitions.length, 'partition')} in sync
       </span>
       <div class="actions push">
-        <DialogButton
-          denied={topic.denied.delete}
-          off={off}
-          dialog={(close) => <DeleteRecords {...props} onClose={close} />}
-        >
+        <DialogButton denied={topic.denied.delete} off={off} dialog={<DeleteRecords {...props} />}>
           Delete records
         </DialogButton>
-        <DialogButton denied={topic.denied.grow} dialog={(close) => <AddPartitions topic={topic} onClose={close} />}>
+        <DialogButton denied={topic.denied.grow} dialog={<AddPartitions topic={topic} />}>
           Add partitions
         </DialogButton>
       </div>

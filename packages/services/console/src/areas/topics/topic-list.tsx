@@ -14,6 +14,7 @@ import {
   path,
   plural,
   query,
+  queryField,
   SearchField,
   Sentence,
   setQuery,
@@ -30,12 +31,7 @@ const MANY_PARTITIONS = 1000
 export function TopicListPage() {
   const list = useResource<TopicList>('topics', { everyMs: 5000 })
   const create = (
-    <DialogButton
-      kind="primary"
-      icon="plus"
-      denied={list.data?.denied.create}
-      dialog={(close) => <CreateTopic onClose={close} />}
-    >
+    <DialogButton kind="primary" icon="plus" denied={list.data?.denied.create} dialog={<CreateTopic />}>
       Create topic
     </DialogButton>
   )
@@ -61,11 +57,7 @@ function Topics({ list }: { readonly list: TopicList }) {
   return (
     <>
       <div class="toolbar" hidden={list.topics.length === 0}>
-        <SearchField
-          label="Search topics"
-          value={search}
-          onChange={(text) => setQuery({ search: text || undefined })}
-        />
+        <SearchField label="Search topics" {...queryField('search')} />
         <Checkbox
           label="Internal topics"
           value={showsInternal}
@@ -90,6 +82,8 @@ function columnsOf(list: TopicFiguresList | undefined): Column<TopicRow>[] {
   const byName = new Map(list?.topics.map((figures) => [figures.name, figures]))
   const of = ({ name }: TopicRow): TopicFigures | undefined => byName.get(name)
   const lagOf = (topic: TopicRow) => of(topic)?.groups?.[0]?.lag
+  const figure = (title: string, name: 'bytes' | 'recordsPerSecond' | 'lastWriteMs', cell: Column<TopicRow>['cell']) =>
+    ({ title, kind: 'number', sortBy: (topic: TopicRow) => of(topic)?.[name], cell }) as const
   return [
     { title: 'Topic', sortBy: ({ name }) => name, cell: (topic) => <Name topic={topic} /> },
     {
@@ -104,24 +98,9 @@ function columnsOf(list: TopicFiguresList | undefined): Column<TopicRow>[] {
       sortBy: ({ partitions }) => partitions,
       cell: ({ partitions }) => countText(partitions)
     },
-    {
-      title: 'Size',
-      kind: 'number',
-      sortBy: (topic) => of(topic)?.bytes,
-      cell: (topic) => <Size bytes={of(topic)?.bytes} denied={list?.denied.bytes} />
-    },
-    {
-      title: 'Records/s',
-      kind: 'number',
-      sortBy: (topic) => of(topic)?.recordsPerSecond,
-      cell: (topic) => <Rate figures={of(topic)} />
-    },
-    {
-      title: 'Last write',
-      kind: 'number',
-      sortBy: (topic) => of(topic)?.lastWriteMs,
-      cell: (topic) => <LastWrite figures={of(topic)} />
-    },
+    figure('Size', 'bytes', (topic) => <Size bytes={of(topic)?.bytes} denied={list?.denied.bytes} />),
+    figure('Records/s', 'recordsPerSecond', (topic) => <Rate figures={of(topic)} />),
+    figure('Last write', 'lastWriteMs', (topic) => <LastWrite figures={of(topic)} />),
     {
       title: 'Groups',
       sortBy: (topic) => of(topic)?.groups?.[0]?.group,

@@ -76,18 +76,10 @@ function tierFacts(tier: TopicTier | undefined) {
 function Actions({ topic, facts }: { readonly topic: TopicSummary; readonly facts: ComponentChildren }) {
   return (
     <>
-      <DialogButton
-        denied={topic.denied.delete}
-        dialog={(close) => <DeleteTopic topic={topic} facts={facts} onClose={close} />}
-      >
+      <DialogButton denied={topic.denied.delete} dialog={<DeleteTopic topic={topic} facts={facts} />}>
         Delete topic
       </DialogButton>
-      <DialogButton
-        kind="primary"
-        icon="plus"
-        denied={topic.denied.write}
-        dialog={(close) => <WriteRecord topic={topic.name} onClose={close} />}
-      >
+      <DialogButton kind="primary" icon="plus" denied={topic.denied.write} dialog={<WriteRecord topic={topic.name} />}>
         Write record
       </DialogButton>
     </>

@@ -4,8 +4,8 @@ import {
   Callout,
   type Column,
   Command,
-  commandLine,
   Dialog,
+  gregor,
   Loaded,
   path,
   Sentence,
@@ -32,7 +32,7 @@ export function Why({ topic, partition }: { readonly topic: string; readonly par
   return (
     <Dialog wide title={`Partition ${topic}-${partition}`} onClose={() => setQuery({ why: undefined })}>
       <Loaded resource={why}>{(explanation) => <Explanation {...explanation} />}</Loaded>
-      <Command line={commandLine('gregor', 'why', `${topic}-${partition}`)} />
+      <Command line={gregor('why', `${topic}-${partition}`)} />
     </Dialog>
   )
 }

@@ -2,34 +2,17 @@ import type { TransactionRow } from '@gregor/console-api/responses'
 import { ActDialog, api, Callout, commandLine, notify } from '../../ui/index.ts'
 import { Holds, transactionName } from './holds.tsx'
 
-export function Abort({
-  transaction,
-  onClose
-}: {
-  readonly transaction: TransactionRow
-  readonly onClose: () => void
-}) {
+export function Abort({ transaction }: { readonly transaction: TransactionRow }) {
   const { id, startMs, holds } = transaction
   const name = transactionName(transaction)
   async function abort(): Promise<void> {
-    if (id === null)
-      await api.post('transactions/abort', {
-        topic: holds[0]?.topic,
-        partition: holds[0]?.partition,
-        offset: holds[0]?.offset
-      })
+    const { topic, partition, offset } = holds[0] ?? {}
+    if (id === null) await api.post('transactions/abort', { topic, partition, offset })
     else await api.post('/admin/v1/transactions/abort', { transactionalId: id, startMs })
     notify(`Aborted ${name}. Consumers can continue.`)
   }
   return (
-    <ActDialog
-      title={`Abort ${name}`}
-      act="Abort permanently"
-      danger
-      command={commandOf(transaction)}
-      onAct={abort}
-      onClose={onClose}
-    >
+    <ActDialog title={`Abort ${name}`} act="Abort permanently" danger command={commandOf(transaction)} onAct={abort}>
       <div class="card">
         <Holds holds={holds} />
       </div>

@@ -1,8 +1,10 @@
 import type { TransactionRow, TransactionsResponse } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import {
+  actionColumn,
   Button,
   type Column,
+  dialogFor,
   durationText,
   Empty,
   Loaded,
@@ -45,7 +47,9 @@ export function Transactions() {
           </>
         )}
       </Loaded>
-      {aborted.value && <Abort transaction={aborted.value} onClose={() => (aborted.value = undefined)} />}
+      {dialogFor(aborted, (row) => (
+        <Abort transaction={row} />
+      ))}
     </Page>
   )
 }
@@ -68,23 +72,19 @@ const columnsOf = (abort: (row: TransactionRow) => void): readonly Column<Transa
   { title: 'State', kind: 'narrow', cell: (row) => <Age {...row} /> },
   { title: 'Blocked partitions', kind: 'wide', cell: ({ holds }) => <Holds holds={holds} /> },
   { title: 'Groups', cell: ({ groups }) => <NameLinks area="groups" names={groups} /> },
-  {
-    title: 'Actions',
-    kind: 'actions',
-    cell: (row) => (
-      <Button
-        small
-        changes
-        kind="danger"
-        label={`Abort ${transactionName(row)}`}
-        denied={row.denied.abort}
-        off={row.state === 'Ongoing' ? undefined : 'The transaction is already completing'}
-        onClick={() => abort(row)}
-      >
-        Abort
-      </Button>
-    )
-  }
+  actionColumn((row) => (
+    <Button
+      small
+      changes
+      kind="danger"
+      label={`Abort ${transactionName(row)}`}
+      denied={row.denied.abort}
+      off={row.state === 'Ongoing' ? undefined : 'The transaction is already completing'}
+      onClick={() => abort(row)}
+    >
+      Abort
+    </Button>
+  ))
 ]
 
 function Age(row: TransactionRow) {
