@@ -22,6 +22,11 @@
 //   npm run bench -- --compare COMMIT [--pairs 5] [--limit 220]
 // runs another build and this one alternately, and reports changes that exceed the noise. --compare-node FILE compares
 // with another Node executable. It stops after --limit seconds.
+//
+// These commands have their own options, which are described in scripts/bench/NAME/main.mjs:
+//   npm run bench -- kafka [--only NAME,…]  compares Gregor with Apache Kafka
+//   npm run bench -- scale [--only NAME]    measures how Gregor behaves as the load and the cluster grow
+//   npm run bench -- soak [--minutes 30]    checks the data and reports memory growth under a long mixed load
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'

@@ -95,6 +95,8 @@ export async function startCluster({
     cpuSecondsEach: async () => (await usages()).map((usage) => usage.cpuSeconds),
     /** Mean resident memory per broker, in megabytes. */
     memoryMb: async () => sum((await usages()).map((usage) => usage.residentBytes)) / count / 1e6,
+    /** Resident memory of each broker, in megabytes. */
+    memoryMbEach: async () => (await usages()).map((usage) => usage.residentBytes / 1e6),
     signal: (id, signal) => cluster.process(id).signal(signal),
     /** Stops one broker. */
     endOne: async (id, signal = 'SIGTERM') => {

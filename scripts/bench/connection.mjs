@@ -1,7 +1,12 @@
 import { once } from 'node:events'
 import { connect as connectPlainly } from 'node:net'
 import { connect as connectSecurely } from 'node:tls'
-import { decodeResponse, encodeRequest, FrameSplitter } from '../../packages/shared/protocol/dist/index.js'
+import {
+  decodeResponse,
+  encodeRequest,
+  FRAME_SIZE_BYTES,
+  FrameSplitter
+} from '../../packages/shared/protocol/dist/index.js'
 
 /** The certificates of listeners with TLS, by port. */
 export const certificates = new Map()
@@ -38,12 +43,47 @@ export async function openConnection(port) {
   return {
     /** Sends a pre-encoded request and resolves with the response frame. */
     send,
-    request: async (api, version, message) => {
-      const frame = await send(encodeRequest(api, { correlationId: 1, clientId: 'bench', version, message }))
-      return decodeResponse(api, frame, version).message
-    },
+    request: requestsThrough(send),
+    /** Stops reading from the socket until `resume` is called. */
+    pause: () => socket.pause(),
+    resume: () => socket.resume(),
     close: () => socket.destroy()
   }
+}
+
+/**
+ * Opens a connection that reads every response into the same buffer, so that large fetches cost the client no
+ * allocations or copies. Only one request may be in flight, and its response is valid until the next request.
+ */
+export async function openFetchConnection(port, responseBytesMax) {
+  const buffer = Buffer.alloc(responseBytesMax)
+  let filled = 0
+  let waiting
+  const onRead = (bytes) => {
+    filled += bytes
+    if (filled < FRAME_SIZE_BYTES) return
+    const end = FRAME_SIZE_BYTES + buffer.readInt32BE()
+    if (end > buffer.length) socket.destroy(new Error(`a response of ${end} bytes does not fit the buffer`))
+    if (filled < end) return
+    filled = 0
+    waiting.resolve(buffer.subarray(FRAME_SIZE_BYTES, end))
+  }
+  const onread = { buffer: () => buffer.subarray(filled), callback: onRead }
+  const socket = connectPlainly({ port, host: '127.0.0.1', noDelay: true, onread })
+  await once(socket, 'connect')
+  socket.on('error', (error) => waiting?.reject(error))
+  socket.on('close', () => waiting?.reject(new Error(`the broker on port ${port} closed the connection`)))
+  const send = (chunks) =>
+    new Promise((resolve, reject) => {
+      waiting = { resolve, reject }
+      socket.write(Buffer.concat(chunks), (error) => error && reject(error))
+    })
+  return { request: requestsThrough(send), close: () => socket.destroy() }
+}
+
+const requestsThrough = (send) => async (api, version, message) => {
+  const frame = await send(encodeRequest(api, { correlationId: 1, clientId: 'bench', version, message }))
+  return decodeResponse(api, frame, version).message
 }
 
 /** Runs `work` with a connection, and closes it. */

@@ -17,26 +17,8 @@ export async function readAll(connection, { topicId, partitions, partitionBytesM
   const ends = new Map()
   let read = 0
   while (!over() && partitions.some((partition) => offsets.get(partition) !== ends.get(partition))) {
-    const wanted = partitions.map((partition) => ({
-      partition,
-      currentLeaderEpoch: -1,
-      fetchOffset: offsets.get(partition),
-      lastFetchedEpoch: -1,
-      logStartOffset: -1,
-      partitionMaxBytes: partitionBytesMax
-    }))
-    const response = await connection.request(FetchApi, FETCH_VERSION, {
-      maxWaitMs: 500,
-      minBytes: 1,
-      maxBytes: 50 << 20,
-      isolationLevel: 0,
-      sessionId: 0,
-      sessionEpoch: -1,
-      topics: [{ topicId, partitions: wanted }],
-      forgottenTopicsData: [],
-      rackId: ''
-    })
-    for (const { partitionIndex, errorCode, highWatermark, records } of response.responses[0].partitions) {
+    const fetched = await fetchOnce(connection, { topicId, offsets, partitionBytesMax })
+    for (const { partitionIndex, errorCode, highWatermark, records } of fetched) {
       if (errorCode !== 0) throw new Error(`a fetch failed with error ${errorCode}`)
       ends.set(partitionIndex, highWatermark)
       const next = endOf(records) ?? offsets.get(partitionIndex)
@@ -45,6 +27,30 @@ export async function readAll(connection, { topicId, partitions, partitionBytesM
     }
   }
   return read
+}
+
+/** Sends one fetch and returns the response for each partition. `offsets` maps partitions to fetch offsets. */
+export async function fetchOnce(connection, { topicId, offsets, partitionBytesMax = 1 << 20 }) {
+  const partitions = Array.from(offsets, ([partition, fetchOffset]) => ({
+    partition,
+    currentLeaderEpoch: -1,
+    fetchOffset,
+    lastFetchedEpoch: -1,
+    logStartOffset: -1,
+    partitionMaxBytes: partitionBytesMax
+  }))
+  const response = await connection.request(FetchApi, FETCH_VERSION, {
+    maxWaitMs: 500,
+    minBytes: 1,
+    maxBytes: 50 << 20,
+    isolationLevel: 0,
+    sessionId: 0,
+    sessionEpoch: -1,
+    topics: [{ topicId, partitions }],
+    forgottenTopicsData: [],
+    rackId: ''
+  })
+  return response.responses[0].partitions
 }
 
 /** Returns the offset after the last complete batch, or undefined if there is none. */

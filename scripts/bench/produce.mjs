@@ -26,9 +26,13 @@ export async function sendProduce(connection, chunks) {
 /**
  * Sends pre-encoded requests until `over()` is true, with `ahead` requests in flight. Returns the number of
  * acknowledged batches. Each request has one batch per partition that the broker leads. Batches beyond the request size
- * limit or `batchesMax` go into the next request.
+ * limit or `batchesMax` go into the next request. `onAcknowledged` receives the batch count of each response.
  */
-export function produceLoop({ topicId }, records, { ahead = REQUESTS_AHEAD, batchesMax = Infinity } = {}) {
+export function produceLoop(
+  { topicId },
+  records,
+  { ahead = REQUESTS_AHEAD, batchesMax = Infinity, onAcknowledged } = {}
+) {
   return async (connection, partitions, over) => {
     const inOne = Math.min(batchesMax, Math.max(1, Math.floor(REQUEST_BYTES_MAX / records.length)))
     const requests = []
@@ -43,6 +47,7 @@ export function produceLoop({ topicId }, records, { ahead = REQUESTS_AHEAD, batc
       while (!over()) {
         const acknowledged = await sendProduce(connection, requests[next++ % requests.length])
         batches += acknowledged
+        onAcknowledged?.(acknowledged)
       }
     }
     await Promise.all(Array.from({ length: ahead }, one))

@@ -2,11 +2,19 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { ZERO_TOPIC_ID } from '../../packages/shared/base/dist/index.js'
 import { ErrorCode } from '../../packages/shared/protocol/dist/index.js'
 import { CreateTopicsApi } from '../../packages/shared/protocol/dist/messages/create-topics.js'
+import { DeleteTopicsApi } from '../../packages/shared/protocol/dist/messages/delete-topics.js'
 import { ListOffsetsApi } from '../../packages/shared/protocol/dist/messages/list-offsets.js'
 import { MetadataApi } from '../../packages/shared/protocol/dist/messages/metadata.js'
 import { openConnection, withConnection } from './connection.mjs'
 
 const LEADERS_MS_MAX = 120_000
+
+/** Broker configs that free the disk space of expired segments and deleted topics within two seconds. */
+export const promptDeletion = {
+  'log.initial.task.delay.ms': '0',
+  'log.retention.check.interval.ms': '1000',
+  'log.segment.delete.delay.ms': '500'
+}
 
 /**
  * Creates a topic (6 partitions, three replicas, `min.insync.replicas` 2) and waits until its leaders serve it.
@@ -40,6 +48,18 @@ export function createTopic(
     throw new Error(`some partitions of ${name} have no leader after ${LEADERS_MS_MAX / 1000} s`)
   })
 }
+
+export function deleteTopic({ ports }, { topicId, name }) {
+  return withConnection(ports[0], async (connection) => {
+    const request = { topics: [{ name: null, topicId }], timeoutMs: 60_000 }
+    const [{ errorCode }] = (await connection.request(DeleteTopicsApi, 6, request)).responses
+    if (errorCode !== 0) throw new Error(`cannot delete ${name}: error ${errorCode}`)
+  })
+}
+
+/** Returns `{ port, partition }` for each partition of the topic, with the port of its leader. */
+export const leadersOf = ({ byLeader }) =>
+  Array.from(byLeader).flatMap(([port, partitions]) => partitions.map((partition) => ({ port, partition })))
 
 /**
  * Returns whether every leader serves its partitions. A broker may learn of its leadership later than other brokers do.

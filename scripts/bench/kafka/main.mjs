@@ -2,17 +2,29 @@
 // the same settings and clients. It prints the table in docs/reference/performance.md, and needs the same tools as the
 // interop suite:
 //   eval "$(scripts/install/interop.sh)"
-//   npm run bench -- kafka [--rounds 5] [--only start,failover,produce100,produce1k,consume,rate,ack,share]
+//   npm run bench -- kafka [--rounds 5] [--only NAME,…] [--scale 1]
+// These scenarios use Kafka's Java tools, librdkafka or single requests:
+//   start, failover, produce100, produce1k, consume, rate, ack, share
+// These use a lightweight client, so that the brokers are the bottleneck. --scale multiplies their record counts and
+// durations:
+//   batch16k, batch256k, backlog, bulk1k, trickle, services, wide
+//   minute (runs only if --only names it)
 import { parseArgs } from 'node:util'
 import { useKafka44 } from './clients.mjs'
+import { lightLoads, LightRuns, waitForBrokers } from './light-loads.mjs'
 import { lifeOfCluster, loads, shareLoad, warmUp, warmUpShare } from './scenarios.mjs'
 import { systems } from './systems.mjs'
 import { Table } from './table.mjs'
 import { machine } from '../machine.mjs'
+import { promptDeletion } from '../topics.mjs'
 
-const all = ['start', 'failover', ...Object.keys(loads), 'share']
+const all = ['start', 'failover', ...Object.keys(loads), ...Object.keys(lightLoads), 'share']
 const { values } = parseArgs({
-  options: { rounds: { type: 'string', default: '5' }, only: { type: 'string', default: all.join() } }
+  options: {
+    rounds: { type: 'string', default: '5' },
+    only: { type: 'string', default: all.filter((name) => name !== 'minute').join() },
+    scale: { type: 'string', default: '1' }
+  }
 })
 const wanted = values.only.split(',')
 const unknown = wanted.filter((name) => !all.includes(name))
@@ -21,6 +33,8 @@ if (unknown.length > 0) throw new Error(`unknown scenario ${unknown.join(', ')};
 const table = new Table()
 const wantedLoads = wanted.flatMap((name) => loads[name] ?? [])
 if (wantedLoads.length > 0) await measureLoads()
+const wantedLightLoads = wanted.filter((name) => name in lightLoads)
+if (wantedLightLoads.length > 0) await measureLightLoads()
 if (wanted.includes('start') || wanted.includes('failover')) {
   await inRounds(async (order) => {
     for (const name of order) table.add(name, await lifeOfCluster(systems[name], wanted.includes('failover')))
@@ -30,7 +44,7 @@ if (wanted.includes('share')) await measureShareGroups()
 console.log(`${table.text()}\n\n${JSON.stringify(machine())}`)
 
 function measureLoads() {
-  return withClusters(Object.keys(systems), async (clusters) => {
+  return withClusters(Object.keys(systems), {}, async (clusters) => {
     await warmUp(clusters, wantedLoads)
     await inRounds(async (order) => {
       for (const { measure, ceiling } of wantedLoads) {
@@ -43,9 +57,25 @@ function measureLoads() {
   })
 }
 
+function measureLightLoads() {
+  return withClusters(['kafka', 'gregor'], promptDeletion, async (clusters) => {
+    await Promise.all(Object.values(clusters).map(waitForBrokers))
+    for (const load of wantedLightLoads) {
+      console.error(`Warming up for ${load} …`)
+      const runsOn = (cluster) => new LightRuns(cluster, load, Number(values.scale))
+      const runs = { kafka: runsOn(clusters.kafka), gregor: runsOn(clusters.gregor) }
+      for (const each of Object.values(runs)) await each.warmUp()
+      await inRounds(async (order) => {
+        for (const name of order) table.add(name, await runs[name].measure())
+      })
+      for (const each of Object.values(runs)) await each.deleteTopic()
+    }
+  })
+}
+
 function measureShareGroups() {
   useKafka44()
-  return withClusters(['kafka', 'gregor'], async (clusters) => {
+  return withClusters(['kafka', 'gregor'], {}, async (clusters) => {
     await warmUpShare(clusters)
     await inRounds(async (order) => {
       for (const name of order) table.add(name, await shareLoad.measure(clusters[name]))
@@ -54,10 +84,10 @@ function measureShareGroups() {
 }
 
 /** The clusters keep running, so that their JIT compilers stay warm. Only one is under load at a time. */
-async function withClusters(names, measure) {
+async function withClusters(names, settings, measure) {
   const clusters = {}
   try {
-    for (const name of names) clusters[name] = await systems[name]()
+    for (const name of names) clusters[name] = await systems[name](settings)
     await measure(clusters)
   } finally {
     await Promise.all(Object.values(clusters).map((cluster) => cluster.discard()))

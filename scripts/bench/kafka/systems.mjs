@@ -6,10 +6,10 @@ import { ceilingServer } from '../ceiling.mjs'
 import { startCluster } from '../cluster.mjs'
 import { kafkaScript, run } from './clients.mjs'
 
-/** Each entry starts three brokers without waiting until they are ready. */
+/** Each entry starts three brokers without waiting until they are ready. `settings` are additional broker configs. */
 export const systems = {
-  kafka: () => startCluster({ node: 'bash', command: kafkaScript, prepare: format, waits: false }),
-  gregor: () => startCluster({ node: fastNode(), waits: false }),
+  kafka: (settings) => startCluster({ settings, node: 'bash', command: kafkaScript, prepare: format, waits: false }),
+  gregor: (settings) => startCluster({ settings, node: fastNode(), waits: false }),
   ceiling: () => startCluster({ node: fastNode(), command: ceilingServer, waits: false })
 }
 
