@@ -48,7 +48,7 @@ test.each([
   ['preview', { to: 'time', time: 'noon' }, 400, 'not a valid time'],
   ['preview', { to: 'latest', topic: 'orders:2' }, 404, 'no partition 2'],
   ['preview', { to: 'group', group: 'nobody' }, 404, 'no offsets to copy'],
-  ['preview', { kept: '99' }, 404, 'kept for a day'],
+  ['preview', { kept: '99' }, 404, 'kept for only a day'],
   [
     'offsets',
     {

@@ -242,7 +242,7 @@ describe('a share group', () => {
     await press(page, 'Move offsets')
     await chooseNext(dialog)
     await sees(dialog, 'The group skips 5 records.')
-    await sees(dialog, 'including acknowledged ones')
+    await sees(dialog, 'even if they were already acknowledged')
     await press(dialog, 'Move offsets')
     await sees(page, 'Group mailers skips')
     expect(await starts()).toEqual(['4', '2'])

@@ -117,7 +117,7 @@ describe('a temporary resource shortage', () => {
       time.advance(100)
     }
     expect(logs.shortages).toEqual([
-      { code: 'EMFILE', where: '/data', advice: expect.stringMatching(/raise it \(LimitNOFILE/) }
+      { code: 'EMFILE', where: '/data', advice: expect.stringMatching(/raise the limit \(LimitNOFILE/) }
     ])
     expect(warnings).toEqual([expect.stringMatching(/^file operations are paused.*LimitNOFILE/)])
     disk.intercept(undefined)

@@ -63,7 +63,7 @@ export class Registry {
     const rules = own.length === 0 && latest !== undefined ? writeRulesOf(state, latest, []) : own
     if (rules.length === 0) return undefined
     const named = `${rules.length === 1 ? 'the rule' : 'the rules'} ${rules.slice(0, 5).join(', ').slice(0, 500)}`
-    return `Producers must run ${named}, but Gregor does not run rules. Use a serializer that does, and send its output with a Kafka client or as binary data.`
+    return `Producers must run ${named}, but Gregor does not run rules. Use a serializer that runs them, and send its output with a Kafka client or as binary data.`
   }
 
   /** Returns the versions with this id or GUID that the caller may read, starting with those of `subject`. */

@@ -13,7 +13,7 @@ const transientErrors = {
   EMFILE: {
     text: 'Too many open files',
     advice:
-      'the process has reached its limit of open files and connections: raise it (LimitNOFILE in systemd, ulimit -n, --ulimit nofile in Docker)'
+      'the process has reached its limit of open files and connections: raise the limit (LimitNOFILE in systemd, ulimit -n, --ulimit nofile in Docker)'
   },
   ENOSPC: {
     text: 'No space left on device',

@@ -190,7 +190,7 @@ export const ERRORS: readonly ErrorInfo[] = [
   ),
   retriable(
     'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
-    'The records were appended, but fewer replicas than min.insync.replicas have them.'
+    'The records were appended, but they reached fewer replicas than min.insync.replicas requires.'
   ),
   error('INVALID_REQUIRED_ACKS', 'acks must be -1, 0 or 1.'),
   error('ILLEGAL_GENERATION', "The member's generation is not the group's current generation."),
@@ -246,7 +246,7 @@ export const ERRORS: readonly ErrorInfo[] = [
   ),
   error(
     'DELEGATION_TOKEN_REQUEST_NOT_ALLOWED',
-    'Delegation token requests need a secure connection that was not authenticated with a delegation token.'
+    'Delegation token requests need a secure connection. The connection must not be authenticated with a delegation token.'
   ),
   error('DELEGATION_TOKEN_AUTHORIZATION_FAILED', 'Not authorized for the delegation token.'),
   error('DELEGATION_TOKEN_EXPIRED', 'The delegation token has expired.'),
@@ -283,7 +283,7 @@ export const ERRORS: readonly ErrorInfo[] = [
   error('PRINCIPAL_DESERIALIZATION_FAILURE', 'The forwarded principal could not be read.'),
   error('SNAPSHOT_NOT_FOUND', 'The snapshot does not exist.'),
   error('POSITION_OUT_OF_RANGE', 'The position is outside the snapshot.'),
-  retriable('UNKNOWN_TOPIC_ID', 'This broker does not know a topic with this id.'),
+  retriable('UNKNOWN_TOPIC_ID', 'This broker has no topic with this id.'),
   error('DUPLICATE_BROKER_REGISTRATION', 'A live broker already has this node.id.'),
   error('BROKER_ID_NOT_REGISTERED', 'No broker with this id is registered.'),
   retriable('INCONSISTENT_TOPIC_ID', 'The topic id differs from the one in the log.'),
@@ -295,7 +295,7 @@ export const ERRORS: readonly ErrorInfo[] = [
   error('OFFSET_MOVED_TO_TIERED_STORAGE', 'The offset has moved to tiered storage.'),
   error('FENCED_MEMBER_EPOCH', 'The member epoch was fenced; join again.'),
   error('UNRELEASED_INSTANCE_ID', 'The group.instance.id is still in use by another member.'),
-  error('UNSUPPORTED_ASSIGNOR', 'The assignor is unknown to the broker or is not supported by all members.'),
+  error('UNSUPPORTED_ASSIGNOR', 'The assignor is unknown to the broker, or some members do not support it.'),
   error('STALE_MEMBER_EPOCH', 'The member epoch is stale.'),
   error('MISMATCHED_ENDPOINT_TYPE', 'The request was sent to an endpoint of the wrong type.'),
   error('UNSUPPORTED_ENDPOINT_TYPE', 'The endpoint type is not supported.'),

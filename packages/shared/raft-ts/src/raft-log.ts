@@ -171,7 +171,10 @@ export class RaftLog {
 
   appliedTo(index: number): void {
     const { handedOut } = this
-    invariant(index <= handedOut, 'the applied index is beyond the entries handed out', { index, handedOut })
+    invariant(index <= handedOut, 'the applied index is beyond the last entry that was handed out', {
+      index,
+      handedOut
+    })
     this.applied = Math.max(this.applied, index)
     this.applying.freeUpTo(index)
   }

@@ -151,7 +151,7 @@ export class RaftNode {
   /** Reports that a Ready and all earlier ones are durable, and any snapshot in them has replaced the state machine. */
   persisted({ ready }: Persisted): void {
     const taken = this.reported.number
-    invariant(ready <= taken, 'persisted a Ready that was not taken', { ready, taken })
+    invariant(ready <= taken, 'a Ready was persisted before it was taken', { ready, taken })
     const { core } = this
     const { installed, hardState } = core.log.unstable.writesEnded(ready)
     if (hardState !== undefined) core.durableVote = hardState

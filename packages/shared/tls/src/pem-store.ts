@@ -34,7 +34,7 @@ function privateKey(text: string, password: string | undefined): KeyObject {
     throw new StoreError(
       password === undefined
         ? 'has an encrypted key: set ssl.key.password'
-        : 'has a key for which ssl.key.password is wrong',
+        : 'has a key that cannot be decrypted because ssl.key.password is wrong',
       { cause }
     )
   }

@@ -22,7 +22,7 @@ export function compileMappingRules(text: string): NameMapping {
     const found = ruleText.exec(text)
     if (found === null) {
       throw new Error(
-        `"${text.slice(at).trim()}" is not a valid rule: use RULE:pattern/replacement/, optionally followed by L or U, or DEFAULT`
+        `"${text.slice(at).trim()}" is not a valid rule: use DEFAULT, or RULE:pattern/replacement/ optionally followed by L or U`
       )
     }
     const [, isDefault, pattern, replacement = '', letters] = found

@@ -40,7 +40,7 @@ const failures: readonly (readonly [code: RegExp, refusal: TlsRefusal])[] = [
   ],
   [
     /NO_SHARED_CIPHER|NO_SUITABLE|ALERT_HANDSHAKE_FAILURE/,
-    { reason: 'cipher', what: 'has no cipher in common with this broker: see ssl.cipher.suites at both ends' }
+    { reason: 'cipher', what: 'has no cipher in common with this broker: check ssl.cipher.suites on both sides' }
   ],
   [/ERR_TLS_HANDSHAKE_TIMEOUT/, { reason: 'timeout', what: 'did not finish the TLS handshake in time' }],
   [

@@ -51,7 +51,7 @@ describe('principal mapping rules', () => {
     ['RULE:(?U)CN=(.*)/$1/', 'the flag U is not supported'],
     ['RULE:CN=(.*)*/$1/', '* repeats something that can be empty'],
     [String.raw`RULE:CN=(.)\12/$1/`, String.raw`\1 is not supported`],
-    ['RULE:^CN=(.*)$/$1', '"RULE:^CN=(.*)$/$1" is not a valid rule: use RULE:pattern/replacement/'],
+    ['RULE:^CN=(.*)$/$1', '"RULE:^CN=(.*)$/$1" is not a valid rule: use DEFAULT, or RULE:pattern/replacement/'],
     ['DEFAULT,RULE:(?=x)/a/', 'the pattern (?=x) cannot be used'],
     ['RULE:(a++)/a/', 'the pattern (a++) cannot be used'],
     ['RULE:^CN=(.*)$/$2/', 'the pattern ^CN=(.*)$ has no group 2']

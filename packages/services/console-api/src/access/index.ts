@@ -10,13 +10,13 @@ export const accessRoutes: readonly Route[] = [
   route.get('access', 'Lists users and ACLs.', 'Describe on the cluster', describeAccess),
   route.ask(
     'access/check',
-    'Checks whether a principal may perform an operation, and returns the rule that decides.',
+    'Checks whether a principal may perform an operation. Returns the rule that allows or denies it.',
     'Describe and DescribeConfigs on the cluster',
     checkAccess
   ),
   route.ask(
     'access/losses',
-    'Lists the clients from the last hour that would lose a permission if a change were applied.',
+    'Lists the clients that would lose a permission if a change were applied. Covers the last hour of activity.',
     toChange,
     lossesOf
   ),

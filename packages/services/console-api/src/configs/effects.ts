@@ -38,7 +38,7 @@ function retention({ before, after, partitions, checkEveryMs }: TopicChange): Co
   const shares = partitions.map((partition) => lostShare(partition, after['retention.bytes']))
   const soon = `within ${Math.ceil(checkEveryMs / 60_000)} min. Undoing the change does not bring them back.`
   if (shares.includes(undefined))
-    return harm(`Not all partitions could be measured. This change may delete records ${soon}`)
+    return harm(`Some partitions could not be measured. This change may delete records ${soon}`)
   const lost = (figure: 'bytes' | 'records'): number =>
     Math.round(partitions.reduce((sum, partition, index) => sum + (partition[figure] ?? 0) * shares[index]!, 0))
   if (lost('records') === 0) return remark('This change deletes no records now.')
@@ -79,7 +79,7 @@ function inSyncReplicas({ before, after, partitions }: TopicChange): ConfigEffec
 
 function durability({ before, after }: TopicChange): ConfigEffect | undefined {
   if (after['unclean.leader.election.enable'] && !before['unclean.leader.election.enable']) {
-    return harm('An out-of-sync replica may become leader. The records that it is missing are then lost.')
+    return harm('An out-of-sync replica may become leader. Any records that it has not replicated are then lost.')
   }
   if (after['flush.before.ack'] || !before['flush.before.ack']) return undefined
   return harm('Acknowledged records may be lost when all their replicas lose power.')
@@ -87,5 +87,7 @@ function durability({ before, after }: TopicChange): ConfigEffect | undefined {
 
 function batchSize({ before, after }: TopicChange): ConfigEffect | undefined {
   const bytesMax = after['max.message.bytes']
-  return bytesMax < before['max.message.bytes'] ? harm(`Batches above ${sizeText(bytesMax)} are rejected.`) : undefined
+  return bytesMax < before['max.message.bytes']
+    ? harm(`Batches larger than ${sizeText(bytesMax)} are rejected.`)
+    : undefined
 }

@@ -14,5 +14,10 @@ export const configsRoutes: readonly Route[] = [
     listConfigs
   ),
   route.ask(`${path}/preview`, 'Previews the effects of a config change.', toAlter, previewConfig),
-  route.patch(path, 'Sets or removes one config, unless it was changed in the meantime.', toAlter, changeConfig)
+  route.patch(
+    path,
+    'Sets or removes one config. Fails if the config has changed since it was read.',
+    toAlter,
+    changeConfig
+  )
 ]

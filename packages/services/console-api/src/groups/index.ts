@@ -13,7 +13,7 @@ export const groupsRoutes: readonly Route[] = [
   route.get(
     'groups',
     'Lists the groups with their lag.',
-    'Describe on each group and topic; Read on a topic for the lag in seconds',
+    'Describe on each group and topic. The lag in seconds also needs Read on the topic',
     listGroups
   ),
   route.get(
@@ -31,20 +31,20 @@ export const groupsRoutes: readonly Route[] = [
   {
     method: 'DELETE',
     path: apiPath('group'),
-    doc: 'Deletes the group `id`, and keeps its offsets for a day.',
+    doc: 'Deletes the group `id`. Its offsets can be restored for a day.',
     permission: 'Delete on the group',
     handle: (request) => deleteWithUndo(request, groupOf(request))
   },
   route.ask(
     'group/preview',
-    'Previews an offset reset of the group `id`, with the records at the new offsets.',
+    'Previews an offset reset for the group `id`. Includes the records at the new offsets.',
     'Describe on the group and its topics',
     (request) => previewMoves(request, groupOf(request))
   ),
   {
     method: 'POST',
     path: apiPath('group/offsets'),
-    doc: 'Resets the offsets of the group `id` if they have not changed since the preview, and keeps the old offsets for a day.',
+    doc: 'Resets the offsets of the group `id` if they have not changed since the preview. The old offsets can be restored for a day.',
     permission: 'Read on the group and its topics',
     handle: (request) => moveOffsets(request, groupOf(request))
   },

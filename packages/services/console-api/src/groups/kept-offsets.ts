@@ -53,7 +53,7 @@ export async function keptChange(
     if (record.offset === id && record.key?.toString() === group) kept = keptIn(record)
   })
   if (kept === undefined)
-    throw new HttpError(404, `These saved offsets of group ${group} have expired. They are kept for a day.`)
+    throw new HttpError(404, `These saved offsets of group ${group} have expired. Offsets are kept for only a day.`)
   const moves = kept.moves.filter(
     ({ topic, partition }) =>
       partition < (node.metadata.image.topicByName(topic)?.partitions.length ?? 0) &&

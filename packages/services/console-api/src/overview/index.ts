@@ -9,7 +9,7 @@ import { overview } from './overview.ts'
 export const overviewRoutes = (local: LocalNode): readonly Route[] => [
   route.get(
     'overview',
-    'Returns the health findings of the cluster, worst first, each with its next step.',
+    'Returns the health findings for the cluster, worst first. Each finding includes a suggested action.',
     'Describe on each resource that is returned',
     (request) => overview(request, local)
   ),

@@ -20,7 +20,7 @@ export const recordsRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: apiPath(`${records}/scan`),
-    doc: 'Streams the records in a range that match a filter, up to a byte limit.',
+    doc: 'Streams the matching records from an offset range, up to a byte limit.',
     permission,
     isReadOnly: true,
     handle: search

@@ -11,14 +11,14 @@ export const schemasRoutes: readonly Route[] = [
   route.post('subjects', 'Registers a schema.', "Write on the subject's topic", registerDraft),
   route.ask(
     'subjects/try',
-    'Checks whether a schema could be registered, and returns the reason if not.',
+    'Checks whether a schema could be registered. If not, returns the reason.',
     toRead,
     tryDraft
   ),
   route.get('subject', 'Returns the versions and the compatibility level of `subject`.', toRead, describeSubject),
   route.delete(
     'subject',
-    'Soft-deletes `subject` or its `version`. With `permanent=true`, deletes it permanently after a soft delete.',
+    'Soft-deletes `subject` or one `version` of it. After a soft delete, `permanent=true` deletes it permanently.',
     "Delete on the subject's topic",
     deleteSchema
   ),
@@ -30,7 +30,7 @@ export const schemasRoutes: readonly Route[] = [
   ),
   route.put(
     'subject/level',
-    'Sets the compatibility level of `subject`, or the default.',
+    'Sets the compatibility level of `subject`, or sets the default level.',
     "AlterConfigs on the subject's topic, or on the cluster",
     changeLevel
   ),

@@ -9,7 +9,7 @@ import { topicOf } from './topic-of.ts'
 const topic = 'topics/{topic}'
 
 export const topicsRoutes = (local: LocalNode): readonly Route[] => [
-  route.get('topics', 'Lists topics from the metadata of this broker.', 'Describe on each topic', listTopics),
+  route.get('topics', "Lists the topics in this broker's metadata.", 'Describe on each topic', listTopics),
   route.get(
     'topic-figures',
     'Returns the size, rate, last write and consumer groups of all topics.',
@@ -31,7 +31,7 @@ export const topicsRoutes = (local: LocalNode): readonly Route[] => [
   ),
   route.get(
     `${topic}/partitions`,
-    'Lists partitions, with the reason for each replica that is not in sync.',
+    'Lists partitions and explains why any replicas are out of sync.',
     'Describe on the topic, and on the cluster for sizes',
     (request) => describePartitions(request, local)
   )

@@ -11,7 +11,7 @@ import { openTransactions } from './open.ts'
 export const transactionsRoutes: readonly Route[] = [
   route.get(
     'transactions',
-    'Lists the open transactions, oldest first, with the groups that they block.',
+    'Lists the open transactions, oldest first. Includes the groups that each transaction blocks.',
     'Describe on each transactional id and topic',
     listTransactions
   ),

@@ -3,7 +3,7 @@ import { isHelpOpen } from './keys.ts'
 
 const keys = {
   '/': 'Search',
-  '↓': 'Move from the search to the first row',
+  '↓': 'Move from the search box to the first row',
   j: 'Next row',
   k: 'Previous row',
   Enter: 'Open the row',

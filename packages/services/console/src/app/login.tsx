@@ -26,7 +26,7 @@ export function Login({ onDone, isOptional }: LoginProps) {
       <div class="card stack">
         <div>
           <h1>Log in</h1>
-          <p class="muted">Log in with the same user as on the Kafka port. The same permissions apply.</p>
+          <p class="muted">Log in with your Kafka username and password. Your Kafka permissions also apply here.</p>
         </div>
         {!isSecureContext && (
           <Callout tone="warn">This connection is not encrypted. Others on the network can read your password.</Callout>

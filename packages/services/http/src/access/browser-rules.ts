@@ -79,7 +79,7 @@ function mayBeForeign(headers: Headers, node: Settings): boolean {
 function checkChange(route: Route, headers: Headers, { config }: Settings): void {
   const hasHeader = headers['x-gregor-console'] !== undefined
   if (!hasHeader && !isAdminApi(route)) {
-    throw new HttpError(403, 'Changes through the console need the header X-Gregor-Console.')
+    throw new HttpError(403, 'Requests that make changes through the console need the header X-Gregor-Console.')
   }
   const hasBody = headers['transfer-encoding'] !== undefined || Number(headers['content-length']) > 0
   if ((hasBody || (route.method === 'POST' && !hasHeader)) && contentTypeOf(headers) !== 'application/json') {

@@ -66,7 +66,7 @@ export class Passwords {
       waiting.length >= WAITING_MAX ||
       waiting.filter((other) => other === attempt.address).length >= WAITING_OF_ADDRESS_MAX
     ) {
-      throw new HttpError(429, 'Too many logins are being checked. Try again.', { code: 42_901 })
+      throw new HttpError(429, 'Too many logins are in progress. Try again.', { code: 42_901 })
     }
     if (this.#checks.size >= REMEMBERED_MAX) this.#checks.clear()
     const check = this.#thread.run(() => this.#isRight(listener, attempt))

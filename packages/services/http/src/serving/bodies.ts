@@ -43,7 +43,7 @@ export class Bodies {
       if (this.#heldBytes - bytes > this.#pool.bytesMax * SHARE_OF_MEMORY) {
         throw new HttpError(
           503,
-          'The memory budget of this broker (gregor.memory.max.bytes) is in use by other requests. Try again.'
+          'Other requests have exhausted the memory budget of this broker (gregor.memory.max.bytes). Try again.'
         )
       }
       bytes += chunk.length

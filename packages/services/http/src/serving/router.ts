@@ -49,7 +49,7 @@ export class Router {
 
 export function unknownPath(path: string): HttpError {
   const others =
-    'The console is at /console/, the admin API at /admin/v1, records at /v1/topics/NAME, schemas at /subjects and metrics at /metrics.'
+    'Use /console/ for the console, /admin/v1 for the admin API, /v1/topics/NAME for records, /subjects for schemas or /metrics for metrics.'
   return new HttpError(404, `There is nothing at ${path}. ${others}`)
 }
 

@@ -148,7 +148,9 @@ function freeId(state: RegistryState, { subject, id: wanted }: Proposal): number
   const id = wanted ?? (state.highestIds.get(context) ?? 0) + 1
   if (id > INT32_MAX) throw errors.notPermitted(`Context '${context}' has run out of ids. Use another context.`)
   if (state.withId(context, id).length === 0) return id
-  throw errors.notPermitted(`Id ${id} belongs to another schema. Import into another context to keep both.`)
+  throw errors.notPermitted(
+    `Id ${id} belongs to another schema. To keep both schemas, import this one into another context.`
+  )
 }
 
 function freeVersion(state: RegistryState, { subject, id, version: wanted = -1 }: Proposal): number {

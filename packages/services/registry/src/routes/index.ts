@@ -23,8 +23,8 @@ const inContext = new Router(
 const contextRoutes = (['GET', 'POST', 'PUT', 'DELETE'] as const).map((method): Route => ({
   method,
   path: '/contexts/{context}/{path*}',
-  doc: 'Serves any other path of the schema registry within one context.',
-  permission: 'as for the inner path',
+  doc: 'Serves any other schema registry path, scoped to one context.',
+  permission: 'the same as for the path without the context',
   handle: (request) => {
     const { route, params } = inContext.find(method, `/${request.param('path')}`)
     const param = (name: string): string => params.get(name) ?? request.param(name)

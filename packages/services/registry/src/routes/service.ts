@@ -26,7 +26,7 @@ export const serviceEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/associations/resources/{namespace}/{name}',
-    doc: 'Returns an empty list, so that serializers name subjects after the topic.',
+    doc: 'Returns an empty list, which makes serializers derive subject names from the topic name.',
     permission: needs.nothing,
     respond: () => []
   },
@@ -53,7 +53,7 @@ export const serviceEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/master_available',
-    doc: "Reports whether the registry's leader, which handles all writes, is reachable.",
+    doc: "Reports whether the registry's leader is reachable. The leader handles all writes.",
     permission: needs.nothing,
     respond: async ({ registry }) => ({ master_available: await registry.store.isAvailable() })
   }
@@ -62,8 +62,8 @@ export const serviceEndpoints: readonly Endpoint[] = [
 export const changesRoute: Route = {
   method: 'POST',
   path: changesPath,
-  doc: 'Accepts a schema registry write forwarded by another broker.',
-  permission: 'as for the forwarded write',
+  doc: 'Accepts a schema registry write that another broker has forwarded.',
+  permission: 'the same as for the forwarded write',
   access: 'brokers',
   handle: async (request) => {
     const change = (await request.json(2 * BODY_BYTES_MAX)) as Change

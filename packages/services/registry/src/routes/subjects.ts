@@ -35,7 +35,7 @@ export const subjectEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/subjects/{subject}/metadata',
-    doc: 'Returns the latest version whose metadata matches every given `key` and `value`.',
+    doc: 'Returns the latest version whose metadata contains all the given `key` and `value` pairs.',
     permission: needs.read,
     respond: latestWithMetadata
   },

@@ -19,7 +19,7 @@ const QUEUED_MS_MAX = 15_000
 const DECISIONS_MAX = 5
 
 const busy = (): Error =>
-  errors.timeout('The schema registry is busy with other changes and did not apply this one. Try again.')
+  errors.timeout('The schema registry did not apply this change because it is busy with other changes. Try again.')
 
 /**
  * Applies changes one at a time on the leader of `_schemas`. An id is never assigned twice, because each decision sees

@@ -92,5 +92,5 @@ async function at(broker: number, request: HttpRequest, receipts: readonly Recei
 
 const lost = (why: string): HttpError =>
   errors.lockLost(
-    `The receipt is no longer valid: ${why}. Nothing was changed. The record will be delivered again unless it is complete or has reached its delivery limit.`
+    `The receipt is no longer valid: ${why}. Nothing was changed. The record will be delivered again unless it has been processed or has reached its delivery limit.`
   )

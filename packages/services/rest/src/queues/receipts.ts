@@ -64,4 +64,6 @@ function parseReceipt(text: unknown): Receipt {
 }
 
 const noReceipts = (): HttpError =>
-  errors.malformed('The body must contain receipts from a take, or the complete lines of its response.')
+  errors.malformed(
+    'The body must contain receipts from a take request, or complete lines from the response to that request.'
+  )

@@ -17,12 +17,12 @@ export const queueRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: '/v1/queues/{group}/take',
-    doc: 'Waits for records of a share group, locks them, and returns each with a receipt.',
+    doc: "Waits for a share group's records and locks them. Returns each record with a receipt.",
     permission,
     handle: take
   },
-  acknowledging('renew', 'Renews the locks for the receipts in the body.'),
-  acknowledging('accept', 'Marks the records for the receipts in the body as processed.'),
-  acknowledging('release', 'Releases the records for the receipts in the body, so that they are delivered again.'),
-  acknowledging('reject', 'Rejects the records for the receipts in the body, so that they are not delivered again.')
+  acknowledging('renew', 'Renews record locks. The body lists the receipts of the records.'),
+  acknowledging('accept', 'Marks records as processed. The body lists their receipts.'),
+  acknowledging('release', 'Releases records so that they are delivered again. The body lists their receipts.'),
+  acknowledging('reject', 'Rejects records so that they are not delivered again. The body lists their receipts.')
 ]

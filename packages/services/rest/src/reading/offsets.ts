@@ -71,5 +71,5 @@ export class GroupOffsets {
 
 export const notMember = (group: string): Error =>
   errors.wrongState(
-    `Nothing was committed: group ${group} has active members, and this consumer is not one of them. They continue from the last committed offsets.`
+    `Nothing was committed: group ${group} has active members, and this consumer is not one of them. The members continue from the last committed offsets.`
   )

@@ -22,7 +22,7 @@ export const v1Routes: readonly Route[] = [
   {
     method: 'POST',
     path: '/v1/topics/{topic}/commit',
-    doc: 'Commits the offsets in an event id for the consumer group.',
+    doc: "Commits the consumer group's offsets, which are taken from an event id.",
     permission: 'Read on the topic and the group',
     handle: commitEvent
   }

@@ -180,7 +180,7 @@ export class TopicStream {
     const { partition, offset } = position
     if (offset > end)
       throw errors.malformed(
-        `${partitionText(position)} ends at offset ${end}, before ${offset}. Use from=latest to wait for new records.`
+        `${partitionText(position)} ends at offset ${end}, so offset ${offset} is out of range. Use from=latest to wait for new records.`
       )
     const message = `Offsets ${offset} to ${start - 1} were deleted before they were read.`
     this.#gaps.push({ event: 'gap', data: JSON.stringify({ partition, from: offset, to: start, message }) })

@@ -55,8 +55,13 @@ export const v2ConsumerRoutes: readonly Route[] = [
     consumes: true,
     handle: onHostBroker(read)
   },
-  onInstance('POST', 'offsets', 'Commits the given offsets, or those of all records read so far.', commit),
-  onInstance('GET', 'offsets', 'Shows the committed offsets of the partitions in the body.', committed),
+  onInstance(
+    'POST',
+    'offsets',
+    'Commits the given offsets. By default, commits the offsets of all records read so far.',
+    commit
+  ),
+  onInstance('GET', 'offsets', 'Shows the committed offsets for the partitions that the body lists.', committed),
   onInstance('POST', 'positions', 'Seeks to offsets or timestamps.', seek),
   onInstance('POST', 'positions/beginning', 'Seeks to the beginning.', (call) => seekTo(call, logPlace.earliest)),
   onInstance('POST', 'positions/end', 'Seeks to the end.', (call) => seekTo(call, logPlace.latest)),

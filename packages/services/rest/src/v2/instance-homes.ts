@@ -41,7 +41,7 @@ const pathOf = ({ param }: HttpRequest, name: string): string =>
 export const presenceRoute: Route = {
   method: 'GET',
   path: `${instancePath}/presence`,
-  doc: 'Reports to another broker whether this broker hosts a consumer instance.',
+  doc: 'Tells another broker whether this broker hosts a consumer instance.',
   permission: 'none',
   access: 'brokers',
   handle: (request) => json(request.node.part(instances).has(keyOf(request)))

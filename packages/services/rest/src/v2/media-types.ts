@@ -23,7 +23,7 @@ export function formatOf(type: string): Format {
   const format = formats.find((name) => name === vendorType.exec(type)?.[1])
   if (format !== undefined) return format
   throw errors.unsupportedType(
-    `Content-Type must be application/vnd.kafka.FORMAT.v2+json, with one of: ${formats.join(', ')}. POST /v1/topics/{topic} takes a plain value.`
+    `Content-Type must be application/vnd.kafka.FORMAT.v2+json, where FORMAT is one of: ${formats.join(', ')}. POST /v1/topics/{topic} takes a plain value.`
   )
 }
 

@@ -107,7 +107,9 @@ async function readPartition(request: HttpRequest): Promise<HttpResponse> {
     readCommitted: false,
     outOfRange({ offset }, { start, end }) {
       if (offset < start) return start
-      throw errors.rejectedByKafka(`${partitionText(position)} ends at offset ${end}, before ${offset}.`)
+      throw errors.rejectedByKafka(
+        `${partitionText(position)} ends at offset ${end}, so offset ${offset} is out of range.`
+      )
     }
   })
   try {

@@ -17,7 +17,7 @@ export const v3LagRoutes: readonly Route[] = [
     item: partitionItem
   }),
   getRoute(
-    { path: `${groupPath}/lag-summary`, doc: 'Returns the total and the largest lag of a group.', permission },
+    { path: `${groupPath}/lag-summary`, doc: "Returns a group's total lag and maximum lag.", permission },
     summary
   )
 ]

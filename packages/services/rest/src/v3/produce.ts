@@ -18,7 +18,7 @@ const route = (name: string, doc: string, handle: (request: HttpRequest) => Prom
 export const v3ProduceRoutes: readonly Route[] = [
   route(
     'records',
-    'Writes a stream of records from the body, and returns a result for each as it is written.',
+    'Writes a stream of records from the body. Returns a result as each record is written.',
     produceStream
   ),
   route('records:batch', `Writes up to ${ENTRIES_MAX} \`entries\`.`, produceBatch)

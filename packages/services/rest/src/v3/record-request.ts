@@ -55,7 +55,7 @@ function dataOf(record: Fields, field: 'key' | 'value'): Data | undefined {
   if (!isJsonObject(record.json(field)))
     throw record.wrong(
       field,
-      'an object, as in {"type":"JSON","data":…}. A list in "data" is one record. For many, send one record after the other, or use records:batch'
+      'an object, as in {"type":"JSON","data":…}. A list in "data" is one record. To write several records, send them one after the other, or use records:batch'
     )
   const fields = record.object(field)!.only(['type', 'data', ...schemaFields])
   const type = fields.choice('type', ['BINARY', 'JSON', 'STRING', 'AVRO', 'JSONSCHEMA', 'PROTOBUF'])

@@ -40,7 +40,7 @@ export const shareGroupKeys = configKeys({
     defaultValue: 'simple',
     allowed: ['simple', 'all'],
     own: true,
-    doc: 'With simple, the partitions are divided among the members, as in Kafka. With all, each member reads all partitions of its topics, so an idle member gets work while others are slow or dead. share.topic.priority implies all.'
+    doc: 'With "simple", the partitions are divided among the members, as in Kafka. With "all", each member reads all partitions of its topics, so an idle member gets work while others are slow or dead. Setting share.topic.priority implies "all".'
   }),
   'share.assignment.interval.ms': intKey({
     defaultValue: 1000,
@@ -63,7 +63,7 @@ export const shareGroupKeys = configKeys({
   'share.partition.max.record.locks': limited(
     'partition.max.record.locks',
     2000,
-    'The maximum number of records per partition that the members can have locked at the same time.'
+    'The maximum number of records per partition that the members can hold locks on at the same time.'
   ),
   'share.renew.acknowledge.enable': booleanKey({
     defaultValue: true,
@@ -73,13 +73,13 @@ export const shareGroupKeys = configKeys({
     defaultValue: 'none',
     allowed: ['none', 'key'],
     own: true,
-    doc: 'With key, a record is delivered only after all earlier records with the same key in its partition have been completed.'
+    doc: 'With "key", a record is delivered only after all earlier records with the same key in its partition have been completed.'
   }),
   'share.release.backoff.mode': stringKey({
     defaultValue: 'none',
     allowed: ['none', 'fixed', 'linear', 'exponential'],
     own: true,
-    doc: 'How the backoff before a redelivery grows with the delivery count. The backoff follows a release or an expired lock, and has 20% jitter.'
+    doc: 'How the backoff before a redelivery grows with the delivery count. The backoff starts when a record is released or its lock expires. It has 20% jitter.'
   }),
   'share.release.backoff.ms': intKey({
     defaultValue: 1000,
@@ -106,7 +106,7 @@ export const shareGroupKeys = configKeys({
   'errors.deadletterqueue.topic.name': stringKey({
     defaultValue: '',
     form: { pattern: /^(?!__)[\w.-]{0,249}$/, words: 'the name of a topic that does not start with __' },
-    doc: 'The topic for records that are rejected, expire or reach the delivery limit (KIP-1191). It must have errors.deadletterqueue.group.enable set. If empty, such records are dropped.'
+    doc: 'The topic for records that have been rejected, have expired or have reached the delivery limit (KIP-1191). The topic must have errors.deadletterqueue.group.enable set. If this key is empty, such records are dropped.'
   }),
   'errors.deadletterqueue.copy.record.enable': booleanKey({
     defaultValue: false,

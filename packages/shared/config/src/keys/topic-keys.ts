@@ -29,7 +29,7 @@ const schemaValidation = (field: string): ReturnType<typeof booleanKey> =>
   booleanKey({
     defaultValue: false,
     own: true,
-    doc: `Whether each ${field} must carry the id of a schema that is registered for the topic. Null is accepted. The payload is not validated.`
+    doc: `Whether each ${field} must carry the id of a schema that is registered for the topic. A null ${field} is accepted. The payload is not validated.`
   })
 
 const strategyClass = (name: string): string => `io.confluent.kafka.serializers.subject.${name}Strategy`
@@ -86,7 +86,7 @@ export const topicKeys = configKeys({
     defaultValue: 86_400_000,
     min: 0,
     brokerDefault: 'log.cleaner.delete.retention.ms',
-    doc: 'How long a compacted topic keeps a tombstone after the earlier records of its key have been removed. A consumer that starts from the beginning must reach the end within this time to see every deletion.'
+    doc: 'How long a compacted topic keeps a tombstone after the earlier records with the same key have been removed. To see every deletion, a consumer that starts from the beginning must reach the end within this time.'
   }),
   'file.delete.delay.ms': longKey({
     defaultValue: 60_000,
@@ -98,7 +98,7 @@ export const topicKeys = configKeys({
     defaultValue: true,
     brokerDefault: 'flush.before.ack',
     own: true,
-    doc: 'Whether a replica must flush a record to disk before the record counts as replicated. With false, Gregor behaves like Apache Kafka: it is faster, but records are lost if all replicas lose power at the same time.'
+    doc: 'Whether a replica must flush a record to disk before the record counts as replicated. If false, Gregor behaves like Apache Kafka. This is faster, but records are lost if all replicas lose power at the same time.'
   }),
   'flush.messages': longKey({
     defaultValue: LONG_MAX,
@@ -139,7 +139,7 @@ export const topicKeys = configKeys({
   }),
   'remote.log.delete.on.disable': booleanKey({
     defaultValue: false,
-    doc: 'Must be true to turn off remote.storage.enable, because that deletes the records that exist only in the bucket.'
+    doc: 'Confirms that records may be deleted if they exist only in the bucket. You can turn off remote.storage.enable only if this is true.'
   }),
   'remote.copy.lag.ms': longKey({
     defaultValue: 0,
@@ -151,7 +151,7 @@ export const topicKeys = configKeys({
     defaultValue: -1,
     min: -1,
     brokerDefault: 'log.remote.copy.lag.bytes',
-    doc: 'A segment is also copied to the bucket once this many newer bytes are stored locally. 0 = immediately; -1 = same as local.retention.bytes.'
+    doc: 'A segment is also copied to the bucket once the local log has this many bytes after it. 0 = immediately; -1 = same as local.retention.bytes.'
   }),
   'errors.deadletterqueue.group.enable': booleanKey({
     defaultValue: false,
@@ -160,7 +160,7 @@ export const topicKeys = configKeys({
   'gregor.protected': booleanKey({
     defaultValue: false,
     own: true,
-    doc: 'Whether only super.users can write to the topic, add partitions, and delete the topic or its records, regardless of ACLs. The schema registry sets it on _schemas.'
+    doc: 'Whether only super.users can write to the topic, add partitions, and delete the topic or its records. If true, ACLs cannot grant these operations. The schema registry sets this config on _schemas.'
   }),
   'index.interval.bytes': intKey({
     defaultValue: 4096,
@@ -169,13 +169,13 @@ export const topicKeys = configKeys({
     doc: 'The approximate number of log bytes between two index entries.'
   }),
   'leader.replication.throttled.replicas': throttledReplicas(
-    "Leader replicas that are throttled to their broker's leader.replication.throttled.rate when sending to out-of-sync followers"
+    "Leader replicas that are throttled to their broker's leader.replication.throttled.rate when they send records to out-of-sync followers"
   ),
   'max.compaction.lag.ms': longKey({
     defaultValue: LONG_MAX,
     min: 1,
     brokerDefault: 'log.cleaner.max.compaction.lag.ms',
-    doc: 'The maximum time that a record in a compacted topic may stay uncompacted, regardless of min.cleanable.dirty.ratio. The active segment is also rolled after this time; if no new records arrive, it is rolled at the next retention check.'
+    doc: 'The maximum time that a record in a compacted topic may stay uncompacted, regardless of min.cleanable.dirty.ratio. The active segment is also rolled after this time. If no new records arrive, the segment is rolled at the next retention check.'
   }),
   'max.message.bytes': intKey({
     defaultValue: 1_048_588,
@@ -206,7 +206,7 @@ export const topicKeys = configKeys({
     min: 0,
     max: 1,
     brokerDefault: 'log.cleaner.min.cleanable.ratio',
-    doc: 'A log is compacted when the fraction of its bytes written since the last compaction exceeds this ratio.'
+    doc: 'A log is compacted when its dirty ratio exceeds this value. The dirty ratio is the fraction of the log that was written since the last compaction.'
   }),
   'min.compaction.lag.ms': longKey({
     defaultValue: 0,
@@ -229,7 +229,7 @@ export const topicKeys = configKeys({
   'retention.bytes': longKey({
     defaultValue: -1,
     brokerDefault: 'log.retention.bytes',
-    doc: 'The maximum size of a partition. Above it, the oldest segments are deleted. -1 = no limit.'
+    doc: 'The maximum size of a partition. When a partition exceeds this size, its oldest segments are deleted. -1 = no limit.'
   }),
   'retention.ms': longKey({
     defaultValue: 604_800_000,
@@ -265,7 +265,7 @@ export const topicKeys = configKeys({
   'unclean.leader.election.enable': booleanKey({
     defaultValue: false,
     brokerDefault: 'unclean.leader.election.enable',
-    doc: 'Whether a replica that may be missing acknowledged records can become leader when no other replica is available. true favors availability over durability.'
+    doc: 'Whether a replica can become leader even though it may be missing acknowledged records. This happens only when no other replica is available. Setting this to true favors availability over durability.'
   })
 })
 

@@ -147,7 +147,8 @@ function readModule(options: {
   const { text, name, reject } = options
   const expected = loginModules[name]
   if (text === undefined) {
-    if (name === 'PLAIN') reject(`is required for PLAIN: ${expected} required user_alice="…"; for a user alice`)
+    if (name === 'PLAIN')
+      reject(`is required for PLAIN: to define the user alice, write ${expected} required user_alice="…";`)
     return undefined
   }
   const parsed = parseJaas(text)

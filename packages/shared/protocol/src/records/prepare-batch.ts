@@ -53,7 +53,7 @@ function unpack(packed: Buffer, codec: CompressionCodec, bytesMax: number): Resu
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error
     if (error.code === ErrorCode.MESSAGE_TOO_LARGE) {
-      const message = `The broker does not have enough memory to validate a record batch of more than ${bytesMax} bytes when decompressed (a fraction of gregor.memory.max.bytes); send smaller batches.`
+      const message = `The broker does not have enough memory to validate a record batch that decompresses to more than ${bytesMax} bytes (a fraction of gregor.memory.max.bytes); send smaller batches.`
       return err({ code: error.code, message })
     }
     // Retrying would not help, because the CRC shows that these are the bytes that the client sent.

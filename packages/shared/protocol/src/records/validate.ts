@@ -66,7 +66,7 @@ function checkShape(records: Buffer, batchBytesMax: number): RecordsFault | unde
   }
   const bytes = batchBytesOf(records)
   if (bytes < BATCH_HEADER_BYTES) {
-    const message = `The record batch declares a length of ${bytes - BATCH_OVERHEAD_BYTES} bytes, which is less than its header.`
+    const message = `The record batch declares a length of ${bytes - BATCH_OVERHEAD_BYTES} bytes, which is less than the size of its header.`
     return { code: ErrorCode.CORRUPT_MESSAGE, message }
   }
   if (bytes > length) return invalid(`The record batch is truncated at ${length} of ${bytes} bytes.`)

@@ -213,7 +213,7 @@ function expected(type: AvroType): string {
   if (type.kind === 'union') return `of type ${type.branches.map(nameOf).join(' or ')}`
   if (type.kind === 'enum') return `one of ${listed(type.symbols)}`
   if (decimalOf(type) !== undefined) return 'a number'
-  if (type.kind === 'bytes') return 'a string with one character up to \\u00ff for each byte'
-  if (type.kind === 'fixed') return `a string of ${type.size} characters up to \\u00ff`
+  if (type.kind === 'bytes') return 'a string with one character (at most \\u00ff) per byte'
+  if (type.kind === 'fixed') return `a string of ${type.size} characters (each at most \\u00ff)`
   return `of type ${nameOf(type)}`
 }

@@ -82,7 +82,7 @@ class Parser {
     const record: RecordType = { kind: 'record', ...named(json, namespace, ['fields']), isError, fields: [] }
     this.#define(record)
     const fields = json.get('fields')
-    if (!isJsonArray(fields)) invalid(`The record ${record.name} needs "fields" as an array.`)
+    if (!isJsonArray(fields)) invalid(`The "fields" of the record ${record.name} must be an array.`)
     record.fields = fields.map((field) => this.#field(field, record))
     const twice = firstRepeated(record.fields, ({ name }) => name)
     if (twice !== undefined) invalid(`The record ${record.name} has two fields named ${twice.name}.`)
@@ -113,7 +113,7 @@ class Parser {
 function union(branches: readonly AvroType[]): AvroType {
   if (branches.some(({ kind }) => kind === 'union')) invalid('A union cannot contain another union. Merge the two.')
   const twice = firstRepeated(branches, nameOf)
-  if (twice !== undefined) invalid(`A union has the type ${nameOf(twice)} twice.`)
+  if (twice !== undefined) invalid(`A union contains the type ${nameOf(twice)} twice.`)
   return { kind: 'union', branches }
 }
 
@@ -135,7 +135,7 @@ const propertiesOf = (json: JsonObject, ownKeys: readonly string[]): JsonObject 
 
 function sizeOf(json: JsonObject): number {
   const size = Number(integerOf(json.get('size')))
-  return size >= 0 && size < 2 ** 31 ? size : invalid(`${excerpt(json)} needs "size" as a number of bytes.`)
+  return size >= 0 && size < 2 ** 31 ? size : invalid(`${excerpt(json)} needs a "size" that is a number of bytes.`)
 }
 
 function optionalText(json: JsonObject, key: string): string | undefined {

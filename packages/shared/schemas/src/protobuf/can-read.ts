@@ -128,7 +128,7 @@ class Difference {
     if (!isNumeric || (reader.label === 'repeated') === (writer.label === 'repeated')) return
     const text =
       `${subject} ${this.#differs(reader.label ?? 'singular', writer.label ?? 'singular')}. ` +
-      'Repeated numbers are encoded differently, so add a field with a new number.'
+      'Repeated numeric fields are encoded differently, so add a field with a new field number.'
     if (reader.label !== undefined && writer.label !== undefined) this.#reject('FIELD_NUMERIC_LABEL_CHANGED', text)
     else this.#warn('FIELD_NUMERIC_LABEL_CHANGED', text)
   }

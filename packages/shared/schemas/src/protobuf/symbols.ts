@@ -45,7 +45,9 @@ export class Symbols {
     const user = scope === '' ? 'the file' : scope
     return (
       this.find(name, scope) ??
-      invalid(`The type "${name}" is not defined, but ${user} uses it. Define it, or import its file.`)
+      invalid(
+        `The type "${name}" is not defined, but ${user} uses it. Define the type, or import the file that defines it.`
+      )
     )
   }
 

@@ -58,7 +58,7 @@ function namesIn(scope: ProtoFile | Message): string[] {
 function faultOfField(field: Field, syntax: string): string | undefined {
   const { number, keyType } = field
   if (!includes([1, FIELD_NUMBER_MAX], number)) return `needs a number from 1 to ${FIELD_NUMBER_MAX}`
-  if (includes(RESERVED_NUMBERS, number)) return 'has a number from 19000 to 19999, a range that Protobuf reserves'
+  if (includes(RESERVED_NUMBERS, number)) return 'has a number in the range 19000 to 19999, which Protobuf reserves'
   if (field.group !== undefined && syntax !== 'proto2') return 'is a group, which only proto2 supports'
   if (syntax === 'proto3' && optionText(field, 'default') !== undefined)
     return 'has a default, which proto3 does not allow'

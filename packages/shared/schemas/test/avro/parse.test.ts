@@ -40,7 +40,7 @@ describe('Avro schemas', () => {
     ['the type int twice', ['int', 'int']],
     ['another union', [['int']]],
     ['is missing "items"', { type: 'array' }],
-    ['needs "size"', { type: 'fixed', name: 'F', size: -1 }],
+    ['needs a "size"', { type: 'fixed', name: 'F', size: -1 }],
     ['nested deeper', '{"type":"array","items":'.repeat(20_000)]
   ])('are rejected with the error "%s"', (reason, schema) => {
     expect(refusalOf(avro(schema))).toContain(reason)

@@ -60,7 +60,7 @@ function NameField({ need, names }: { readonly need: Need; readonly names: Signa
       required={!isOptional}
       hint={
         isOptional
-          ? 'Leave empty if the client does not join a group or commit offsets.'
+          ? 'Leave this empty if the client neither joins a group nor commits offsets.'
           : 'A name, a prefix such as shop.*, or * for all.'
       }
       value={names.value[resource] ?? ''}

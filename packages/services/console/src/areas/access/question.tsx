@@ -31,7 +31,7 @@ export function Question({ access }: { readonly access: AccessResponse }) {
         <TextField label="From address" placeholder="Any" {...bound(host)} />
       </div>
       <div role="status">
-        <Previewed preview={verdict} idle="The result and the deciding rule appear as you type.">
+        <Previewed preview={verdict} idle="As you type, the result appears with the rule that caused it.">
           {(response) => <Verdict {...response} />}
         </Previewed>
       </div>

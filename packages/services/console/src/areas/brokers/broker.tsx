@@ -113,7 +113,7 @@ function Resources({ dirs, memory }: BrokerReport) {
       </Section>
       <Section
         title="Memory budget"
-        summary="Clients are delayed while the budget for requests or for responses is used up."
+        summary="Clients are delayed while the memory budget for requests or responses is exhausted."
       >
         <Facts
           facts={{

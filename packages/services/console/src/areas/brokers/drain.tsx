@@ -81,8 +81,8 @@ function DrainDialog({ id }: DialogProps) {
       onAct={drain}
     >
       <p>
-        All of its replicas move to other brokers, and it gets no new ones. Clients are not interrupted. You can cancel
-        the drain at any time.
+        All of the broker's replicas move to other brokers. It is assigned no new replicas. Clients are not interrupted.
+        You can cancel the drain at any time.
       </p>
       <DrainCallout {...preview} textOf={previewText} />
     </ActDialog>
@@ -101,7 +101,10 @@ function ReturnDialog({ id }: DialogProps) {
       command={`gregor brokers undrain ${id}`}
       onAct={undrain}
     >
-      <p>The broker keeps its remaining replicas and accepts new ones. Reassignments in progress are completed.</p>
+      <p>
+        The broker keeps its remaining replicas and accepts new ones. Reassignments that have already started will
+        finish.
+      </p>
     </ActDialog>
   )
 }
@@ -122,8 +125,8 @@ function RemoveDialog({ id }: DialogProps) {
       onAct={remove}
     >
       <p>
-        The broker is unregistered from the cluster. If it is a quorum voter, it is also removed from the voters. No
-        records are lost.
+        The broker is unregistered from the cluster. If it is a voter, it is also removed from the quorum. No records
+        are lost.
       </p>
     </ActDialog>
   )

@@ -43,7 +43,7 @@ export function DeleteGroup({ group }: { readonly group: GroupResponse }) {
         rows={offsets}
         rowKey={partitionName}
         pageSize={10}
-        empty={<p class="muted">The group has no offsets in the topics that you may describe.</p>}
+        empty={<p class="muted">The group has no offsets in any topic that you have permission to describe.</p>}
       />
     </ActDialog>
   )

@@ -33,7 +33,7 @@ function expired({ partitions, share }: Observed): Reason | undefined {
   const text =
     share === null
       ? `The group missed ${plural(count, 'record')} of ${named(found)}. Its consumers continue at the position set by \`auto.offset.reset\`.`
-      : `The group missed up to ${plural(count, 'record')} of ${named(found)}. Retention also deletes unread records.`
+      : `The group missed up to ${plural(count, 'record')} of ${named(found)}. Retention deletes records even if they are unread.`
   return { tone: 'warn', title: 'Records were deleted before they were read.', text }
 }
 
@@ -53,14 +53,18 @@ function deserted(group: Observed, nowMs: number): Reason | undefined {
   const left = group.history?.events.find(({ what }) => what === 'left')
   const text =
     left === undefined
-      ? 'No consumer is reading, unless consumers assign their partitions manually.'
+      ? 'No consumer is reading, except any that assign their partitions manually.'
       : `The last member left ${durationText(Math.max(1000, nowMs - left.atMs))} ago${left.detail === 'left' ? '' : `: ${left.detail}`}.`
   return { tone: 'info', title: 'This group has no members.', text }
 }
 
 function withoutWorkers(group: Observed): Reason | undefined {
   if (group.members.length > 0 || !isBehind(group)) return undefined
-  return { tone: 'info', title: 'This group has no members.', text: 'Its records wait until a worker fetches them.' }
+  return {
+    tone: 'info',
+    title: 'This group has no members.',
+    text: 'Its records remain queued until a worker fetches them.'
+  }
 }
 
 function unassigned({ partitions, members }: Observed): Reason | undefined {
@@ -81,7 +85,7 @@ function unsettled({ history, members }: Observed, nowMs: number): Reason | unde
 function held({ partitions }: Observed): Reason | undefined {
   const found = partitions.filter(({ heldAt, committed }) => heldAt !== null && heldAt === committed)
   if (found.length === 0) return undefined
-  const text = `With \`read_committed\`, the group waits for it in ${named(found)}.`
+  const text = `With \`read_committed\`, the group cannot read past this transaction in ${named(found)}.`
   return {
     tone: 'info',
     title: 'A transaction is open.',

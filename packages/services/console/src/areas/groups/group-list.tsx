@@ -41,7 +41,7 @@ export function GroupList() {
   return (
     <Page
       title="Groups"
-      summary="Groups and the topics that they read. Groups that are at least a minute behind come first."
+      summary="Groups and the topics that they read. Groups that lag by a minute or more are listed first."
     >
       <Loaded resource={list}>
         {({ groups, missing, isFiltered }) => (
@@ -73,7 +73,7 @@ function Groups({ groups }: Pick<GroupListResponse, 'groups'>) {
 
 function NoGroups({ isFiltered }: Pick<GroupListResponse, 'isFiltered'>) {
   return (
-    <Empty title={isFiltered ? 'No groups that you may see' : 'No groups yet'}>
+    <Empty title={isFiltered ? 'No groups are visible to you' : 'No groups yet'}>
       {isFiltered && <p>You need the Describe permission on a group to see it.</p>}
       <p>
         A group appears when a consumer with a <code>group.id</code> joins or commits an offset.

@@ -36,7 +36,9 @@ export function History({ group: { history, coordinator } }: { readonly group: G
   if (history === null)
     return <Empty title="No history">Broker {coordinator} did not return the history. This page keeps retrying.</Empty>
   const { events, sinceMs } = history
-  const empty = <Empty title="No events yet">Members that join or leave appear here, with the reason.</Empty>
+  const empty = (
+    <Empty title="No events yet">When a member joins or leaves, the event and its reason appear here.</Empty>
+  )
   return (
     <>
       <Table

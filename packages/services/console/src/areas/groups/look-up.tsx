@@ -23,7 +23,7 @@ export function LookUp({ group: { id, partitions } }: { readonly group: GroupRes
   // Offsets are displayed with commas, and users may paste them in that form.
   const offset = useSettled(typed.value.replaceAll(/[\s,]/g, ''))
   if (chosen === undefined)
-    return <Empty title="No partitions">No worker has subscribed to a topic that you may see.</Empty>
+    return <Empty title="No partitions">No worker has subscribed to a topic that is visible to you.</Empty>
   const isNumber = /^\d{0,15}$/.test(offset)
   return (
     <>
@@ -38,7 +38,7 @@ export function LookUp({ group: { id, partitions } }: { readonly group: GroupRes
           numeric
           label="Offset"
           placeholder="Oldest unfinished record"
-          error={isNumber ? undefined : 'An offset is a whole number.'}
+          error={isNumber ? undefined : 'The offset must be a whole number.'}
           {...typed}
         />
       </div>

@@ -106,8 +106,8 @@ function Moves({ moves, isShare }: OffsetPreviewResponse) {
       </p>
       {isShare && (
         <Callout>
-          A share group receives all records from its new start offset, including acknowledged ones, and their delivery
-          counts are reset.
+          A share group receives all records from its new start offset onward, even if they were already acknowledged.
+          Their delivery counts are reset.
         </Callout>
       )}
     </>

@@ -54,7 +54,7 @@ export function MoveOffsets({ group, only }: { readonly group: GroupResponse; re
       <div class="columns">
         {field && (
           <TextField
-            hint={to.value === 'time' && `In ${zoneText()}, unless you add a time zone.`}
+            hint={to.value === 'time' && `Times are in ${zoneText()} unless you add a time zone.`}
             {...field}
             {...bound(typed)}
           />

@@ -70,7 +70,9 @@ export function Partitions({ group }: { readonly group: GroupResponse }) {
       </Button>
     ))
   ]
-  const empty = <Empty title="No offsets">The group has no offsets in the topics that you may describe.</Empty>
+  const empty = (
+    <Empty title="No offsets">The group has no offsets in any topic that you have permission to describe.</Empty>
+  )
   return (
     <>
       <Table

@@ -37,9 +37,9 @@ export function Deliveries({ partitions, missing, deadLetters }: ShareGroupFacts
       {deadLetters?.fault != null && <Message tone="warn" value={deadLetters.fault} />}
       {deadLetters?.areCopies === false && (
         <Callout>
-          <strong>Records are not copied to the dead-letter topic.</strong> A dead letter only refers to the original
-          record, which retention may delete. Set <code>errors.deadletterqueue.copy.record.enable</code> to keep the key
-          and value.
+          <strong>Records are not copied to the dead-letter topic.</strong> A dead letter contains only a reference to
+          the original record, which retention may delete. Set <code>errors.deadletterqueue.copy.record.enable</code> to
+          keep the key and value.
         </Callout>
       )}
     </>

@@ -96,7 +96,7 @@ function BrokerChoice(props: { placement: PlacementResponse; chosen: Brokers; on
       {chosen.length > 0 && chosen.length < replicas.length && (
         <Callout tone="warn">
           The partition will have {plural(chosen.length, 'replica')} instead of {replicas.length}.
-          {chosen.length <= minIsr && ' The loss of one broker will then stop its writes.'}
+          {chosen.length <= minIsr && ' Writes to the partition will then stop if one broker fails.'}
         </Callout>
       )}
     </>

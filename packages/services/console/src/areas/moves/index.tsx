@@ -143,7 +143,7 @@ function Balancer() {
                 <Sentence value={headlineOf(balance)} />
               </Status>
             </p>
-            <Lines title="Replicas that cannot leave their broker" lines={balance.stuck.map(({ text }) => text)} />
+            <Lines title="Replicas that cannot be moved" lines={balance.stuck.map(({ text }) => text)} />
             <Lines title="Planned moves" lines={balance.moves.map(({ text }) => text)} />
             <Lines title="Why the brokers remain unbalanced" lines={balance.notes} />
           </>

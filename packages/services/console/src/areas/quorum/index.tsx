@@ -56,8 +56,8 @@ function Margin({ leader, members, spare, summary }: QuorumResponse) {
       <Callout tone={!isWhole ? 'warn' : spare > 0 ? 'ok' : 'info'}>
         <strong role="status">{summary}.</strong>{' '}
         {voters.length < 3
-          ? 'Three voters would tolerate the loss of one.'
-          : voters.length % 2 === 0 && 'One voter fewer would tolerate the same number of failures.'}
+          ? 'With three voters, the quorum would tolerate one failure.'
+          : voters.length % 2 === 0 && 'The quorum would tolerate the same number of failures with one fewer voter.'}
       </Callout>
       <Facts
         facts={{

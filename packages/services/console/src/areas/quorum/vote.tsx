@@ -10,7 +10,7 @@ interface VoteProps {
 }
 
 function whyNot({ quorum, member }: VoteProps): string | undefined {
-  if (quorum.leader === null) return 'Voters cannot change without a leader'
+  if (quorum.leader === null) return 'Voters cannot be changed while the quorum has no leader'
   if (member.isVoter)
     return quorum.members.filter(({ isVoter }) => isVoter).length === 1 ? 'This is the only voter' : undefined
   return member.state === 'silent' ? 'Start the node first' : undefined
@@ -52,7 +52,7 @@ function VoteDialog({ quorum, member }: VoteProps) {
       <p>
         {removes
           ? `Node ${id} keeps its partitions, but no longer votes on metadata.`
-          : `Node ${id} votes on metadata as soon as it has caught up.`}
+          : `Node ${id} starts voting on metadata changes as soon as it has caught up.`}
         {state === 'leading' && ' Another voter becomes the leader.'}
       </p>
       <Facts list facts={{ Now: quorum.summary, Afterwards: removes === member.isVoter ? afterChange : undefined }} />

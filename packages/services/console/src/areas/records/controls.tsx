@@ -45,7 +45,7 @@ export function Controls({ topic, view }: { readonly topic: TopicSummary; readon
 
   function apply(changes: Partial<View> = {}): void {
     const at = changes.at ?? placeOf(from, place.value)
-    if (at === undefined) problem.value = from === 'time' ? timeExamples : 'An offset is a whole number.'
+    if (at === undefined) problem.value = from === 'time' ? timeExamples : 'The offset must be a whole number.'
     else {
       problem.value = ''
       changeView({ search: search.value, at, ...changes })

@@ -105,11 +105,11 @@ function Nothing({ state, question }: { readonly state: SearchState; readonly qu
   }
   if ('hash' in question && question.hash !== null)
     return (
-      <Empty title="No record matches">
+      <Empty title="No matching records">
         The producer of this key may use a different hash function. Try all partitions.
       </Empty>
     )
   if ('key' in question || question.search !== null)
-    return <Empty title="No record matches">The search has read the whole range.</Empty>
+    return <Empty title="No matching records">The search has read the whole range.</Empty>
   return <Empty title="No records in this range">They were deleted, compacted or aborted.</Empty>
 }

@@ -115,7 +115,7 @@ function Actions({ topic, record }: { readonly topic: string; readonly record: O
     <div class="row">
       <DialogButton
         small
-        off={draft === null ? 'The record is too large for the form. Select it and resend it instead' : undefined}
+        off={draft === null ? 'The record is too large for the form. Select it and use Resend instead' : undefined}
         dialog={draft && <WriteRecord topic={topic} draft={draft} />}
       >
         Copy to form

@@ -23,7 +23,7 @@ export function Records({ topic }: Pick<Props, 'topic'>) {
   const view = currentView()
   if (topic.denied.read !== undefined) {
     return (
-      <Empty title="You may not read these records">
+      <Empty title="You do not have permission to read these records">
         <Text value={`Missing permission: ${topic.denied.read}`} />
       </Empty>
     )
@@ -72,7 +72,7 @@ function Ranged({ topic, view }: Props) {
 function NoRecords({ topic, view }: Props) {
   if (view.from === 'key')
     return (
-      <Empty title="The partition of this key is empty">
+      <Empty title="The partition for this key is empty">
         The producer may use a different hash function. Try all partitions.
       </Empty>
     )
@@ -80,7 +80,7 @@ function NoRecords({ topic, view }: Props) {
   if (view.partition !== '') return <Empty title={`Partition ${view.partition} has no records`} />
   return (
     <Empty title="No records yet">
-      <p>Write a record with the button above, or from a shell. It appears here automatically.</p>
+      <p>Write a record with the button above or from a shell. New records appear here automatically.</p>
       <Command line={`echo hello | ${gregor('produce', topic.name)}`} />
     </Empty>
   )

@@ -37,12 +37,12 @@ export function Resend({ topic, records: rows, onLeft }: Props) {
       onAct={resend}
     >
       <p class="muted">
-        Keys, values and headers are copied byte for byte, with the current time as the timestamp. The original records
-        are kept.
+        Keys, values and headers are copied byte for byte. The copies get the current time as their timestamp. The
+        original records are kept.
       </p>
       <TopicField value={to} onChange={setTo} />
       <Checkbox
-        label="Keep the partition instead of choosing it by key"
+        label="Keep the original partition instead of partitioning by key"
         value={keepsPartition}
         onChange={setKeepsPartition}
       />

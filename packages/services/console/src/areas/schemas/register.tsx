@@ -62,7 +62,7 @@ export function Register({ after: base }: { readonly after?: SchemaText }) {
           <TextField
             label="Subject"
             required
-            hint="For the values of topic orders, serializers use orders-value."
+            hint="Serializers use the subject orders-value for values in the topic orders."
             {...bound(name)}
           />
         )}

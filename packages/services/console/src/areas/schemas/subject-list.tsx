@@ -54,7 +54,7 @@ export function SubjectList() {
     </>
   )
   return (
-    <Page title="Schemas" summary="The formats of records, and the rules for changing them." actions={actions}>
+    <Page title="Schemas" summary="Record formats and the rules for changing them." actions={actions}>
       <Loaded resource={resource}>
         {(response) => (response.subjects.length === 0 ? <NoSubjects {...response} /> : <Subjects {...response} />)}
       </Loaded>
@@ -87,11 +87,11 @@ function Subjects({ subjects }: SubjectsResponse) {
 
 function NoSubjects({ isFiltered }: SubjectsResponse) {
   return (
-    <Empty title={isFiltered ? 'No schemas that you may see' : 'No schemas yet'}>
+    <Empty title={isFiltered ? 'No schemas are visible to you' : 'No schemas yet'}>
       {isFiltered && <p>You need the Describe permission on a subject's topic to see the subject.</p>}
       <p>
-        Register a schema here, or configure your serializers with this setting. They register their schemas when they
-        write the first record.
+        Register a schema here, or add this setting to your serializers. A serializer registers its schema when it
+        writes its first record.
       </p>
       <Command line={`schema.registry.url=${new URL('..', location.href).href.slice(0, -1)}`} />
     </Empty>

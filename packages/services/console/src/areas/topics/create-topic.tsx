@@ -89,7 +89,7 @@ export function FirstTopic({ list: { isFiltered, denied } }: { readonly list: To
   const [typed, setTyped] = useState('')
   const name = typed.trim()
   return (
-    <Empty title={isFiltered ? 'No topics that you may see' : 'No topics yet'}>
+    <Empty title={isFiltered ? 'No topics are visible to you' : 'No topics yet'}>
       <p>
         {isFiltered ? 'You need the Describe permission on a topic to see it.' : 'A topic holds records of one kind.'}
       </p>

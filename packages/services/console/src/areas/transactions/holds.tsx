@@ -8,7 +8,7 @@ export const transactionName = ({ id, producerId }: TransactionRow): string =>
 
 export function Holds({ holds }: Pick<TransactionRow, 'holds'>) {
   if (holds.length === 0)
-    return <span class="muted">The transaction has no records in the topics that you may describe.</span>
+    return <span class="muted">The transaction has no records in any topic that you have permission to describe.</span>
   return (
     <>
       {holds.slice(0, SHOWN_MAX).map(({ topic, partition, offset, waiting }) => (

@@ -106,7 +106,7 @@ function outlook({ state, ageMs, timeoutMs }: TransactionRow): string {
 
 function NoneOpen({ isFiltered }: Pick<TransactionsResponse, 'isFiltered'>) {
   return (
-    <Empty title={isFiltered ? 'No open transactions that you may see' : 'No transaction is open'}>
+    <Empty title={isFiltered ? 'No open transactions are visible to you' : 'No transaction is open'}>
       {isFiltered && <p>You need the Describe permission on a transactional id to see its transaction.</p>}
       <p>
         A producer with a <code>transactional.id</code> appears here from its first record until it commits.

@@ -50,7 +50,7 @@ test.each<[string, Partial<GroupPartition>, Partial<GroupResponse>]>([
   ['missed 3 records of orders-0', { expired: '3' }, {}],
   ['The lag in orders-0 is unknown', { end: null, lag: null }, {}],
   ['No member is assigned orders-0', { member: null }, {}],
-  ['waits for it in orders-0', { heldAt: '5' }, {}],
+  ['cannot read past this transaction in orders-0', { heldAt: '5' }, {}],
   ['left 4 min ago: session timed out', { member: null }, { members: [], history: leaves(1, 240_000) }],
   ['5 times in 10 min', {}, { history: leaves(5, 1000) }]
 ])('the diagnosis says "%s"', (words, partition, group) => {
@@ -60,5 +60,7 @@ test.each<[string, Partial<GroupPartition>, Partial<GroupResponse>]>([
 test('unassigned partitions are not reported for a share group', () => {
   const share = { partitions: [], missing: [], deadLetters: null }
   expect(told({ member: null }, { share })).toEqual([])
-  expect(told({ member: null }, { share, members: [] })).toEqual(['Its records wait until a worker fetches them.'])
+  expect(told({ member: null }, { share, members: [] })).toEqual([
+    'Its records remain queued until a worker fetches them.'
+  ])
 })

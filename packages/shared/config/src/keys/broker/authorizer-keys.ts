@@ -21,16 +21,16 @@ export const authorizerKeys = configKeys({
       pattern: /^$|^\s*\w+:[^;]+(;\s*\w+:[^;]+)*;?\s*$/,
       words: 'principals separated by semicolons, as in User:admin;User:CN=tools'
     },
-    doc: 'Principals that may do everything regardless of ACLs, separated by semicolons. If nodes use TLS between each other, these principals are also the accepted node identities.'
+    doc: 'A semicolon-separated list of principals that may do everything, regardless of ACLs. If nodes connect to each other over TLS, these principals are also the accepted node identities.'
   }),
   'allow.everyone.if.no.acl.found': booleanKey({
     defaultValue: false,
-    doc: 'Whether everyone may access a resource that has no ACLs. If false, only super users may access it.'
+    doc: 'Whether everyone may access a resource that has no ACLs. If false, only super users may access such a resource.'
   }),
   'gregor.audit.topic': stringKey({
     defaultValue: '',
     own: true,
     form: { pattern: /^[\w.-]{0,249}$/, words: 'the name of a topic' },
-    doc: 'A topic that also receives the audit log entries. It is created if it does not exist. Empty = none.'
+    doc: 'A topic that receives a copy of the audit log entries. The topic is created if it does not exist. Empty = none.'
   })
 })

@@ -5,7 +5,7 @@ export const balanceKeys = configKeys({
     defaultValue: true,
     dynamic: true,
     own: true,
-    doc: 'Whether the active controller moves partitions to balance replicas, data, writes and leaders across brokers. A new broker receives its share automatically.'
+    doc: 'Whether the active controller moves partitions to keep brokers balanced. It balances replicas, data, writes and leaders. A new broker receives its share automatically.'
   }),
   'gregor.balance.replace.after.ms': longKey({
     defaultValue: 900_000,
@@ -20,6 +20,6 @@ export const balanceKeys = configKeys({
     dynamic: true,
     own: true,
     whileRunning: true,
-    doc: 'Whether all replicas are moved off this broker and no new ones are placed on it. Set by `gregor brokers drain`.'
+    doc: 'Whether this broker is being drained. A drain moves all replicas off the broker and places no new ones on it. Set by `gregor brokers drain`.'
   })
 })

@@ -24,7 +24,7 @@ export const groupKeys = configKeys({
   'group.coordinator.rebalance.protocols': listKey({
     defaultValue: ['classic', 'consumer'],
     allowed: ['classic', 'consumer', 'share', 'streams'],
-    doc: 'The protocols that groups may use. Share groups are controlled by the feature share.version instead. The value streams is accepted, but streams groups are not supported yet.'
+    doc: 'The protocols that groups may use. Share groups are controlled by the share.version feature instead. The value "streams" is accepted, but streams groups are not supported yet.'
   }),
   'group.consumer.session.timeout.ms': intKey({
     defaultValue: 45_000,
@@ -76,7 +76,7 @@ export const groupKeys = configKeys({
     min: 0,
     max: 10_000,
     own: true,
-    doc: 'The maximum number of groups per broker that have lag metrics (gregor_group_lag_records, gregor_group_lag_seconds). Groups with members take priority. 0 = none.'
+    doc: 'The maximum number of groups for which a broker exports lag metrics (gregor_group_lag_records, gregor_group_lag_seconds). Groups with members take priority. 0 = none.'
   }),
   'group.history.events': intKey({
     defaultValue: 100,
@@ -88,7 +88,7 @@ export const groupKeys = configKeys({
   'group.consumer.migration.policy': stringKey({
     defaultValue: 'bidirectional',
     allowed: ['bidirectional', 'upgrade', 'downgrade', 'disabled'],
-    doc: 'Whether a group with members may change its protocol. upgrade: a classic group becomes a consumer group (KIP-848) when the first member with that protocol joins. downgrade: a consumer group becomes a classic group when the last such member leaves. bidirectional: both.'
+    doc: 'Whether a group may change its protocol while it has members. upgrade: a classic group becomes a consumer group (KIP-848) when the first KIP-848 member joins. downgrade: a consumer group becomes a classic group when the last KIP-848 member leaves. bidirectional: both.'
   }),
   'offset.metadata.max.bytes': intKey({
     defaultValue: 4096,
@@ -103,7 +103,7 @@ export const groupKeys = configKeys({
   'offsets.retention.minutes': intKey({
     defaultValue: 10_080,
     min: 1,
-    doc: 'How long the offsets of a group without members are kept.'
+    doc: "How long a group's offsets are kept after the group becomes empty."
   }),
   'offsets.retention.check.interval.ms': longKey({
     defaultValue: 600_000,

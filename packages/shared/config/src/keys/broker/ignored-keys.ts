@@ -15,7 +15,7 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
   ]),
   ...group('gregor.memory.max.bytes limits the memory for requests.', [['queued.max.request.bytes', 'long', -1]]),
   ...group('startup has no time limit.', [['server.max.startup.time.ms', 'long', 2 ** 63]]),
-  ...group("groups' regular expressions are re-evaluated whenever topics change.", [
+  ...group('the regular expressions that groups subscribe to are re-evaluated whenever topics change.', [
     ['group.consumer.regex.refresh.interval.ms', 'int', 600_000]
   ]),
   ...group('a new assignment is computed as soon as it is needed.', [
@@ -32,7 +32,7 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
     ['share.coordinator.load.buffer.size', 'int', 5_242_880],
     ['share.coordinator.state.topic.compression.codec', 'int', 0]
   ]),
-  ...group('idle share partition states are rewritten when __share_group_state is pruned.', [
+  ...group('the state of an idle share partition is rewritten when __share_group_state is pruned.', [
     ['share.coordinator.cold.partition.snapshot.interval.ms', 'int', 300_000]
   ]),
   ...group('coordinators write pending records immediately.', [

@@ -43,7 +43,7 @@ export const logKeys = configKeys({
   'cordoned.log.dirs': listKey({
     defaultValue: [],
     dynamic: true,
-    doc: 'Comma-separated log dirs in which no new replicas are placed, or * for all. Existing replicas stay and are still served. A broker whose log dirs are all cordoned gets new replicas only through an explicit assignment.'
+    doc: 'A comma-separated list of log dirs that receive no new replicas, or * for all log dirs. Existing replicas stay and are still served. If all of its log dirs are cordoned, a broker gets new replicas only through an explicit assignment.'
   }),
   'flush.before.ack': booleanKey({
     defaultValue: true,
@@ -70,7 +70,7 @@ export const logKeys = configKeys({
   'log.cleaner.dedupe.buffer.size': longKey({
     defaultValue: 134_217_728,
     dynamic: true,
-    doc: 'How many bytes of memory compaction may use for keys, at 16 bytes per key. The effective value is at least 1 MiB and at most an eighth of gregor.memory.max.bytes. A log whose new keys do not fit in this memory is compacted in several passes.'
+    doc: "How many bytes of memory compaction may use for keys. Each key takes 16 bytes. The effective value is at least 1 MiB and at most an eighth of gregor.memory.max.bytes. If a log's new keys do not fit in this memory, the log is compacted in several passes."
   }),
   'log.cleaner.io.max.bytes.per.second': doubleKey({
     defaultValue: Number.MAX_VALUE,
@@ -158,7 +158,7 @@ export const logKeys = configKeys({
     defaultValue: 1,
     min: 0,
     own: true,
-    doc: 'The journal is used when at least this many partitions in a log dir have records to flush. It makes all their records durable with one write. With fewer partitions, each file is synced separately. 0 = no journal.'
+    doc: 'The journal is used when at least this many partitions in a log dir have records to flush. The journal makes all of these records durable with one write. With fewer partitions, each file is synced separately. 0 = no journal.'
   }),
   'log.message.timestamp.after.max.ms': longKey({
     defaultValue: 3_600_000,
@@ -188,7 +188,7 @@ export const logKeys = configKeys({
     defaultValue: 268_435_456,
     min: 0,
     own: true,
-    doc: 'How much space to keep free on the disk of each log dir. With less free space, the broker rejects records from producers (KAFKA_STORAGE_ERROR). Reads, deletes, retention, compaction and restarts still work. Followers and group coordinators may use half of the reserved space. 0 = none.'
+    doc: 'How much space to keep free on the disk of each log dir. If less space is free, the broker rejects records from producers (KAFKA_STORAGE_ERROR). Reads, deletes, retention, compaction and restarts still work. Followers and group coordinators may use half of the reserved space. 0 = none.'
   }),
   'log.retention.bytes': longKey({
     defaultValue: -1,
@@ -252,7 +252,7 @@ export const logKeys = configKeys({
     defaultValue: 1_048_576,
     min: 0,
     own: true,
-    doc: 'The maximum rate at which the scrubber reads each log dir. Once a day it verifies the checksums of all records, so that damage is repaired while another replica is still intact. 0 = no scrubbing.'
+    doc: 'The maximum rate at which the scrubber reads each log dir. The scrubber verifies the checksums of all records once a day, so that damage is repaired while another replica is still intact. 0 = no scrubbing.'
   }),
   'log.segment.bytes': intKey({
     defaultValue: 1_073_741_824,
@@ -282,7 +282,7 @@ export const logKeys = configKeys({
     defaultValue: 86_400_000,
     min: 1,
     dynamic: true,
-    doc: 'How long a partition remembers an idempotent producer that no longer writes.'
+    doc: 'How long a partition remembers an idempotent producer that has stopped writing.'
   }),
   'producer.id.expiration.check.interval.ms': intKey({
     defaultValue: 600_000,

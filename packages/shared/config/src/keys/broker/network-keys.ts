@@ -19,7 +19,7 @@ export const networkKeys = configKeys({
     min: 0,
     dynamic: true,
     scope: 'listener',
-    doc: 'The maximum number of client connections. If there are several listeners, the limit does not apply to inter.broker.listener.name, so that operators can still connect. A listener can also have its own limit, such as listener.name.external.max.connections.'
+    doc: 'The maximum number of client connections. If there are several listeners, the one in inter.broker.listener.name is exempt, so that operators can still connect. A listener can also have its own limit, such as listener.name.external.max.connections.'
   }),
   'max.connections.per.ip': intKey({
     defaultValue: INT_MAX,
@@ -52,7 +52,7 @@ export const networkKeys = configKeys({
     defaultValue: 512 * 1024 * 1024,
     min: MEMORY_BYTES_MIN,
     own: true,
-    doc: "The approximate memory limit of the broker. When requests or responses have used up their share, clients have to wait. If gregor.processes is above 1, the value is divided among the host's processes; if it is not set, each process gets the default."
+    doc: "The approximate memory limit of the broker. Clients have to wait when the share for requests or responses is exhausted. If gregor.processes is above 1, the value is divided among the host's processes. If this key is not set, each process gets the default."
   }),
   'queued.max.requests': intKey({
     defaultValue: 500,

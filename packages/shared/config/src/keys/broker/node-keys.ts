@@ -7,7 +7,7 @@ export const nodeKeys = configKeys({
   'process.roles': listKey({
     defaultValue: [],
     allowed: ['broker', 'controller'],
-    doc: 'The roles of this node: broker,controller for both; controller for a voter that serves no clients; broker for a node that does not vote. Required.'
+    doc: 'The roles of this node. With broker,controller, the node serves clients and votes. With controller, it only votes. With broker, it only serves clients. Required.'
   }),
   'node.id': intKey({
     defaultValue: -1,
@@ -24,19 +24,19 @@ export const nodeKeys = configKeys({
     min: 1,
     max: PROCESSES_MAX,
     own: true,
-    doc: 'How many broker processes `gregor server` runs on this host, up to one per core. The first process is the node configured in this file. Each additional process gets the next id and ports, and keeps its data in brokers/ID inside the log dirs. `gregor server --check` lists them.'
+    doc: 'How many broker processes `gregor server` runs on this host, up to one per core. The first process is the node that this file configures. Each additional process gets the next id and the next ports. It keeps its data in brokers/ID inside the log dirs. `gregor server --check` lists the processes.'
   }),
   'gregor.processes.id.step': intKey({
     defaultValue: 1,
     min: 1,
     max: 1_000_000,
     own: true,
-    doc: "The step between the ids of a host's processes. With 100, the processes of node 2 have the ids 2, 102, 202 and so on. Set it once, before raising gregor.processes, because data is tied to an id."
+    doc: "The increment between the ids of a host's processes. With a value of 100, the processes of node 2 have the ids 2, 102, 202 and so on. Data is tied to an id, so set this key once, before you raise gregor.processes."
   }),
   'broker.rack': optional(
     stringKey({
       defaultValue: '',
-      doc: 'The rack, zone or host of this broker. The replicas of a partition are spread across racks. If gregor.processes is above 1, it defaults to the advertised host.'
+      doc: 'The rack, zone or host of this broker. The replicas of a partition are spread across racks. If gregor.processes is above 1, the rack defaults to the advertised host.'
     })
   ),
   listeners: listKey({
@@ -46,7 +46,7 @@ export const nodeKeys = configKeys({
   'advertised.listeners': optional(
     listKey({
       defaultValue: [],
-      doc: 'The addresses that clients connect to. Defaults to listeners, excluding those in controller.listener.names.'
+      doc: 'The addresses that clients connect to. The default is the value of `listeners` without the listeners in controller.listener.names.'
     })
   ),
   'listener.security.protocol.map': stringKey({
@@ -55,12 +55,12 @@ export const nodeKeys = configKeys({
   }),
   'controller.listener.names': listKey({
     defaultValue: [],
-    doc: "The listeners that other nodes connect to. The first one is this node's gRPC port. If listeners contains none of them, the client port plus 10000 is used."
+    doc: "The listeners that other nodes connect to. The first one is this node's gRPC port. If none of them appears in `listeners`, the gRPC port is the client port plus 10000."
   }),
   'inter.broker.listener.name': optional(
     stringKey({
       defaultValue: '',
-      doc: "The client listener whose host other brokers connect to if listeners contains none of controller.listener.names. They use that listener's port plus 10000."
+      doc: "The client listener that determines this node's gRPC address when `listeners` has no controller listener. Other brokers connect to that listener's host, on its port plus 10000."
     })
   ),
   'security.inter.broker.protocol': stringKey({
@@ -91,7 +91,7 @@ export const nodeKeys = configKeys({
       min: -1,
       max: 65_535,
       own: true,
-      doc: "The port of the admin server. 0 = any free port, -1 = no admin server. Defaults to 9644 for the first node in controller.quorum.voters, 9645 for the next, and so on; nodes that are not in that list use the port after the last voter's."
+      doc: "The port of the admin server. 0 = any free port, -1 = no admin server. Defaults to 9644 for the first node in controller.quorum.voters, 9645 for the next, and so on. Nodes that are not in that list use the last voter's port plus one."
     })
   ),
   'schema.registry.port': intKey({
@@ -111,7 +111,7 @@ export const nodeKeys = configKeys({
   'http.enable': booleanKey({
     defaultValue: true,
     own: true,
-    doc: 'Whether the admin server serves the console, the HTTP interface and the schema registry. Metrics and health are always served.'
+    doc: 'Whether the admin server serves the console, the HTTP interface and the schema registry. Metrics and health checks are always served.'
   }),
   'http.listener.names': listKey({
     defaultValue: [],
@@ -132,13 +132,13 @@ export const nodeKeys = configKeys({
     defaultValue: 1_000,
     min: 0,
     own: true,
-    doc: 'The maximum number of partitions on this broker that have their own metric series. gregor_log_partitions_without_series counts the remaining partitions.'
+    doc: 'The maximum number of partitions for which this broker exports per-partition metrics. gregor_log_partitions_without_series counts the remaining partitions.'
   }),
   'metrics.client.series.max': intKey({
     defaultValue: 10_000,
     min: 0,
     own: true,
-    doc: 'The maximum number of client metric series (KIP-714) that this broker exports. gregor_telemetry_dropped_total counts the data points dropped because of this limit.'
+    doc: 'The maximum number of client metric series (KIP-714) that this broker exports. gregor_telemetry_dropped_total counts the data points that are dropped because of this limit.'
   }),
   'telemetry.max.bytes': intKey({
     defaultValue: 1_048_576,
@@ -149,6 +149,6 @@ export const nodeKeys = configKeys({
     defaultValue: 1_000,
     min: 0,
     own: true,
-    doc: 'How long a broker process may be suspended (SIGSTOP) before its watchdog kills it, so that clients switch to the new leaders immediately. 0 = never.'
+    doc: 'How long a broker process may be suspended (SIGSTOP) before its watchdog kills it. Killing the process makes clients switch to the new leaders immediately. 0 = never.'
   })
 })

@@ -27,7 +27,7 @@ export const oauthBearerKeys = configKeys({
   'sasl.oauthbearer.allow.unverified.audience': booleanKey({
     defaultValue: false,
     scope,
-    doc: 'Whether sasl.oauthbearer.expected.audience may be omitted. If it is omitted, tokens issued for other services are accepted too.'
+    doc: 'Whether sasl.oauthbearer.expected.audience may be omitted. If it is omitted, the broker also accepts tokens that were issued for other services.'
   }),
   'sasl.oauthbearer.jwt.validator.class': {
     type: 'class',
@@ -56,7 +56,7 @@ export const oauthBearerKeys = configKeys({
     defaultValue: 100,
     min: 1,
     scope,
-    doc: "The initial backoff after the identity provider's keys could not be read. It doubles with each failure."
+    doc: "The initial backoff after a failed attempt to read the identity provider's keys. The backoff doubles with each failure."
   }),
   'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': longKey({
     defaultValue: 10_000,

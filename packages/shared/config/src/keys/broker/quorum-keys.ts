@@ -7,18 +7,18 @@ export const quorumKeys = configKeys({
   }),
   'controller.quorum.bootstrap.servers': listKey({
     defaultValue: [],
-    doc: 'The controllers to connect to, each as host:port. Used when controller.quorum.voters is not set. New controllers at these addresses start a quorum when all of them have the same list. Other nodes join as observers.'
+    doc: 'The controllers to connect to, each as host:port. Used when controller.quorum.voters is not set. If the controllers at these addresses are new and all have the same list, they form a quorum. Other nodes join as observers.'
   }),
   'controller.quorum.election.timeout.ms': intKey({
     defaultValue: 1000,
     min: 50,
-    doc: 'How long a node waits for the active controller before it starts an election. A random fraction of this time is added.'
+    doc: 'How long a node waits for the active controller before it starts an election. Each node adds a random fraction of this time as jitter.'
   }),
   'controller.quorum.fetch.timeout.ms': intKey({
     defaultValue: 2000,
     min: 50,
     ignored: true,
-    doc: 'Accepted for compatibility, without effect: an active controller steps down when it cannot reach a majority for controller.quorum.election.timeout.ms.'
+    doc: 'Accepted for compatibility, without effect: an active controller steps down if it cannot reach a majority within controller.quorum.election.timeout.ms.'
   }),
   'controller.quorum.request.timeout.ms': intKey({
     defaultValue: 2000,
@@ -40,7 +40,7 @@ export const quorumKeys = configKeys({
     defaultValue: 60_000,
     min: 1,
     ignored: true,
-    doc: 'Accepted for compatibility, without effect: a starting broker tries to register until it succeeds, and logs what it is waiting for.'
+    doc: 'Accepted for compatibility, without effect: at startup, a broker retries its registration until it succeeds. It logs what it is waiting for.'
   }),
   'controlled.shutdown.enable': booleanKey({
     defaultValue: true,

@@ -14,7 +14,7 @@ export const quotaKeys = configKeys({
   'controller.quota.window.num': intKey({
     defaultValue: 11,
     min: 1,
-    doc: 'The burst size for controller_mutation_rate, in windows. A client that has made no recent changes may use the quota of this many windows in one burst.'
+    doc: 'The burst size for controller_mutation_rate, as a number of quota windows. A client that has made no recent changes may use the quota for this many windows at once.'
   }),
   'controller.quota.window.size.seconds': intKey({
     defaultValue: 1,

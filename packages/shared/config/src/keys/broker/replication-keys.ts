@@ -23,7 +23,7 @@ export const replicationKeys = configKeys({
   'replica.fetch.max.bytes': intKey({
     defaultValue: 1_048_576,
     min: 0,
-    doc: 'The approximate maximum number of bytes of one partition that a leader sends to a follower in one message.'
+    doc: 'The approximate maximum number of bytes per partition that a leader sends to a follower in one message.'
   }),
   'replica.fetch.response.max.bytes': intKey({
     defaultValue: 10_485_760,
@@ -35,19 +35,19 @@ export const replicationKeys = configKeys({
     min: 1,
     dynamic: true,
     own: true,
-    doc: 'The maximum total rate at which this broker sends records to out-of-sync followers, on top of what producers are currently writing. The broker sends less if catch-up traffic slows producers down. Partitions that are rejecting writes are not limited.'
+    doc: 'The maximum total rate at which this broker sends records to out-of-sync followers. This rate is in addition to the current write rate of producers. The broker sends less if catch-up traffic slows producers down. The limit does not apply to partitions that are rejecting writes.'
   }),
   'leader.replication.throttled.rate': longKey({
     defaultValue: LONG_MAX,
     min: 0,
     dynamic: true,
-    doc: 'The maximum bytes per second that this broker sends to out-of-sync followers, for partitions whose leader.replication.throttled.replicas includes this broker.'
+    doc: 'The maximum rate, in bytes per second, at which this broker sends records to out-of-sync followers. The limit applies to partitions whose leader.replication.throttled.replicas includes this broker.'
   }),
   'follower.replication.throttled.rate': longKey({
     defaultValue: LONG_MAX,
     min: 0,
     dynamic: true,
-    doc: 'The maximum bytes per second that this broker copies from leaders while it is out of sync, for partitions whose follower.replication.throttled.replicas includes this broker.'
+    doc: 'The maximum rate, in bytes per second, at which this broker copies records from leaders while it is out of sync. The limit applies to partitions whose follower.replication.throttled.replicas includes this broker.'
   }),
   'replica.high.watermark.checkpoint.interval.ms': longKey({
     defaultValue: 5000,
@@ -58,7 +58,7 @@ export const replicationKeys = configKeys({
     stringKey({
       defaultValue: '',
       allowed: ['', rackAwareSelector],
-      doc: "Selects the replica that consumers read from (KIP-392). By default they read from the leader. With RackAwareReplicaSelector they read from an in-sync replica in the consumer's client.rack. Set it on all brokers, together with broker.rack. Any other class causes a warning, and consumers read from the leader."
+      doc: 'Selects the replica that consumers read from (KIP-392). By default, a consumer reads from the leader. With RackAwareReplicaSelector, it reads from an in-sync replica in its client.rack. Set this key and broker.rack on all brokers. With any other class, the broker logs a warning and consumers read from the leader.'
     })
   ),
   'max.incremental.fetch.session.cache.slots': intKey({
@@ -69,6 +69,6 @@ export const replicationKeys = configKeys({
   'fetch.max.bytes': intKey({
     defaultValue: 57_671_680,
     min: 1024,
-    doc: 'The maximum size of a fetch response. A single batch may exceed it.'
+    doc: 'The maximum size of a fetch response. A single batch may exceed this limit.'
   })
 })

@@ -35,7 +35,7 @@ export const saslKeys = configKeys({
     defaultValue: 524_288,
     min: 1,
     scope: 'mechanism',
-    doc: 'The maximum size of a request in bytes before the client has logged in.'
+    doc: 'The maximum size, in bytes, of a request from a client that has not logged in yet.'
   }),
   'gregor.bootstrap.scram': optional(
     passwordKey({

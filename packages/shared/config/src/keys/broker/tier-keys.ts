@@ -9,7 +9,7 @@ const rate = (doc: string): ReturnType<typeof longKey> => longKey({ defaultValue
 export const tierKeys = configKeys({
   'remote.log.storage.system.enable': booleanKey({
     defaultValue: false,
-    doc: 'Allows topics to keep old segments in the bucket set by gregor.tier.bucket. Set it on all nodes, including controllers.'
+    doc: 'Allows topics to keep old segments in the bucket that gregor.tier.bucket specifies. Set this key on all nodes, including controllers.'
   }),
   'gregor.tier.bucket': optional(
     stringKey({
@@ -54,7 +54,7 @@ export const tierKeys = configKeys({
     defaultValue: 'keys',
     own: true,
     allowed: ['keys', 'web-identity', 'container', 'instance'],
-    doc: 'The source of the credentials for the bucket. The value keys uses gregor.tier.access.key.id if it is set, and otherwise the environment variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. The other values use an AWS role: web-identity for a Kubernetes service account, container for ECS and EKS Pod Identity, and instance for EC2.'
+    doc: 'The source of the credentials for the bucket. With "keys", the broker uses gregor.tier.access.key.id if it is set. Otherwise it uses the environment variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. The other values select an AWS role: "web-identity" for a Kubernetes service account, "container" for ECS and EKS Pod Identity, and "instance" for EC2.'
   }),
   'gregor.tier.access.key.id': optional(
     stringKey({ defaultValue: '', own: true, doc: 'The access key for the bucket.' })
@@ -73,7 +73,7 @@ export const tierKeys = configKeys({
     min: 0,
     own: true,
     dynamic: true,
-    doc: 'How long the objects of a deleted topic are kept in the bucket, for `gregor topics undelete`. 0 = delete them immediately.'
+    doc: "How long a deleted topic's objects stay in the bucket, so that `gregor topics undelete` can restore the topic. 0 = delete them immediately."
   }),
   'remote.log.manager.task.interval.ms': longKey({
     defaultValue: 30_000,
@@ -88,7 +88,7 @@ export const tierKeys = configKeys({
     defaultValue: 500,
     min: 1,
     dynamic: true,
-    doc: 'How long a fetch that has no other records waits for the bucket, even if the request specifies a shorter wait.'
+    doc: 'How long a fetch waits for the bucket if it has no other records to return. This applies even if the request specifies a shorter wait.'
   }),
   'remote.list.offsets.request.timeout.ms': longKey({
     defaultValue: 30_000,
@@ -100,7 +100,7 @@ export const tierKeys = configKeys({
     defaultValue: 1_073_741_824,
     min: 1,
     dynamic: true,
-    doc: 'The size of the disk cache for records read from the bucket. Allow 32 MiB for each partition that is read concurrently. The effective minimum is 8 MiB.'
+    doc: 'The size of the disk cache for records that are read from the bucket. Allow 32 MiB for each partition that is being read at the same time. The effective minimum is 8 MiB.'
   }),
   'log.local.retention.ms': defaultOf('local.retention.ms', -2, -2),
   'log.local.retention.bytes': defaultOf('local.retention.bytes', -2, -2),

@@ -6,7 +6,7 @@ export const tlsKeys = configKeys({
     defaultValue: 'none',
     allowed: ['required', 'requested', 'none'],
     scope: 'listener',
-    doc: 'Whether clients must present a certificate. With requested, the certificate is optional. For a SASL_SSL listener, only listener.name.NAME.ssl.client.auth applies. Nodes always present certificates to each other.'
+    doc: 'Whether clients must present a certificate. With "requested", the certificate is optional. For a SASL_SSL listener, only listener.name.NAME.ssl.client.auth applies. Nodes always present certificates to each other.'
   }),
   'ssl.principal.mapping.rules': stringKey({
     defaultValue: 'DEFAULT',
@@ -80,18 +80,18 @@ export const tlsKeys = configKeys({
   'ssl.endpoint.identification.algorithm': stringKey({
     defaultValue: 'https',
     scope: 'listener',
-    doc: "Whether a node verifies that another node's certificate matches the host name it connected to. Empty = no verification."
+    doc: 'Whether a node checks the host name in the certificate of a node that it connects to. Empty = no verification.'
   }),
   'gregor.nodes.allow.plaintext': booleanKey({
     defaultValue: false,
     own: true,
-    doc: 'Whether a node whose inter-node port uses SSL also allows plaintext connections to and from other nodes. Use it only while migrating a running cluster from PLAINTEXT to SSL, because the port is unprotected while it is set.'
+    doc: 'Whether a node also allows plaintext connections to and from other nodes when its inter-node port uses SSL. The port is unprotected while this key is true. Use it only while you migrate a running cluster from PLAINTEXT to SSL.'
   }),
   'ssl.enabled.protocols': listKey({
     defaultValue: ['TLSv1.2', 'TLSv1.3'],
     allowed: ['TLSv1.3', 'TLSv1.2', 'TLSv1.1', 'TLSv1'],
     scope: 'listener',
-    doc: 'The enabled TLS versions. TLSv1.1 and TLSv1 are never used, as in current JDKs.'
+    doc: 'The enabled TLS versions. Like current JDKs, Gregor never uses TLSv1.1 or TLSv1.'
   }),
   'ssl.cipher.suites': listKey({
     defaultValue: [],

@@ -12,12 +12,12 @@ export const topicDefaultKeys = configKeys({
   'num.partitions': intKey({
     defaultValue: 1,
     min: 1,
-    doc: 'The number of partitions of a new topic, if the request does not specify it.'
+    doc: 'The default number of partitions for a new topic.'
   }),
   'default.replication.factor': intKey({
     defaultValue: 1,
     min: 1,
-    doc: 'The number of replicas of a new topic, if the request does not specify it.'
+    doc: 'The default number of replicas for a new topic.'
   }),
   'offsets.topic.num.partitions': intKey({
     defaultValue: 50,

@@ -14,7 +14,7 @@ export const transactionKeys = configKeys({
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': intKey({
     defaultValue: 10_000,
     min: 1,
-    doc: 'How often transactions that have timed out are aborted.'
+    doc: 'How often the coordinator aborts transactions that have timed out.'
   }),
   'transaction.remove.expired.transaction.cleanup.interval.ms': intKey({
     defaultValue: 3_600_000,
@@ -24,17 +24,17 @@ export const transactionKeys = configKeys({
   'transaction.partition.verification.enable': booleanKey({
     defaultValue: true,
     dynamic: true,
-    doc: 'Whether a leader verifies with the coordinator that the partition is part of the transaction before it accepts the first batch. This applies to clients that add partitions to transactions themselves.'
+    doc: 'Whether a leader asks the coordinator to confirm that a partition is part of a transaction. The leader asks before it accepts the first batch. This applies to clients that add partitions to transactions themselves.'
   }),
   'add.partitions.to.txn.retry.backoff.ms': intKey({
     defaultValue: 20,
     min: 1,
-    doc: 'How long a leader waits before it retries the coordinator while the previous transaction is still completing.'
+    doc: 'How long a leader waits between requests to the coordinator while the previous transaction is still completing.'
   }),
   'add.partitions.to.txn.retry.backoff.max.ms': intKey({
     defaultValue: 100,
     min: 0,
-    doc: 'How long a leader keeps retrying the coordinator before it returns a retriable error to the client.'
+    doc: 'How long a leader keeps retrying a request to the coordinator before it returns a retriable error to the client.'
   }),
   'transaction.state.log.load.buffer.size': intKey({
     defaultValue: 5_242_880,
