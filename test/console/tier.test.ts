@@ -35,7 +35,7 @@ afterAll(async () => {
 test('the topic page shows the pending uploads and why they are delayed, and the overview links to the explanation', async () => {
   const page = await browser.open(consoleUrl(cluster, '/topics/orders/partitions'))
   await sees(page, /^To upload\s*1\.1 MiB$/)
-  await sees(page, /stand still in orders-0 .*AccessDenied.*credentials s3:PutObject/)
+  await sees(page, /stand still in orders-0 .*AccessDenied.*Grant s3:PutObject/)
   await checkPage(page, 'topic-tiered')
   await goTo(page, '/')
   await sees(page, 'Uploads and retention stand still in 1 tiered partition')

@@ -116,7 +116,9 @@ upgrading(
     await workload.runAfterUpgrade()
     await workload.checkAll()
     await until('the copies are deleted', () => workload.hasNoDuplicates(), 120_000)
-    expect([...lines, ...errors].join('\n')).toContain('Recovered state that an earlier migration from Kafka left')
+    expect([...lines, ...errors].join('\n')).toContain(
+      'Recovered state from another partition, where an earlier migration'
+    )
     await stop()
 
     start(second)

@@ -40,12 +40,12 @@ export const controllerMetrics = defineMetrics({
   appliedIndex: {
     name: 'kafka_controller_kafkacontroller_lastappliedrecordoffset',
     type: 'gauge',
-    help: 'Index of the last entry of the metadata log that this node applied.'
+    help: 'Index of the last metadata log entry that this node has applied.'
   },
   committedIndex: {
     name: 'kafka_controller_kafkacontroller_lastcommittedrecordoffset',
     type: 'gauge',
-    help: 'Index of the last committed entry of the metadata log, as known to this node.'
+    help: 'Index of the last metadata log entry that this node knows to be committed.'
   },
   metadataErrors: {
     name: 'kafka_controller_kafkacontroller_metadataerrorcount',
@@ -55,7 +55,7 @@ export const controllerMetrics = defineMetrics({
   brokerAppliedIndex: {
     name: 'kafka_server_broker_metadata_metrics_last_applied_record_offset',
     type: 'gauge',
-    help: 'Index of the last entry of the metadata log that this broker applied.'
+    help: 'Index of the last metadata log entry that this broker has applied.'
   },
   elections: {
     name: 'kafka_controller_kafkacontroller_newactivecontrollerscount',
@@ -65,12 +65,12 @@ export const controllerMetrics = defineMetrics({
   uncleanElections: {
     name: 'kafka_controller_controllerstats_uncleanleaderelections_total',
     type: 'counter',
-    help: 'Unclean leader elections by this node as the active controller, that is, from outside the in-sync and eligible replicas. Acknowledged records may have been lost.'
+    help: 'Number of unclean leader elections that this node ran as the active controller. The new leader was neither in sync nor eligible, so acknowledged records may have been lost.'
   },
   eligibleElections: {
     name: 'kafka_controller_controllerstats_electionfromeligibleleaderreplicas_total',
     type: 'counter',
-    help: 'Leader elections by this node as the active controller that chose an eligible leader replica because the ISR was empty (KIP-966).'
+    help: 'Number of times this node, as the active controller, elected an eligible leader replica because the ISR was empty (KIP-966).'
   },
   raftEpoch: {
     name: 'kafka_server_raft_metrics_current_epoch',
@@ -90,7 +90,7 @@ export const controllerMetrics = defineMetrics({
   raftState: {
     name: 'kafka_server_raft_metrics_current_state_info',
     type: 'gauge',
-    help: '1 for the current role of this node in the quorum: leader, candidate, prospective (in a pre-vote), follower, observer.',
+    help: '1 for the role that this node currently has in the quorum: leader, candidate, prospective (in a pre-vote), follower or observer.',
     labels: ['state']
   },
   raftHighWatermark: {
@@ -111,17 +111,17 @@ export const controllerMetrics = defineMetrics({
   raftObservers: {
     name: 'kafka_server_raft_metrics_number_of_observers',
     type: 'gauge',
-    help: 'Number of nodes that follow the quorum without voting.'
+    help: 'Number of non-voting nodes that follow the quorum.'
   },
   commitLatencyAverage: {
     name: 'kafka_server_raft_metrics_commit_latency_avg',
     type: 'gauge',
-    help: 'Recent average time in milliseconds to commit a metadata change, on the active controller.'
+    help: 'Recent average time in milliseconds that the active controller took to commit a metadata change.'
   },
   commitLatencyMax: {
     name: 'kafka_server_raft_metrics_commit_latency_max',
     type: 'gauge',
-    help: 'Recent maximum time in milliseconds to commit a metadata change, on the active controller.'
+    help: 'Recent maximum time in milliseconds that the active controller took to commit a metadata change.'
   },
   appendRate: {
     name: 'kafka_server_raft_metrics_append_records_rate',
@@ -142,7 +142,7 @@ export const controllerMetrics = defineMetrics({
   metadataLogLosses: {
     name: 'gregor_metadata_log_losses_total',
     type: 'counter',
-    help: 'Number of times this node found its metadata log damaged or missing at startup and rejoined the quorum.'
+    help: 'Number of times this node rejoined the quorum because its metadata log was damaged or missing at startup.'
   },
   raftWriteSeconds: {
     name: 'gregor_raft_write_seconds',
@@ -153,7 +153,7 @@ export const controllerMetrics = defineMetrics({
   fencings: {
     name: 'gregor_controller_broker_fencings_total',
     type: 'counter',
-    help: 'Brokers that this node, as the active controller, has fenced.'
+    help: 'Number of brokers that this node has fenced as the active controller.'
   },
   operationSeconds: {
     name: 'gregor_controller_operation_seconds',

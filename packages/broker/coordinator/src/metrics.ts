@@ -51,7 +51,7 @@ export const groupCoordinatorMetrics = defineMetrics({
   offsetExpirations: {
     name: 'kafka_server_group_coordinator_metrics_offset_expiration_count',
     type: 'counter',
-    help: 'Offsets removed after offsets.retention.minutes.'
+    help: 'Offsets that were removed because offsets.retention.minutes had passed.'
   },
   offsetDeletions: {
     name: 'kafka_server_group_coordinator_metrics_offset_deletion_count',
@@ -94,19 +94,19 @@ export const groupCoordinatorMetrics = defineMetrics({
   lagRecords: {
     name: 'gregor_group_lag_records',
     type: 'gauge',
-    help: 'Records up to the last stable offset that a group has not yet committed, or that a share group has not yet completed, as of the previous scrape.',
+    help: 'Number of records up to the last stable offset that a group has not yet committed (for a share group: completed). Measured at the previous scrape.',
     labels: ['group']
   },
   lagSeconds: {
     name: 'gregor_group_lag_seconds',
     type: 'gauge',
-    help: 'Age of the oldest batch that a group has not finished processing, as of the previous scrape.',
+    help: 'Age of the oldest batch that a group has not finished processing. Measured at the previous scrape.',
     labels: ['group']
   },
   retentionUsed: {
     name: 'gregor_share_retention_used_ratio',
     type: 'gauge',
-    help: "Age of the oldest batch that a share group has not finished processing, divided by the topic's retention.ms, as of the previous scrape. At 1 or above, records may be deleted before they are delivered.",
+    help: "Age of a share group's oldest unfinished batch, divided by the topic's retention.ms. Measured at the previous scrape. At 1 or above, records may be deleted before they are delivered.",
     labels: ['group']
   },
   lagGroupsLeftOut: {

@@ -93,13 +93,13 @@ export const brokerMetrics = defineMetrics({
   connectionWait: {
     name: 'kafka_server_socket_server_metrics_connection_accept_throttle_time',
     type: 'gauge',
-    help: 'Average recent delay of new connections because of max.connection.creation.rate, in milliseconds.',
+    help: 'Recent average time in milliseconds by which max.connection.creation.rate delayed new connections.',
     labels: ['listener']
   },
   addressWait: {
     name: 'kafka_server_socket_server_metrics_ip_connection_accept_throttle_time',
     type: 'gauge',
-    help: 'Average recent time that new connections were held before being refused because of connection_creation_rate, in milliseconds.',
+    help: 'Recent average time in milliseconds that connections over connection_creation_rate were held before they were refused.',
     labels: ['listener']
   },
   connectionsKilled: {
@@ -135,19 +135,19 @@ export const brokerMetrics = defineMetrics({
   memoryUsed: {
     name: 'gregor_memory_share_used_bytes',
     type: 'gauge',
-    help: 'Bytes in use in each pool of gregor.memory.max.bytes: requests, or responses (label value answers).',
+    help: 'Bytes in use in each pool of gregor.memory.max.bytes. The pools are requests and answers (for responses).',
     labels: ['share']
   },
   memoryMax: {
     name: 'gregor_memory_share_max_bytes',
     type: 'gauge',
-    help: 'Size of each pool of gregor.memory.max.bytes: requests, or responses (label value answers).',
+    help: 'Size of each pool of gregor.memory.max.bytes. The pools are requests and answers (for responses).',
     labels: ['share']
   },
   memoryWaiting: {
     name: 'gregor_memory_share_waiting',
     type: 'gauge',
-    help: 'Connections waiting for memory to send a request (requests) or to receive records (answers).',
+    help: 'Connections that are waiting for memory, by pool: requests (to send a request) or answers (to receive records).',
     labels: ['share']
   },
   memoryWaits: {
@@ -174,7 +174,7 @@ export const brokerMetrics = defineMetrics({
   quotaByteRate: {
     name: 'kafka_server_quota_byte_rate',
     type: 'gauge',
-    help: 'Bytes per second produced (Produce) or fetched (Fetch) by clients that have a quota. A label is empty when the quota is shared by all users or client ids.',
+    help: 'Bytes per second that clients with a quota produce (Produce) or fetch (Fetch). A label is empty when all users or all client ids share the quota.',
     labels: ofQuotas
   },
   quotaRequestTime: {
@@ -186,7 +186,7 @@ export const brokerMetrics = defineMetrics({
   quotaThrottleTime: {
     name: 'kafka_server_quota_throttle_time',
     type: 'gauge',
-    help: 'Average recent throttle time of clients because of a quota, in milliseconds. ControllerMutation refers to controller_mutation_rate.',
+    help: 'Recent average time in milliseconds for which a quota throttled clients. ControllerMutation refers to controller_mutation_rate.',
     labels: ofQuotas
   },
   telemetryClients: {
@@ -197,7 +197,7 @@ export const brokerMetrics = defineMetrics({
   telemetrySeries: {
     name: 'gregor_telemetry_series',
     type: 'gauge',
-    help: 'Series that clients pushed and this broker exports: org_apache_kafka_* and client_*.'
+    help: 'Number of client-pushed series that this broker exports (org_apache_kafka_* and client_*).'
   },
   telemetryDropped: {
     name: 'gregor_telemetry_dropped_total',

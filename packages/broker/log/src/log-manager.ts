@@ -247,7 +247,7 @@ class FileLogManager implements LogManager {
       if (endOffset === undefined || isNew) continue
       this.#context.services.logger.error(
         { folder: dir.path, partition: name, endOffset },
-        'the directory of a log that had records is missing, so the log starts empty. Records that are not on another replica or in the bucket are lost. If this was unintended, stop the broker and restore the directory'
+        'a log that had records is starting empty because its directory is missing. Records are lost unless another replica or the bucket has them. If this was unintended, stop the broker and restore the directory'
       )
     }
   }

@@ -69,7 +69,7 @@ export const logMetrics = defineMetrics({
   dirShort: {
     name: 'gregor_log_dir_short',
     type: 'gauge',
-    help: '1 while a log dir has less free space than log.dir.reserved.bytes and rejects produce requests.',
+    help: '1 while a log dir rejects produce requests because its free space is below log.dir.reserved.bytes.',
     labels: ['dir']
   },
   offlineDirs: {
@@ -107,12 +107,12 @@ export const logMetrics = defineMetrics({
   cleanerRecopied: {
     name: 'kafka_log_logcleaner_cleaner_recopy_percent',
     type: 'gauge',
-    help: 'Percentage of the bytes read by the last compaction that had to be rewritten.'
+    help: 'Bytes that the last compaction rewrote, as a percentage of the bytes that it read.'
   },
   failedLogs: {
     name: 'gregor_log_failed',
     type: 'gauge',
-    help: 'Number of logs that had a disk failure or were found damaged since the broker started.'
+    help: 'Number of logs with a disk failure or detected damage since the broker started.'
   },
   damages: {
     name: 'gregor_log_damaged_batches_total',
@@ -122,7 +122,7 @@ export const logMetrics = defineMetrics({
   repairs: {
     name: 'gregor_log_repairs_total',
     type: 'counter',
-    help: 'Damaged logs that were renamed, to be copied again from their leaders.'
+    help: 'Damaged logs that were set aside so that their records could be copied again from the leader.'
   },
   scrubbedBytes: {
     name: 'gregor_log_scrubbed_bytes_total',

@@ -246,7 +246,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     if (this.mayHaveGaps) return
     this.#services.logger.warn(
       { log: logName(this.#state), ...gap },
-      'offsets are missing in a log that this broker never compacted; followers will replicate it with the gaps. If the topic was never compacted, these records are lost'
+      'offsets are missing from a log that this broker never compacted. Followers will copy the log with these gaps. If the topic was never compacted, the missing records are lost'
     )
     await this.#saveGaps()
   }

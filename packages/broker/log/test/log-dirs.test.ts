@@ -393,7 +393,7 @@ describe('a log dir that comes back', () => {
     const lines: string[] = []
     const logs = await openLogs(disk, { directories, logger: recording(lines) })
     expect(lines).toEqual([
-      expect.stringMatching(/^warn a previously used log dir is gone.*it was found empty at a startup/)
+      expect.stringMatching(/^warn a previously used log dir is gone.*it was empty at this or an earlier startup/)
     ])
     await expect(logs.open(partition(1), smallLog)).rejects.toThrow(LogDirOfflineError)
     expect(await valuesOf(await logs.open(partition(2), smallLog))).toEqual(['0:first'])

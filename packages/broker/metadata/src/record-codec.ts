@@ -106,7 +106,7 @@ function fromWire(record: WireRecord): MetadataRecord {
     return { type: 'removeQuorumMember', nodeId: BrokerId(record.removeQuorumMember.nodeId) }
   }
   const { unregisterBroker } = record
-  invariant(unregisterBroker !== undefined, 'a metadata record has a type that this version does not know')
+  invariant(unregisterBroker !== undefined, 'a metadata record has a type that this version does not recognize')
   const { brokerId, brokerEpoch } = unregisterBroker
   return { type: 'unregisterBroker', brokerId: BrokerId(brokerId), brokerEpoch: BrokerEpoch(brokerEpoch) }
 }

@@ -505,7 +505,7 @@ export class Partition {
     leader.applyMetadata(this.#leadership(), this.#position())
     // The active controller already logs this change for operators.
     const fields = { partition: this.name, from, to: metadata.isr }
-    this.#ports.context.logger.debug(fields, 'Replicas or ISR changed by the controller')
+    this.#ports.context.logger.debug(fields, 'The controller changed the replicas or the ISR')
     if (this.hasLaggingFollowers) this.#ports.isrChecks.watchLaggingFollowers(this)
     this.advanceHighWatermark()
     this.maybeExpandIsr()

@@ -150,7 +150,7 @@ describe('a damaged replica', () => {
     await flip(cluster.node(1).disk)
     await cluster.advance(scrubMs)
     const told = lines.filter((line) => line.includes('no other replica can lead its partition'))
-    expect(told).toEqual([expect.stringContaining('no data is discarded')])
+    expect(told).toEqual([expect.stringContaining('No data is discarded')])
     const refused = cluster.append(1, ['next'])
     await cluster.advance(60_000)
     expect(refused.outcome?.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR)

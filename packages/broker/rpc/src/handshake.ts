@@ -54,7 +54,7 @@ export function checkGreeting(greeting: Greeting | undefined, self: LocalIdentit
   if (clusterId !== '' && own !== '' && clusterId !== own) {
     return err(
       `node ${self.nodeId} belongs to cluster ${own}, but node ${fromNodeId} belongs to cluster ${clusterId}: ` +
-        `correct controller.quorum.voters, or empty the log.dirs of the node that should change its cluster`
+        `correct controller.quorum.voters, or empty the log.dirs of the node that should move to the other cluster`
     )
   }
   if (toNodeId !== self.nodeId && toNodeId !== ANY_NODE) {

@@ -23,7 +23,7 @@ export const rpcMetrics = defineMetrics({
   streamEnds: {
     name: 'gregor_rpc_stream_ends_total',
     type: 'counter',
-    help: 'Streams that ended, by kind: closed (gracefully), refused (by the peer), broken.',
+    help: 'Streams that ended, by kind: closed (gracefully), refused (by the peer) or broken.',
     labels: ['method', 'kind']
   },
   windowFull: {

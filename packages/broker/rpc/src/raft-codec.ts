@@ -83,7 +83,7 @@ function fromWire(wire: WireMessage): RaftWireMessage {
   if (wire.timeoutNow !== undefined) return { type: 'timeoutNow', ...envelope }
   if (wire.readIndex !== undefined) return { type: 'readIndex', ...envelope, ...wire.readIndex }
   if (wire.readIndexResponse !== undefined) return { type: 'readIndexResponse', ...envelope, ...wire.readIndexResponse }
-  throw new Error(`node ${from} sent a Raft message of a type that this version does not know`)
+  throw new Error(`node ${from} sent a Raft message of a type that this version does not recognize`)
 }
 
 function chunkToWire({ chunk }: SnapshotChunkMessage): WireSnapshotChunkInput {
@@ -130,6 +130,7 @@ function entryToWire({ index, term, kind, data }: Entry): {
 
 function entryFromWire({ index, term, kind, data }: WireEntry): Entry {
   const known = kindFromWire[kind]
-  if (known === undefined) throw new Error(`Raft entry ${index} is of kind ${kind}, which this version does not know`)
+  if (known === undefined)
+    throw new Error(`Raft entry ${index} is of kind ${kind}, which this version does not recognize`)
   return { index, term, kind: known, data }
 }

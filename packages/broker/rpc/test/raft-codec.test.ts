@@ -80,7 +80,7 @@ describe('Raft messages on the wire', () => {
     // RaftBatch { messages: [{ from: 1, 99: 1 }] }
     const future = Buffer.from([0x0a, 0x05, 0x08, 0x01, 0x98, 0x06, 0x01])
     expect(() => decodeRaftBatch(future)).toThrow(
-      'node 1 sent a Raft message of a type that this version does not know'
+      'node 1 sent a Raft message of a type that this version does not recognize'
     )
   })
 

@@ -123,7 +123,7 @@ function updateSession(
   )
   if (unknown.length <= UNKNOWN_PARTITIONS_MAX) return undefined
   manager.sessions.close(session)
-  return invalid(`The share session was closed because it has ${unknown.length} partitions that do not exist`)
+  return invalid(`The share session was closed because ${unknown.length} of its partitions do not exist`)
 }
 
 /** Resolves once the acknowledgements are saved. A session's final request also releases its other records. */

@@ -59,7 +59,7 @@ export class ClusterPrefix {
       throw new BucketError(
         'forbidden',
         `${what} belongs to cluster ${owner}, but this is cluster ${clusterId}. ` +
-          'Give each cluster its own gregor.tier.prefix or, if that cluster is lost, take over its topics with `gregor restore`'
+          'Give each cluster its own gregor.tier.prefix. If the other cluster is lost, take over its topics with `gregor restore`'
       )
     }
     this.#known = { root, untilMs }

@@ -28,7 +28,7 @@ export const tierMetrics = defineMetrics({
   copyErrors: counter('remotecopyerrors', 'Uploads that failed.'),
   fetchBytes: counter('remotefetchbytes', 'Bytes of records served to consumers from the bucket or its cache.'),
   fetchErrors: counter('remotefetcherrors', 'Reads from the bucket that failed.'),
-  deleteRequests: counter('remotedeleterequests', 'Object deletions started.'),
+  deleteRequests: counter('remotedeleterequests', 'Object deletions that were started.'),
   deleteErrors: counter('remotedeleteerrors', 'Object deletions that failed.'),
   copyLagBytes: gauge('remotecopylagbytes', 'Bytes of closed segments not yet uploaded to the bucket.'),
   copyLagSegments: gauge('remotecopylagsegments', 'Closed segments not yet uploaded to the bucket.'),
@@ -39,7 +39,7 @@ export const tierMetrics = defineMetrics({
   fetchRequests: {
     name: 'kafka_server_brokertopicmetrics_remotefetchrequests_total',
     type: 'counter',
-    help: 'Requests for records or footers that were sent to the bucket.'
+    help: 'Requests sent to the bucket to read records or footers.'
   },
   failing: {
     name: 'gregor_tier_failing_partitions',
@@ -56,7 +56,7 @@ export const tierMetrics = defineMetrics({
   behindSeconds: {
     name: 'gregor_tier_uploads_behind_seconds',
     type: 'gauge',
-    help: 'How long a partition of the topic has continuously had closed segments waiting to be uploaded.',
+    help: 'How long the upload backlog of a partition of the topic has lasted. The backlog consists of closed segments that are not yet uploaded.',
     labels
   },
   retentionPercent: percent(

@@ -8,7 +8,7 @@ export function checkIntact(seal: Seal | undefined, sum: number, end: LogEnd): v
   if (seal?.sum !== sum) throw new DamagedRaftLogError('the metadata log is missing data that was written to it')
   if (seal.sequence >= end.sequence) return
   throw new DamagedRaftLogError(
-    `the metadata log has lost durable data at its end: write ${end.sequence}, up to entry ${end.index}, is missing`
+    `the metadata log has lost durable data at its end: write ${end.sequence} (up to entry ${end.index}) is missing`
   )
 }
 
@@ -19,7 +19,7 @@ export function checkContiguous({ hardState, snapshot, entries }: StoredRaft): v
     throw new DamagedRaftLogError('the stored vote is missing from the metadata log')
   }
   if (first !== undefined && first.index > (snapshot?.index ?? 1) + 1) {
-    throw new DamagedRaftLogError(`entries of the metadata log before entry ${first.index} are missing`)
+    throw new DamagedRaftLogError(`the metadata log is missing the entries before entry ${first.index}`)
   }
   for (const [position, { index, term }] of entries.entries()) {
     const last = entries[position - 1]

@@ -18,7 +18,7 @@ export function encodeEntry({ kind, term, data }: Entry): Buffer {
 export function decodeEntry(index: number, value: Uint8Array): Entry {
   const body = unsealed(value, `entry ${index}`)
   const kind = kinds[body.readUInt8(0)]
-  if (kind === undefined) throw new RaftStorageError(`entry ${index} has a type that this version does not know`)
+  if (kind === undefined) throw new RaftStorageError(`entry ${index} has a type that this version does not recognize`)
   return { index, kind, term: body.readUIntBE(1, TERM_BYTES), data: body.subarray(1 + TERM_BYTES) }
 }
 

@@ -178,7 +178,7 @@ export class QuorumChanges {
       return undefined
     }
     if (proposed.error === 'notLeader') return notController()
-    const message = `The change ${step.type} of node ${step.id} does not match the state of the quorum`
+    const message = `The ${step.type} change for node ${step.id} does not match the state of the quorum`
     return refusal(ErrorCode.INVALID_REQUEST, message)
   }
 

@@ -32,7 +32,7 @@ export async function fetchFirstMetadata(
   if (records === undefined) return { type: 'wait', why: `node ${from} has the newest copy, but has not sent it` }
   if (contradicts(records, nodeId, takenOver?.run)) {
     throw new Error(
-      `the directories of this node do not match the newest Kafka metadata, which is on node ${from}: the directories of one of the two nodes ` +
+      `the directories of this node do not match the newest Kafka metadata, which is on node ${from}. On one of the two nodes, the directories ` +
         'are a backup or belong to another cluster. Correct the Kafka directories, and run `gregor migrate` on that host again'
     )
   }

@@ -98,7 +98,7 @@ export class QuorumMembership {
       this.#lost = lost
       if (lost !== undefined) {
         this.#losses.inc()
-        const plan = 'This node will ask the other voters to readmit it, and copy the metadata from them'
+        const plan = 'This node will ask the other voters to readmit it. It will then copy the metadata from them'
         logger.error({}, `${lost.reason}. ${plan}`)
       }
       this.#markLoaded()
@@ -248,8 +248,8 @@ export class QuorumMembership {
           ? 'waiting for the controllers at controller.quorum.bootstrap.servers: they form a quorum once all of them are running with the same list of servers'
           : 'waiting for controller.quorum.bootstrap.servers to report a quorum'
         : this.#lost === undefined
-          ? 'waiting for voters of the quorum: the first start needs all of controller.quorum.voters, and this node has no metadata log yet'
-          : 'waiting for voters of the quorum that still have their metadata log, because this node has lost its own'
+          ? 'waiting for voters of the quorum: this node has no metadata log yet, and on the first start every node in controller.quorum.voters must be running'
+          : 'waiting for voters of the quorum that still have their metadata log, because this node has lost its log'
     logger.warn({ missing: addresses.map(placeOf) }, `${what}; missing: ${names.join('; ')}${this.#remedy}`)
   }
 
@@ -272,7 +272,7 @@ export class QuorumMembership {
     if (known || alone) return
     logger.warn(
       { voters: voters.map(placeOf), members: [...members] },
-      'controller.quorum.voters lists none of the other quorum members recorded in this metadata log, and the log takes precedence. Does this directory belong to another cluster? To join the configured cluster, correct log.dirs or empty the directories'
+      'controller.quorum.voters lists none of the other quorum members that this metadata log contains. The log takes precedence. Does this directory belong to another cluster? To join the configured cluster, correct log.dirs or empty the directories'
     )
   }
 

@@ -212,7 +212,7 @@ describe('an invalid reassignment request', () => {
     [
       'a duplicate broker',
       [1, 1],
-      { code: 39, message: 'The manual partition assignment includes the broker 1 more than once.' }
+      { code: 39, message: 'The manual partition assignment includes broker 1 more than once.' }
     ],
     [
       'an unknown broker',

@@ -51,7 +51,7 @@ describe('UnregisterBroker', () => {
     expect(unregister(controller, 3)).toEqual({
       errorCode: ErrorCode.INVALID_REQUEST,
       errorMessage:
-        'Broker 3 still has 2 replicas, for example of t-1. Move them to other brokers first: gregor brokers drain 3'
+        'Broker 3 still has 2 replicas (for example, t-1). Move them to other brokers first: gregor brokers drain 3'
     })
     expect(controller.image.brokers.has(BrokerId(3))).toBe(true)
   })

@@ -253,7 +253,7 @@ describe('a lost metadata log', () => {
 
   test.each([
     ['entry/00000000000003', /entry 2 of the metadata log is followed by entry 4/],
-    ['entry/00000000000002', /entries of the metadata log before entry 3 are missing/],
+    ['entry/00000000000002', /the metadata log is missing the entries before entry 3/],
     ['origin', /the origin record of the metadata log is missing/],
     ['format', /the origin record of the metadata log is missing/],
     ['state', /the stored vote is missing from the metadata log/]
@@ -279,7 +279,7 @@ describe('a lost metadata log', () => {
     await rm(directory, { recursive: true })
     await rename(join(root, 'copy'), directory)
     expect(await loss()).toMatch(
-      /has lost durable data at its end: write 3, up to entry 5, is missing; .* or remove .*metadata\.end to continue .* after entry 4 will then be lost/
+      /has lost durable data at its end: write 3 \(up to entry 5\) is missing; .* or remove .*metadata\.end to continue .* after entry 4 will then be lost/
     )
     // Follow the advice given to the operator.
     await rm(`${directory}.end`)

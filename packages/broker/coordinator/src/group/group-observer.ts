@@ -18,7 +18,7 @@ const logLines = {
   'group-migrated': ['info', 'Group converted to the other protocol'],
   'group-deleted': ['info', 'Group deleted'],
   'share-states-failed': ['warn', 'Failed to change the state of a share group'],
-  'offsets-set': ['info', 'Share group offsets set'],
+  'offsets-set': ['info', 'Set the offsets of a share group'],
   'offsets-removed': ['info', 'Group offsets removed']
 } as const
 

@@ -58,7 +58,7 @@ function describe(event: Exclude<GroupEvent, { readonly type: 'group-deleted' }>
     case 'change-refused':
       return {
         what: 'refused',
-        detail: `the log rejected the last change (error ${event.errorCode}), which was rolled back`
+        detail: `the last change was rolled back because the log rejected it (error ${event.errorCode})`
       }
     case 'share-states-failed':
       return { what: 'refused', detail: `the share partition state could not be changed: ${event.reason}` }

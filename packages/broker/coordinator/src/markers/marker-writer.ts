@@ -158,7 +158,10 @@ export class MarkerWriter {
       for (const item of items) this.completions.add(() => this.onResponse(item, codeOf(item)))
     } catch (error) {
       this.options.onFailure('no response')
-      this.options.logger.debug({ broker, err: asError(error) }, 'A broker did not respond to transaction markers')
+      this.options.logger.debug(
+        { broker, err: asError(error) },
+        'A broker did not respond to a request to write transaction markers'
+      )
       for (const item of items) this.strand(item)
     } finally {
       destination.busy = false

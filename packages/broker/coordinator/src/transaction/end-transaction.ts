@@ -56,9 +56,13 @@ export function prepareFencingAbort(
 ): void {
   const { transaction, freshProducerId, cause, responses = [] } = options
   const needsNext = isExhausted(transaction.producerEpoch)
-  invariant(!needsNext || freshProducerId !== undefined, 'a producer id whose epochs are exhausted has a successor', {
-    transactionalId
-  })
+  invariant(
+    !needsNext || freshProducerId !== undefined,
+    'a producer id has a successor once its epochs are exhausted',
+    {
+      transactionalId
+    }
+  )
   const value = prepared(transaction, {
     commit: false,
     bumps: true,

@@ -23,7 +23,7 @@ export const transactionCoordinatorMetrics = defineMetrics({
   fenced: {
     name: 'gregor_transaction_coordinator_aborts_total',
     type: 'counter',
-    help: 'Transactions that the coordinator aborted without a request from their producer, by cause.',
+    help: 'Transactions that the coordinator aborted on its own, by cause.',
     labels: ['cause']
   },
   markersPending: {
@@ -34,12 +34,12 @@ export const transactionCoordinatorMetrics = defineMetrics({
   markersStranded: {
     name: 'kafka_coordinator_transaction_transactionmarkerchannelmanager_unknowndestinationqueuesize',
     type: 'gauge',
-    help: 'Markers waiting for their partition to have a leader, or for the next attempt.'
+    help: 'Markers that are waiting for a partition leader or for a retry.'
   },
   markerFailures: {
     name: 'gregor_transaction_coordinator_marker_failures_total',
     type: 'counter',
-    help: 'Markers that were rejected or got no response, by error.',
+    help: 'Marker writes that were rejected or received no response, by error.',
     labels: ['error']
   },
   appendFailures: {

@@ -69,7 +69,7 @@ test('records changes that the log rejects', () => {
   expect(reported(story).slice(-3)).toEqual([
     '1 left a: left',
     '2 empty -: no members',
-    `1 refused -: the log rejected the last change (error ${ErrorCode.COORDINATOR_NOT_AVAILABLE}), which was rolled back`
+    `1 refused -: the last change was rolled back because the log rejected it (error ${ErrorCode.COORDINATOR_NOT_AVAILABLE})`
   ])
 })
 

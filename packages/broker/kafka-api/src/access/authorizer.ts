@@ -61,7 +61,7 @@ export class Authorizer {
     for (const host of hosts) {
       const problem = this.#checkedHosts.has(host) ? undefined : hostProblem(host)
       if (problem !== undefined)
-        this.#logger.warn({ host }, `An ACL can never match. ${problem}. See: gregor acls list`)
+        this.#logger.warn({ host }, `Found an ACL that can never match. ${problem}. See: gregor acls list`)
     }
     this.#checkedHosts = hosts
     return new AclRules(acls, this.#defaults)

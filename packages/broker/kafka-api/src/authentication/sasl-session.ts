@@ -152,7 +152,7 @@ export class SaslSession {
     const mechanisms = this.#mechanisms.map(({ name }) => name).join(', ')
     this.#end(
       this.#login === undefined
-        ? `sent ${what} without logging in: set security.protocol, and sasl.mechanism to one of ${mechanisms}`
+        ? `sent ${what} without logging in: set security.protocol, and set sasl.mechanism to one of ${mechanisms}`
         : `sent ${what} after its login had expired (connections.max.reauth.ms, or the expiry of its token)`
     )
   }

@@ -33,7 +33,7 @@ export function scramExchange(options: ScramExchangeOptions): SaslExchange {
   async function begin(message: string): Promise<SaslStep> {
     const first = parseClientFirst(message)
     if (first === undefined)
-      return refused(`The first message is not a valid ${mechanism} message without channel binding`)
+      return refused(`The first message is not a valid ${mechanism} message, or it requests channel binding`)
     const { user, authorizationId, extensions, nonce } = first
     if (authorizationId !== '' && authorizationId !== user) return refused(otherIdentity, user)
     const byToken = /(?:^|,)tokenauth=true(?:,|$)/.test(extensions)

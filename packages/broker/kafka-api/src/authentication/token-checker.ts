@@ -95,7 +95,7 @@ export class TokenChecker {
       if (reason === 'missing') return `The token has no ${claim} claim`
       if (claim === 'iss') return `The token's issuer is ${shown(payload.iss)}, but ${shown(issuer)} is expected`
       if (claim === 'aud') return `The token's audience is ${shown(payload.aud)}, but ${shown(audiences)} is expected`
-      if (claim === 'nbf') return `The token is not valid for another ${Math.round(payload.nbf! - nowMs / 1000)} s`
+      if (claim === 'nbf') return `The token will not be valid for another ${Math.round(payload.nbf! - nowMs / 1000)} s`
     }
     if (error instanceof errors.JWTInvalid || error instanceof errors.JWSInvalid) return 'The token is not a signed JWT'
     if (error instanceof errors.JWSSignatureVerificationFailed) return "The token's signature is invalid"

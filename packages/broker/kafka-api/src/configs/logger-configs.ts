@@ -32,7 +32,7 @@ function problemOf(
   known: ReadonlyMap<string, LogLevel>
 ): Failure | undefined {
   if (configOperation !== Operation.set && configOperation !== Operation.delete) {
-    return failure(ErrorCode.INVALID_REQUEST, 'The level of a logger can be set or deleted, not appended to')
+    return failure(ErrorCode.INVALID_REQUEST, 'The level of a logger can only be set or deleted')
   }
   if (!known.has(name)) {
     const names = [...known.keys()].join(', ')

@@ -164,7 +164,7 @@ function findBroker({ nodeId, metadata: { image }, config }: Ports, name: string
     if (isDown(image, name)) return findStored(image.configOverrides(ConfigResourceType.broker, name), 'dynamic')
     return refuse(
       ErrorCode.INVALID_REQUEST,
-      `This is broker ${nodeId}. Send the request to broker ${name}, or use the empty name for the cluster-wide defaults`
+      `This is broker ${nodeId}. Send the request to broker ${name}, or use an empty name for the cluster-wide defaults`
     )
   }
   const sources = brokerConfigSources(image, nodeId, config)

@@ -207,7 +207,8 @@ export class ClientSocket {
   }
 
   private refuseFrame({ size, sizeBytes, why }: FrameRefusal): void {
-    if (why === 'memory') return this.refuse(`sent a request of ${size} bytes, for which there is not enough memory`)
+    if (why === 'memory')
+      return this.refuse(`sent a request of ${size} bytes, which does not fit in the available memory`)
     const foreign = this.firstFrame ? foreignProtocol(sizeBytes, this.adminUrl()) : undefined
     if (foreign?.answer !== undefined) this.socket.write(foreign.answer)
     const { frameBytesMin, frameBytesMax } = this.reader

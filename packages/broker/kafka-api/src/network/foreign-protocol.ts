@@ -41,7 +41,7 @@ export function foreignProtocol(firstBytes: Buffer, adminUrl: string | undefined
     adminUrl === undefined ? 'this node has no HTTP endpoint (admin.port=-1)' : `metrics are on ${adminUrl}/metrics`
   return {
     what: `an HTTP request, but this port is for Kafka clients: ${where}`,
-    answer: httpResponse(`This is a port for Kafka clients, and speaks the Kafka protocol; ${where}.\n`)
+    answer: httpResponse(`This port is for Kafka clients and speaks the Kafka protocol; ${where}.\n`)
   }
 }
 

@@ -28,7 +28,7 @@ export function produceFault(
   { version, transactionalId }: { readonly version: number; readonly transactionalId: string | null }
 ): ProduceFault | undefined {
   if (records === null || records.length === 0) {
-    return { errorCode: ErrorCode.INVALID_RECORD, errorMessage: 'The partition has no record batch' }
+    return { errorCode: ErrorCode.INVALID_RECORD, errorMessage: 'The request has no record batch for the partition' }
   }
   // The batch is too short or has an old format. The log will report that.
   if (records.length < BATCH_HEADER_BYTES || magicOf(records) !== MAGIC_V2) return undefined

@@ -55,5 +55,5 @@ export class TopicGuards {
 
 export const protectedFault = (topic: string): ProduceFault => ({
   errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-  errorMessage: `Topic ${topic} is protected: only super.users can write, delete or add partitions. Set its config gregor.protected to false to remove the protection`
+  errorMessage: `Topic ${topic} is protected: only super.users can write to it, delete it or add partitions. Set its config gregor.protected to false to remove the protection`
 })

@@ -58,7 +58,7 @@ export class ApiRegistry {
     invariant(this.byKey.size === apis.length, 'two handlers have the same API key', {
       keys: apis.map(({ api }) => api.key)
     })
-    invariant(this.byKey.has(ApiKey.ApiVersions), 'ApiVersions is served')
+    invariant(this.byKey.has(ApiKey.ApiVersions), 'ApiVersions must have a handler')
   }
 
   get(apiKey: number): ServedApi | undefined {

@@ -268,7 +268,7 @@ function contextOf({ header, origin }: Call): RequestContext {
 function notServed({ apiKey, clientId }: DecodedRequestHeader): string {
   const name = apiKeyInfo(apiKey)?.name
   const what = name === undefined ? `a request with API key ${apiKey}` : `${name} (API key ${apiKey})`
-  return `sent ${what} as ${JSON.stringify(clientId)}, which this broker does not support`
+  return `sent ${what}, which this broker does not support (client id ${JSON.stringify(clientId)})`
 }
 
 function refusal(why: string): PreparedRequest {

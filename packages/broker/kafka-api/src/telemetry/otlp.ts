@@ -37,7 +37,7 @@ function readMessage(reader: Reader, end: number, read: ReadField): void {
     const tag = reader.uint32()
     if (!read(tag >>> 3, reader)) reader.skipType(tag & 7)
   }
-  if (reader.pos !== end) throw new RangeError(`a field ends at ${reader.pos}, beyond its message's end at ${end}`)
+  if (reader.pos !== end) throw new RangeError(`a field ends at ${reader.pos}, but its message ends at ${end}`)
 }
 
 function readNested(reader: Reader, read: ReadField): void {

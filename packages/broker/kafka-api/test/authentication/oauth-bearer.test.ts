@@ -85,7 +85,7 @@ describe('a client with a token', () => {
     expect((await tolerant.logIn(early)).errorCode).toBe(ErrorCode.NONE)
     const strict = await start({ 'sasl.oauthbearer.clock.skew.seconds': '0' })
     expect((await strict.logIn(late)).errorMessage).toMatch(/The token expired 1\d s ago/)
-    expect((await strict.logIn(early)).errorMessage).toMatch(/not valid for another \d+ s/)
+    expect((await strict.logIn(early)).errorMessage).toMatch(/will not be valid for another \d+ s/)
   })
 
   test('sasl.oauthbearer.sub.claim.name: the user name comes from the configured claim', async () => {

@@ -19,7 +19,7 @@ export function checkReplicatedBatch(
   allowsGaps: boolean
 ): Result<BatchHeader | undefined, AppendRefusal> {
   if (!hasWholeBatch(records, at) || magicOf(records, at) !== MAGIC_V2) {
-    return err(corrupt(state, `no record batch starts at byte ${at} of ${records.length} of the leader's records`))
+    return err(corrupt(state, `no record batch starts at byte ${at} of the leader's records (${records.length} bytes)`))
   }
   const header = readBatchHeader(records, at)
   if (header.lastOffset < state.logEndOffset) return ok(undefined)

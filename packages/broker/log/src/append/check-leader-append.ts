@@ -114,6 +114,6 @@ function checkVerified(state: LogState, header: BatchHeader, guard: Offset | und
     known.guard < 0
       ? "the log was truncated, or the producer's state was removed,"
       : `a transaction ended at offset ${known.guard}`
-  const message = `producer ${producerId} has no transaction open in ${logName(state)}: ${since} while this batch was in flight`
+  const message = `producer ${producerId} has no open transaction in ${logName(state)}: ${since} while this batch was in flight`
   return { code: ErrorCode.INVALID_TXN_STATE, message }
 }

@@ -78,7 +78,7 @@ export class DirHistory {
       for (const dir of this.dirsWith('missed')) marks.delete(lineOf('missed', dir))
     })
     return changing.catch((error: unknown) => {
-      logger.warn({ path: this.#path, error: asError(error) }, 'cannot clear the record of which log dirs were offline')
+      logger.warn({ path: this.#path, error: asError(error) }, 'cannot clear the list of log dirs that were offline')
     })
   }
 

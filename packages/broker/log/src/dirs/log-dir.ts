@@ -218,12 +218,12 @@ export class LogDir implements LogHost {
   async setAsideSameName(name: string, identity: LogIdentity): Promise<void> {
     const topicId = this.topicIdOf(name)
     if (topicId === undefined || topicId === identity.topicId) return
-    invariant(!this.#logs.has(name), 'a topic must be deleted before another topic with the same name is opened', {
+    invariant(!this.#logs.has(name), 'a topic must be deleted before a new topic with the same name is opened', {
       name
     })
     this.#context.services.logger.warn(
       { folder: this.path, partition: name, topicId, wanted: identity.topicId },
-      'the directory belongs to a deleted topic of the same name and is set aside'
+      'setting aside a directory that belongs to a deleted topic of the same name'
     )
     await this.setAside(name, { suffix: strayDirectory, delayMs: undefined })
   }

@@ -148,7 +148,9 @@ async function listFutures(fileSystem: FileSystem, dir: string): Promise<Map<str
 
 /** Returns the log dirs that may have held needed logs, but are now empty or no longer listed in `log.dirs`. */
 function goneDirs(history: DirHistory, { directories, logger }: LogSettings): LogDirOfflineError[] {
-  const lost = history.dirsWith('lost').map((dir) => new LogDirOfflineError(dir, 'it was found empty at a startup'))
+  const lost = history
+    .dirsWith('lost')
+    .map((dir) => new LogDirOfflineError(dir, 'it was empty at this or an earlier startup'))
   const removed = history
     .dirsWith('used')
     .filter((dir) => !directories.includes(dir))

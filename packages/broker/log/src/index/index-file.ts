@@ -93,7 +93,7 @@ export class IndexFile {
       const bytes = Buffer.alloc(count * this.entryBytes)
       const filled = await files.use(this.path, 'write', (file) => file.read(bytes, 0))
       if (count !== this.#persisted) continue
-      if (filled < bytes.length) throw new CorruptLogError(`${this.path} ends at ${filled} of ${bytes.length} bytes`)
+      if (filled < bytes.length) throw new CorruptLogError(`${this.path} ends after ${filled} of ${bytes.length} bytes`)
       this.#loaded = new IndexEntries(this.entryBytes, bytes)
       return
     }

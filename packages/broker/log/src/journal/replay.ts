@@ -68,7 +68,7 @@ export async function replayJournal(services: ReplayServices, directory: ReplayD
   for (const [name, found] of damages) {
     services.logger.error(
       { log: name, folder: directory.path, error: found },
-      'the journal is missing records of a log, which is now marked as damaged'
+      'a log was marked as damaged because some of its records are missing from the journal'
     )
     await markDamaged(services, join(directory.path, name), found)
   }

@@ -206,7 +206,7 @@ async function assemble(
   let kept = segments
   if (segments.length > 0 && segments.at(-1)!.nextOffset < logStartOffset) {
     const fields = { log: logName(options), logStartOffset, logEndOffset: segments.at(-1)!.nextOffset }
-    services.logger.warn(fields, 'the log ends before its start offset; restarting it empty at that offset')
+    services.logger.warn(fields, 'the log ends before its start offset; resetting it to an empty log at that offset')
     for (const segment of segments.toReversed()) await removeSegment(services, segment)
     kept = []
   }

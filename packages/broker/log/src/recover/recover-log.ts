@@ -122,7 +122,7 @@ async function cut(
   const damaged = check.rest === 'damaged' || later.some(({ sizeBytes }) => sizeBytes > 0)
   if (damaged || isDurableMissing(check.nextOffset, recovery)) {
     throw new CorruptLogError(
-      `the log ${recovery.name} is damaged: no valid record batch at position ${check.position} of ${segment.path} (offset ${check.nextOffset}), and a torn write cannot explain it because the data was durable or more data follows. ${DAMAGE_ADVICE}`
+      `the log ${recovery.name} is damaged: no valid record batch at position ${check.position} of ${segment.path} (offset ${check.nextOffset}). This is not a torn write, because the data was durable or more data follows. ${DAMAGE_ADVICE}`
     )
   }
   services.logger.warn(

@@ -51,7 +51,7 @@ export async function contentOf(state: LogState, services: LogServices, baseOffs
     }
     const bytes = await services.files.use(segment.path, 'write', (file) => file.read(target, position))
     if (bytes < target.length)
-      throw new CorruptLogError(`${segment.path} ends at ${position + bytes} of ${sizeBytes} bytes`)
+      throw new CorruptLogError(`${segment.path} ends after ${position + bytes} of ${sizeBytes} bytes`)
   }
   return {
     ...prefix,

@@ -20,7 +20,7 @@ export function gather(
     return err(`the leader sent bytes ${position} to ${filledBytes} of ${size}, after the first ${expected}`)
   }
   const records = before?.records ?? tryAllocate(size)
-  if (records === undefined) return err(`not enough memory for records of ${size} bytes`)
+  if (records === undefined) return err(`not enough memory for ${size} bytes of records`)
   part.copy(records, position)
   return ok({ records, filledBytes, whole: filledBytes === size })
 }

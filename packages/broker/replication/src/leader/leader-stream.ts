@@ -212,7 +212,7 @@ export class LeaderStream {
     if (flushedOffset > session.nextOffset) {
       const { name } = session.partition
       return this.#break(
-        `follower ${this.follower} acknowledged offset ${flushedOffset} of ${name}, but was sent only up to ${session.nextOffset}`
+        `follower ${this.follower} acknowledged offset ${flushedOffset} of ${name}, but the leader has only sent records up to ${session.nextOffset}`
       )
     }
     const { partition } = session

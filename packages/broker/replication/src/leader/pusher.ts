@@ -300,7 +300,7 @@ export class Pusher implements SessionOwner {
     const { brokerId } = this.#context.self
     this.#context.logger.warn(
       { partition: partition.name, leader: brokerId, follower: this.#stream.follower, offset: nextOffset, bytes },
-      'A follower runs an earlier version that cannot receive a record batch of this size: it will fall behind until it is upgraded'
+      'A follower runs an earlier version that cannot receive a record batch of this size. The follower will fall behind until it is upgraded'
     )
   }
 

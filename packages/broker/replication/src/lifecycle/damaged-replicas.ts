@@ -126,7 +126,7 @@ export class DamagedReplicas {
     const fields = { partition: partition.name, error: errorInfo(errorCode).name }
     if (errorCode === ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE) {
       const advice =
-        'A replica is unusable, and no other replica can lead its partition: no data is discarded, and the partition stays offline until another replica returns or the directory is restored'
+        'A replica is unusable, and no other replica can lead its partition. No data is discarded. The partition stays offline until another replica returns or the directory is restored'
       if (damaged.refusals === 0) logger.error({ ...fields, reason: damaged.damage.message }, advice)
     } else logger.info(fields, 'The controller has not withdrawn a damaged replica yet; retrying soon')
     return Math.min(RETRY_MS_MAX, limits.isrRetryMs * 2 ** Math.min(damaged.refusals++, 10))

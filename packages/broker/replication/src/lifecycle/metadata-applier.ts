@@ -161,7 +161,7 @@ export class MetadataApplier {
     const examples = strays.slice(0, 10).map(({ topic, partition }) => `${topic}-${partition}`)
     context.logger.warn(
       { logs: strays.length, examples },
-      'Found logs on disk for partitions that are not assigned to this broker; remove them manually'
+      'Found logs on disk for partitions that are not assigned to this broker; remove these logs manually'
     )
   }
 

@@ -25,17 +25,17 @@ export const replicationMetrics = defineMetrics({
   underReplicatedPartitions: {
     name: 'kafka_server_replicamanager_underreplicatedpartitions',
     type: 'gauge',
-    help: 'Partitions led by this broker whose replicas are not all in sync. Replicas being added by a reassignment are ignored.'
+    help: 'Under-replicated partitions that this broker leads. Replicas that a reassignment is adding are ignored.'
   },
   underMinIsrPartitionCount: {
     name: 'kafka_server_replicamanager_underminisrpartitioncount',
     type: 'gauge',
-    help: 'Partitions led by this broker with fewer in-sync replicas than min.insync.replicas. They reject writes with acks=all.'
+    help: 'Partitions that this broker leads and that have fewer in-sync replicas than min.insync.replicas. They reject writes with acks=all.'
   },
   atMinIsrPartitionCount: {
     name: 'kafka_server_replicamanager_atminisrpartitioncount',
     type: 'gauge',
-    help: 'Partitions led by this broker with exactly min.insync.replicas in-sync replicas.'
+    help: 'Partitions that this broker leads and that have exactly min.insync.replicas in-sync replicas.'
   },
   isrShrinks: {
     name: 'kafka_server_replicamanager_isrshrinks_total',
@@ -91,13 +91,13 @@ export const replicationMetrics = defineMetrics({
   fetchRequests: {
     name: 'kafka_server_brokertopicmetrics_totalfetchrequests_total',
     type: 'counter',
-    help: 'Partition reads for consumer fetch requests.',
+    help: 'Number of times that a partition was read for a fetch request from a consumer.',
     labels: ['topic']
   },
   failedProduces: {
     name: 'kafka_server_brokertopicmetrics_failedproducerequests_total',
     type: 'counter',
-    help: 'Produced batches that failed or were rejected. Errors that the client causes or resolves, such as a leader change or an oversized batch, are not counted.',
+    help: 'Batches from producers that failed or were rejected. This excludes errors that the client causes or resolves, such as an oversized batch or a leader change.',
     labels: ['topic']
   },
   failedFetches: {
@@ -144,7 +144,7 @@ export const replicationMetrics = defineMetrics({
   delayedOperations: {
     name: 'kafka_server_delayedoperationpurgatory_numdelayedoperations',
     type: 'gauge',
-    help: 'Delayed requests, waiting for their records to be committed (Produce), for new records (Fetch), or for followers (DeleteRecords).',
+    help: 'Delayed requests. They wait for their records to be committed (Produce), for new records (Fetch) or for followers (DeleteRecords).',
     labels: ['delayedOperation']
   },
   purgatorySize: {
@@ -156,13 +156,13 @@ export const replicationMetrics = defineMetrics({
   maxLag: {
     name: 'kafka_server_replicafetchermanager_maxlag',
     type: 'gauge',
-    help: 'Largest lag of a follower, in records. Reported by leaders, whereas in Kafka followers report it.',
+    help: 'Largest lag of a follower, in records. Unlike in Kafka, the leader reports this metric, not the follower.',
     labels: ['clientId']
   },
   partitionUnderReplicated: {
     name: 'kafka_cluster_partition_underreplicated',
     type: 'gauge',
-    help: '1 on the leader of a partition whose replicas are not all in sync, ignoring replicas being added by a reassignment.',
+    help: '1 on the leader of an under-replicated partition. Replicas that a reassignment is adding are ignored.',
     labels: byPartition
   },
   partitionUnderMinIsr: {
@@ -192,7 +192,7 @@ export const replicationMetrics = defineMetrics({
   partitionStableLag: {
     name: 'kafka_cluster_partition_laststableoffsetlag',
     type: 'gauge',
-    help: 'Records between the last stable offset and the high watermark, which open transactions hold back. Reported by the leader.',
+    help: 'Records that open transactions hold back: those between the last stable offset and the high watermark. Reported by the leader.',
     labels: byPartition
   },
   followerLag: {
@@ -204,7 +204,7 @@ export const replicationMetrics = defineMetrics({
   windowBytes: {
     name: 'gregor_replication_stream_window_bytes',
     type: 'gauge',
-    help: 'Bytes pushed to a follower that it has not acknowledged yet. Pushes stop at replica.fetch.response.max.bytes.',
+    help: 'Unacknowledged bytes that were pushed to a follower. Pushing pauses when this reaches replica.fetch.response.max.bytes.',
     labels: ['follower']
   },
   catchingUp: {
@@ -216,12 +216,12 @@ export const replicationMetrics = defineMetrics({
   followerBytesOut: {
     name: 'gregor_replication_follower_read_bytes_total',
     type: 'counter',
-    help: 'Bytes of record batches that consumers in the same rack read from follower replicas on this broker (replica.selector.class).'
+    help: 'Bytes of record batches that follower replicas on this broker have served to consumers in the same rack (replica.selector.class).'
   },
   catchUpBytesLeft: {
     name: 'gregor_replication_catchup_bytes_left',
     type: 'gauge',
-    help: 'Approximate lag of a follower in bytes, summed over the partitions that this broker leads and in which the follower is out of sync.',
+    help: 'Approximate lag of a follower in bytes. This is the sum over the partitions that this broker leads, counting only those where the follower is out of sync.',
     labels: ['follower']
   },
   catchUpBytes: {
@@ -232,7 +232,7 @@ export const replicationMetrics = defineMetrics({
   catchUpLimit: {
     name: 'gregor_replication_catchup_limit_bytes',
     type: 'gauge',
-    help: 'Current catch-up rate to out-of-sync followers in bytes per second, excluding new records. It is at most replica.catchup.max.bytes.per.second, and is reduced while catch-up slows producers down.'
+    help: 'Current rate in bytes per second at which out-of-sync followers catch up, excluding new records. The limit is replica.catchup.max.bytes.per.second. The broker lowers the rate while catch-up slows down producers.'
   },
   partitionsLeftOut: {
     name: 'gregor_replication_partitions_without_series',

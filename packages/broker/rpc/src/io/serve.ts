@@ -61,7 +61,7 @@ export function serveUnary<Request, ResponseInput>(
 }
 
 function notServed({ nodeId }: ServeContext, method: string): string {
-  return `node ${nodeId} does not serve ${method}: it does not have that role, or is still starting`
+  return `node ${nodeId} does not serve ${method}: it does not have the required role, or is still starting`
 }
 
 function grpcError(code: Status, details: string): Error & { readonly code: Status; readonly details: string } {

@@ -29,5 +29,5 @@ export function readEnd(reader: Reader): number {
 
 /** A message must fill its frame exactly. A field that runs past the end means that the input is malformed. */
 export function checkEnd(reader: Reader, end: number): void {
-  if (reader.pos !== end) throw new RangeError(`a field ends at ${reader.pos}, beyond its message's end at ${end}`)
+  if (reader.pos !== end) throw new RangeError(`a field ends at ${reader.pos}, but its message ends at ${end}`)
 }

@@ -35,7 +35,7 @@ export const shareMetrics = defineMetrics({
   inFlightBatches: {
     name: 'kafka_server_sharepartitionmetrics_inflightbatchcount',
     type: 'gauge',
-    help: 'Offset ranges in which the leader tracks in-flight records.',
+    help: 'Number of offset ranges that the leader uses to track in-flight records.',
     labels
   },
   backoffRecords: {
@@ -69,19 +69,19 @@ export const shareMetrics = defineMetrics({
   lastTries: {
     name: 'gregor_share_last_deliveries_total',
     type: 'counter',
-    help: 'Records that were delivered for the last time allowed by the delivery limit.',
+    help: 'Records whose delivery count reached the delivery limit.',
     labels
   },
   givenUp: {
     name: 'gregor_share_given_up_records_total',
     type: 'counter',
-    help: 'Records that a share group gave up on, by cause: rejected, delivery-limit, expired, unreadable-time (in a header), beyond-retention (a delay longer than retention), or deleted (from the topic before completion).',
+    help: 'Records that a share group gave up on, by cause: rejected, delivery-limit, expired, unreadable-time (a time header cannot be read), beyond-retention (the delay exceeds retention) or deleted (removed from the topic before completion).',
     labels: [...labels, 'cause']
   },
   deadLetters: {
     name: 'gregor_share_dead_letters_total',
     type: 'counter',
-    help: 'Dead letters that were written, or dropped because the dead-letter topic cannot accept them.',
+    help: 'Dead letters that were written or dropped. A dead letter is dropped if the dead-letter topic cannot accept it.',
     labels: [...labels, 'outcome']
   }
 })

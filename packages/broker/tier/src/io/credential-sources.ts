@@ -120,7 +120,7 @@ async function fetchText({ send }: CredentialSources, request: Omit<HttpRequest,
   const { status, body } = await send(request)
   const text = body.toString().trim()
   if (status === 200) return text
-  const message = `${request.url.origin} responded with ${errorSummary(status, text)}. Check the role, and that this host is allowed to assume it`
+  const message = `${request.url.origin} responded with ${errorSummary(status, text)}. Check that the role is correct and that this host is allowed to assume it`
   throw status >= 500 || status === 429 ? new TransientError(message) : new Error(message)
 }
 

@@ -53,7 +53,7 @@ export function refusalError(address: S3Address, refusal: Refusal): BucketError 
     return new TransientError(`${bucket} is overloaded or unavailable ${detail}. Check the health of the object store`)
   }
   if (region !== address.region && status <= 400) {
-    const remedy = `Set gregor.tier.region=${region}, and gregor.tier.endpoint to the URL of that region`
+    const remedy = `Set gregor.tier.region=${region}, and set gregor.tier.endpoint to the URL of that region`
     return error('no-bucket', `${bucket} is in the region ${region}, not in ${address.region}. ${remedy}`)
   }
   if (code === 'RequestTimeTooSkewed') {
@@ -69,11 +69,11 @@ export function refusalError(address: S3Address, refusal: Refusal): BucketError 
   }
   if (/kms/i.test(errorSummary(status, body))) {
     const remedy =
-      "Grant the brokers' credentials kms:GenerateDataKey and kms:Decrypt on the bucket's key, and check that the key is enabled"
+      "Grant kms:GenerateDataKey and kms:Decrypt on the bucket's key to the brokers' credentials, and check that the key is enabled"
     return error('forbidden', `${bucket} cannot use its encryption key for ${action} ${detail}. ${remedy}`)
   }
   if (status === 401 || status === 403) {
-    const remedy = "Grant the brokers' credentials s3:PutObject, s3:GetObject, s3:DeleteObject and s3:ListBucket"
+    const remedy = "Grant s3:PutObject, s3:GetObject, s3:DeleteObject and s3:ListBucket to the brokers' credentials"
     return error('forbidden', `${bucket} denies ${action} ${detail}. ${remedy}`)
   }
   if (status < 400 || code === '' || code === 'AuthorizationHeaderMalformed')
@@ -106,14 +106,14 @@ export function connectionError(origin: string, cause: Error & { readonly code?:
   if (/CERT|SELF_SIGNED|UNABLE_TO_VERIFY/.test(code)) {
     const remedy =
       certificateRemedies[code] ??
-      'Set the environment variable NODE_EXTRA_CA_CERTS to the file with its CA certificate'
+      'Set the environment variable NODE_EXTRA_CA_CERTS to the file that contains its CA certificate'
     return new BucketError('forbidden', `the certificate of ${origin} is not trusted (${code}). ${remedy}`, { cause })
   }
   if (code === 'EPROTO' || code.startsWith('HPE_')) {
-    const message = `${origin} uses a different protocol (${code}). Check the URL scheme, http or https, and the port`
+    const message = `${origin} uses a different protocol (${code}). Check the URL scheme (http or https) and the port`
     return new BucketError('no-bucket', message, { cause })
   }
   const what = code === 'ECONNRESET' || code === 'EPIPE' ? 'closed the connection' : 'cannot be reached'
-  const message = `${origin} ${what} (${code}). Check the network, and that the service is running at this address`
+  const message = `${origin} ${what} (${code}). Check the network, and make sure that the service is running at this address`
   return new TransientError(message, { cause })
 }

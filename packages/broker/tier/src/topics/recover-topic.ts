@@ -46,7 +46,8 @@ export async function recoverTopic(
   const found = { name: manifest.name, topicId, partitions: surveys.map(describe) }
   const gaps = surveys.flatMap((survey, partition) => gapText(survey, partition) ?? [])
   if (gaps.length > 0 && !acceptLoss) {
-    const advice = 'Restore the missing objects, or accept the loss to permanently discard the records before the gaps.'
+    const advice =
+      'Restore the missing objects, or accept the loss, which permanently discards the records before the gaps.'
     return { ...found, outcome: 'failed', remarks: [...gaps, advice] }
   }
   const { fitted, changes } = fit(ports, manifest, surveys)

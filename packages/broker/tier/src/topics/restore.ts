@@ -88,7 +88,9 @@ async function readNotes(bucket: Bucket): Promise<{ readonly noted: Noted[]; rea
 function find(noted: readonly Noted[], name: string): Noted {
   const found = noted.find(({ topicId, note }) => note.name === name || topicId === name)
   if (found !== undefined) return found
-  throw new RestoreRefusedError(`The bucket has no topic ${name}. A dry run without topic names lists its topics.`)
+  throw new RestoreRefusedError(
+    `The bucket has no topic ${name}. To list the topics in the bucket, do a dry run without topic names.`
+  )
 }
 
 async function isAlive(

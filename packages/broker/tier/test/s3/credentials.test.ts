@@ -57,7 +57,7 @@ describe('credential sources', () => {
       /^Action=AssumeRoleWithWebIdentity&.*RoleArn=a%3Ab&.*Token=from-the-file$/
     )
     await expect(signedWith('web-identity', environment)).rejects.toThrow(
-      'responded with 403 AccessDenied. Check the role'
+      'responded with 403 AccessDenied. Check that the role is correct'
     )
   })
 

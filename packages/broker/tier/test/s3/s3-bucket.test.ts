@@ -62,7 +62,7 @@ describe('put', () => {
 
   test('lists the required KMS permissions when the store cannot use its key', async () => {
     const bucket = bucketAt(await mockServer(refusal(403, 'KMS.AccessDeniedException')))
-    await expect(bucket.put('k', digits)).rejects.toThrow('credentials kms:GenerateDataKey and kms:Decrypt')
+    await expect(bucket.put('k', digits)).rejects.toThrow('Grant kms:GenerateDataKey and kms:Decrypt')
   })
 
   test('sends the length, checksum and condition, and signs the checksum and condition', async () => {
@@ -301,7 +301,7 @@ describe('failures', () => {
   test('a closed port and the wrong protocol produce specific errors', async () => {
     const store = await mockServer(ok)
     await expect(bucketAt({ url: store.url.replace('http', 'https') }).get('k')).rejects.toThrow(
-      'Check the URL scheme, http or https'
+      'Check the URL scheme (http or https)'
     )
     await once(store.server.close(), 'close')
     await expect(bucketAt(store).get('k')).rejects.toThrow(`${store.url} cannot be reached (ECONNREFUSED)`)

@@ -31,7 +31,7 @@ export const brokerMutants: readonly Mutant[] = [
     in: 'coordinatorLog',
     find: 'replicas.append({ acks: -1, timeoutMs',
     replace: 'replicas.append({ acks: 1, timeoutMs',
-    breaks: 'An offset commit is acknowledged once only the coordinator’s own broker has it.',
+    breaks: 'An offset commit is acknowledged before it is replicated from the coordinator’s broker.',
     violates: ['C3']
   },
   {
@@ -72,7 +72,7 @@ export const brokerMutants: readonly Mutant[] = [
     in: 'applyFencing',
     find: '{ ...registration, fenced, inControlledShutdown }',
     replace: '{ ...registration, fenced: registration.fenced && fenced, inControlledShutdown }',
-    breaks: 'A broker that was unfenced once is never considered fenced again.',
+    breaks: 'After a broker has been unfenced, it is never considered fenced again.',
     violates: ['P9', 'L1']
   }
 ]

@@ -6,7 +6,7 @@ export const controllerRaftMutants: readonly Mutant[] = [
     in: 'take',
     find: 'this.#send(ready.messages);',
     replace: 'this.#send([...ready.messages, ...ready.messagesAfterPersist]);',
-    breaks: 'Messages that depend on a write are sent before the write is durable.',
+    breaks: 'A message is sent before the write that it depends on is durable.',
     bug: 'B3',
     violates: ['R1', 'R6', 'R7']
   },

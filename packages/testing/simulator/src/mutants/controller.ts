@@ -6,7 +6,7 @@ export const controllerMutants: readonly Mutant[] = [
     in: 'isEligible',
     find: 'const known = brokerEpoch < 0 || state.image.brokers.get(brokerId)?.epoch === brokerEpoch;',
     replace: 'const known = true;',
-    breaks: 'A replica that has restarted since it caught up joins the ISR.',
+    breaks: 'A replica joins the ISR although it restarted after it caught up.',
     bug: 'B21',
     violates: ['P3', 'P8'],
     outside: {
@@ -33,11 +33,11 @@ export const controllerMutants: readonly Mutant[] = [
     find: 'const wish = { isr, wiped: brokerId, newEpoch: true };',
     replace: 'const wish = { isr, wiped: brokerId };',
     breaks:
-      'A leader that is unaware of the damage may add the replica back to the ISR, based on its offset before it was emptied.',
+      'A leader that is unaware of the damage may add an emptied replica back to the ISR because of its old offset.',
     violates: ['P6', 'P7'],
     outside: {
       suite: 'packages/broker/controller/test/core/alter-partition.test.ts',
-      why: 'The leader must request adding the follower at the moment the follower withdraws.'
+      why: 'The leader must ask to add the follower at the same moment that the follower withdraws.'
     }
   },
   {
@@ -49,7 +49,7 @@ export const controllerMutants: readonly Mutant[] = [
     violates: ['P9'],
     outside: {
       suite: 'packages/broker/controller/test/core/alter-partition.test.ts',
-      why: 'A fenced follower can join only while its session has expired and its replication stream is still open.'
+      why: 'A fenced follower can join only after its session has expired and before its replication stream closes.'
     }
   },
   {
@@ -125,7 +125,7 @@ export const controllerMutants: readonly Mutant[] = [
     violates: ['P3', 'P8'],
     outside: {
       suite: 'packages/broker/controller/test/core/failover.test.ts',
-      why: 'A broker that loses its disk leaves the ISR before it registers again, unless fewer than min.insync.replicas would remain, which few seeds produce.'
+      why: 'A broker that loses its disk leaves the ISR before it registers again. It stays only if fewer than min.insync.replicas would remain, and few seeds reach that state.'
     }
   },
   {
@@ -138,7 +138,7 @@ export const controllerMutants: readonly Mutant[] = [
     violates: ['P3', 'P8'],
     outside: {
       suite: 'packages/broker/controller/test/core/failover.test.ts',
-      why: 'A broker that loses its disk leaves the ISR before it registers again, unless fewer than min.insync.replicas would remain, which few seeds produce.'
+      why: 'A broker that loses its disk leaves the ISR before it registers again. It stays only if fewer than min.insync.replicas would remain, and few seeds reach that state.'
     }
   },
   {
@@ -147,7 +147,7 @@ export const controllerMutants: readonly Mutant[] = [
     find: 'if (isr.length >= rules.minIsr)',
     replace: 'if (isr.length > rules.minIsr)',
     breaks:
-      'Replicas that left the ISR stay eligible although enough replicas are in sync, so they miss later commits.',
+      'Replicas that left the ISR stay eligible although enough replicas are in sync. These eligible replicas miss later commits.',
     violates: ['P7', 'P9']
   },
   {

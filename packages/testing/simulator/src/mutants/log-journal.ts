@@ -30,11 +30,11 @@ export const logJournalMutants: readonly Mutant[] = [
     in: 'forgetJournaled',
     find: 'return this.#host.journal.forget({ name: basename(directory), topicId: identity.topicId });',
     replace: 'return Promise.resolve(void [basename(directory), identity]);',
-    breaks: 'Crash recovery restores truncated records over the records that replaced them.',
+    breaks: 'Crash recovery overwrites newer records with records that had been truncated.',
     violates: ['P10', 'P12', 'P3', 'S1'],
     outside: {
       suite: 'packages/broker/log/test/power-cuts/removals.test.ts',
-      why: 'A run of a few seconds rarely truncates a log with data in the journal and then crashes before the journal file is deleted.'
+      why: 'The bug needs a truncation while the log has data in the journal, and then a crash before the journal file is deleted. Short runs rarely have both.'
     }
   },
   {
@@ -54,7 +54,7 @@ export const logJournalMutants: readonly Mutant[] = [
     violates: ['P3', 'P5', 'P7', 'S1'],
     outside: {
       suite: 'packages/broker/log/test/power-cuts/recovery.test.ts',
-      why: 'Log recovery syncs the same files immediately afterwards, so only a second power failure in between exposes the bug.'
+      why: 'Log recovery syncs the same files immediately afterwards. Only a second power failure before that sync exposes the bug.'
     }
   }
 ]

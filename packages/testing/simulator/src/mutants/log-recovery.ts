@@ -107,11 +107,11 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'refuseOffline',
     find: 'if (failure !== undefined)\n            throw failure;',
     replace: '',
-    breaks: 'A log directory whose disk failed is written to again as soon as the disk accepts writes.',
+    breaks: 'The broker resumes writing to a failed log directory as soon as its disk accepts writes.',
     violates: ['P3'],
     outside: {
       suite: 'packages/broker/log/test/log-dirs.test.ts',
-      why: 'All logs in the directory have failed with it, so only checkpoints and markers would be written.'
+      why: 'All logs fail together with their directory, so only checkpoints and markers would be written.'
     }
   },
   {
@@ -129,7 +129,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
     find: 'places.some(({ path }) => !this.#history.missed(path))',
     replace: 'places.length > 0',
     breaks:
-      'A log directory that was offline is trusted although a newer copy may be in another directory that is now offline.',
+      'The broker trusts a log directory that was offline, although a newer copy of a log may be in another directory that is now offline.',
     violates: ['P3'],
     outside: {
       suite: 'packages/broker/log/test/log-dirs.test.ts',
@@ -158,7 +158,8 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'loadLog',
     find: 'state.producers = await loadProducersAndAborted(state, services, snapshots);',
     replace: 'state.producers = new ProducerStateManager();',
-    breaks: 'Producer state is lost on restart, so batches acknowledged before the restart are appended again.',
+    breaks:
+      'Producer state is lost on restart, so retries of batches that were acknowledged before the restart are appended again.',
     bug: 'B23',
     violates: ['T1']
   },

@@ -24,7 +24,7 @@ export const logWriteMutants: readonly Mutant[] = [
     in: 'flushActive',
     find: 'advance(state, nextOffset, sync);',
     replace: 'advance(state, state.logEndOffset, sync);',
-    breaks: 'Records appended during a flush are considered flushed by it.',
+    breaks: 'A flush is assumed to cover records that were appended while it was running.',
     bug: 'B19',
     violates: ['P3', 'S1']
   },
@@ -77,7 +77,7 @@ export const logWriteMutants: readonly Mutant[] = [
     in: 'truncateLog',
     find: 'if (state.epochs.truncateFromEnd(offset))',
     replace: 'if (offset < 0)',
-    breaks: 'Truncating at the log end offset keeps leader epochs that appended no records.',
+    breaks: 'Truncating at the log end offset keeps leader epochs that have no records.',
     bug: 'B13',
     violates: ['L1', 'P11']
   },
@@ -86,7 +86,7 @@ export const logWriteMutants: readonly Mutant[] = [
     in: 'endOffsetForEpoch',
     find: 'if (entry.epoch > epoch)',
     replace: 'if (entry.epoch >= epoch)',
-    breaks: "Looking up the end offset of an epoch returns the previous epoch's end offset.",
+    breaks: "A lookup of an epoch's end offset returns the end offset of the previous epoch.",
     bug: 'B14',
     violates: ['P11', 'L1']
   }

@@ -63,7 +63,7 @@ export const moveMutants: readonly Mutant[] = [
     in: 'requiredReplicas',
     find: 'moving === undefined ? replicas.length : smallerFactor(moving)',
     replace: 'replicas.length',
-    breaks: 'Replicas that are still being added raise the number of in-sync replicas that writes require.',
+    breaks: 'The number of in-sync replicas that writes require also counts replicas that are still being added.',
     violates: ['P6'],
     outside: {
       suite: 'packages/broker/controller/test/core/reassignments.test.ts',
@@ -83,7 +83,7 @@ export const moveMutants: readonly Mutant[] = [
     in: 'removeLeftBehind',
     find: 'if (!isBack)\n                lifecycle.removeMoved(found);',
     replace: '',
-    breaks: 'A broker that was down while a partition was reassigned away keeps the log forever.',
+    breaks: 'A broker never deletes the log of a partition that was moved to other brokers while it was down.',
     violates: ['P17']
   },
   {
@@ -91,7 +91,7 @@ export const moveMutants: readonly Mutant[] = [
     in: 'continuesLeading',
     find: 'leader?.leaderEpoch === metadata.leaderEpoch - 1',
     replace: 'leader !== undefined',
-    breaks: 'Requests keep waiting on a leader although another broker has been leader in between.',
+    breaks: 'Requests keep waiting on a leader although it lost and regained leadership in the meantime.',
     violates: ['P3', 'P12'],
     outside: {
       suite: 'packages/broker/replication/test/moves.test.ts',

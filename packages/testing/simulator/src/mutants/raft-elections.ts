@@ -33,7 +33,7 @@ export const raftElectionMutants: readonly Mutant[] = [
     in: 'majorityOutcome',
     find: 'const majority = Math.floor(voters.length / 2) + 1;',
     replace: 'const majority = Math.floor(voters.length / 2);',
-    breaks: 'A candidate wins with one vote less than a majority.',
+    breaks: 'A candidate wins although it is one vote short of a majority.',
     violates: ['R1', 'R5']
   },
   {

@@ -31,7 +31,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'advanceCommit',
     find: 'index <= core.log.committed || core.log.term(index) !== core.term',
     replace: 'index <= core.log.committed',
-    breaks: 'An entry of an earlier term is committed because a quorum has it.',
+    breaks: 'An entry of an earlier term is committed merely because a quorum has it.',
     bug: 'B2',
     violates: ['R4', 'R5']
   },
@@ -40,7 +40,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'reachedByMajority',
     find: 'values[Math.floor(voters.length / 2)]',
     replace: 'values[Math.floor((voters.length - 1) / 2) - 1 + (voters.length % 2 === 0 ? 1 : 0)]',
-    breaks: 'An entry is committed with one member less than a majority.',
+    breaks: 'An entry is committed when it is one member short of a majority.',
     violates: ['R4', 'R5']
   },
   {
@@ -48,11 +48,11 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'handleAppend',
     find: 'if (!log.matches(previous))',
     replace: 'if (prevIndex > log.lastIndex())',
-    breaks: "A follower appends after an entry whose term differs from the leader's.",
+    breaks: "A follower appends entries although the term of the preceding entry differs from the leader's.",
     violates: ['R3', 'R5'],
     outside: {
       suite: 'packages/shared/raft-ts/test/random-schedules.test.ts',
-      why: 'This requires two leader changes while a member with uncommitted entries is partitioned away, which only some seeds produce.'
+      why: 'This requires two leader changes while a member with uncommitted entries is partitioned away. Only some seeds produce that.'
     }
   },
   {
@@ -96,7 +96,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'overwrittenFrom',
     find: 'write.stableTo = Math.min(write.stableTo, index - 1);',
     replace: 'write.stableTo = Math.max(write.stableTo, 0 * index);',
-    breaks: 'A completed write marks entries as durable although they replaced the entries that were written.',
+    breaks: 'When a write completes, it marks entries as durable although they replaced the ones that it wrote.',
     bug: 'B4',
     violates: ['R5', 'R7'],
     outside: {
@@ -109,7 +109,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'sent',
     find: 'this.next += append.count;',
     replace: 'this.next += append.count;\n            this.match = this.next - 1;',
-    breaks: 'A leader counts entries that it has sent to a follower as acknowledged.',
+    breaks: 'A leader treats entries as acknowledged as soon as it has sent them to a follower.',
     violates: ['R4', 'R7']
   },
   {

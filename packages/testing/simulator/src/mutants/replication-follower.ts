@@ -54,7 +54,7 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     violates: ['P10', 'P11'],
     outside: {
       suite: 'packages/broker/replication/test/chaos.test.ts',
-      why: 'This requires two leader changes, between which one replica appends a few records and another keeps a longer tail (KIP-279).'
+      why: 'This requires two leader changes. Between them, one replica must append a few records while another keeps a longer tail (KIP-279).'
     }
   },
   {
@@ -62,7 +62,7 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     in: 'compareLogs',
     find: 'if (follower.lastEpoch < 0) {',
     replace: 'if (follower.lastEpoch < 0 || follower.logEndOffset <= logEndOffset) {',
-    breaks: 'Any log that is no longer than the leader’s is treated as matching it.',
+    breaks: 'A follower’s log is treated as matching the leader’s unless it is longer.',
     bug: 'B14',
     violates: ['P10', 'P11']
   },

@@ -22,7 +22,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'committedEnd',
     find: 'if (follower.flushedOffset < end)',
     replace: 'if (follower.attached && follower.flushedOffset < end)',
-    breaks: 'A leader ignores a disconnected follower before the controller has removed it from the ISR.',
+    breaks: 'A leader stops waiting for a disconnected follower before the controller has removed it from the ISR.',
     violates: ['P3', 'P5', 'P6']
   },
   {
@@ -38,7 +38,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'advanceHighWatermark',
     find: 'leader.committedEnd(this.durableOffset, ',
     replace: 'leader.committedEnd(this.openLog.logEndOffset, ',
-    breaks: 'The high watermark advances when the leader has appended, instead of when it has flushed.',
+    breaks: 'The high watermark advances once the leader has appended the records, before it has flushed them.',
     bug: 'B19',
     violates: ['P3', 'P5']
   },
@@ -64,7 +64,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'isUnderMinIsr',
     find: 'return this.isr.current.length < this.neededInSync(minInsyncReplicas);',
     replace: 'return this.isr.current.length + 1 < this.neededInSync(minInsyncReplicas);',
-    breaks: 'Writes succeed with one in-sync replica fewer than min.insync.replicas.',
+    breaks: 'Writes succeed although the ISR is one replica short of min.insync.replicas.',
     violates: ['P4', 'P5']
   },
   {
@@ -121,7 +121,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'isRegistered',
     find: 'return epoch >= 0 && brokers.epochOf(self.brokerId) === epoch;',
     replace: 'return brokers.epochOf(self.brokerId) !== undefined;',
-    breaks: 'A restarted broker acts as leader based on metadata from before the restart.',
+    breaks: 'A restarted broker uses metadata from before the restart to act as leader.',
     bug: 'B1',
     violates: ['P1', 'P14']
   },

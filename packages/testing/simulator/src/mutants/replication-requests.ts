@@ -19,7 +19,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
     violates: ['P3', 'P4'],
     outside: {
       suite: 'packages/broker/replication/test/produce.test.ts',
-      why: 'A batch must be retried over a new connection and then lost by the leader before it is committed.'
+      why: 'A batch must be retried over a new connection, and the leader must then lose it before it is committed.'
     }
   },
   {
@@ -27,7 +27,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
     in: 'completeWhenDurable',
     find: 'expired: () => unconfirmedOutcome(acks, partition, end)',
     replace: 'expired: () => appendedOutcome(batch, log)',
-    breaks: 'Records that were not committed before the timeout are acknowledged.',
+    breaks: 'Records are acknowledged although they were not committed before the timeout.',
     violates: ['P3', 'P4']
   },
   {

@@ -46,7 +46,7 @@ const mutants: readonly Mutant[] = [
     in: 'saved',
     find: "next === 'end-turn' || next === 'dead-letter'",
     replace: "next !== 'offer'",
-    breaks: 'The next record with the same key overtakes a released record.',
+    breaks: 'A released record is overtaken by the next record with the same key.',
     violates: ['Q6']
   },
   {
@@ -70,7 +70,8 @@ const mutants: readonly Mutant[] = [
     in: 'giveUp',
     find: 'DeliveryState.archiving, range.deliveryCount',
     replace: 'DeliveryState.archived, range.deliveryCount',
-    breaks: 'A record is saved as archived before its dead letter is written, so the next leader writes none.',
+    breaks:
+      'A record is saved as archived before its dead letter is written, so the next leader never writes the dead letter.',
     violates: ['Q1', 'Q9']
   },
   {
@@ -110,7 +111,7 @@ const mutants: readonly Mutant[] = [
     violates: ['Q10'],
     outside: {
       suite: 'packages/broker/share/test/saved-state.test.ts',
-      why: 'No record may arrive after the reset, because the next acknowledgement would also notify the leader.'
+      why: 'The bug shows only if no record arrives after the reset, because the next acknowledgement would also notify the leader.'
     }
   }
 ]

@@ -72,7 +72,7 @@ export const transactionMutants: readonly Mutant[] = [
     in: 'queryCoordinator',
     find: 'verifyOnly: !adds',
     replace: 'verifyOnly: true',
-    breaks: 'Leaders only verify the partitions that they should add to a transaction.',
+    breaks: 'Leaders verify partitions instead of adding them to the transaction.',
     violates: ['L1', 'T4', 'T7']
   }
 ]

@@ -111,7 +111,7 @@ class Run {
     await this.#until(
       limitsMs.boot,
       () => voters.every(({ running }) => running?.readiness.ready === true),
-      () => `the cluster does not start: ${this.#state()}`
+      () => `the cluster did not start: ${this.#state()}`
     )
 
     const topics = new TopicsWorkload(cluster.clientWorld('admin'), wholeShape(this.#draw))
@@ -119,7 +119,7 @@ class Run {
     await this.#until(
       limitsMs.topics,
       () => topics.idle,
-      () => 'the topics are not created'
+      () => 'the topics were not created'
     )
 
     const workloads = createWorkloads((name) => cluster.clientWorld(name), this.#draw, {
@@ -208,7 +208,7 @@ class Run {
     await this.#until(
       limitsMs.check,
       () => over,
-      () => `the ${name} does not finish`
+      () => `the ${name} did not finish`
     )
   }
 

@@ -85,7 +85,7 @@ test('with too few brokers, the error names the config key, and the describe and
   const refusal = {
     errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE,
     errorMessage: expect.stringMatching(
-      /when 3 brokers are alive, and 1 is.*lower share.coordinator.state.topic.replication.factor$/
+      /when 3 brokers are alive\. Only 1 is alive.*lower share.coordinator.state.topic.replication.factor$/
     )
   }
   expect(await call(stage, 1, (states) => states.initialize(key, { stateEpoch: 1, startOffset: 0 }))).toMatchObject(

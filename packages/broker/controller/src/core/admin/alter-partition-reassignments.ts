@@ -111,7 +111,7 @@ function targetProblem(
   const includes = 'The manual partition assignment includes'
   if (target.length === 0) return `${includes} an empty replica list.`
   const twice = target.find((broker, index) => target.indexOf(broker) !== index)
-  if (twice !== undefined) return `${includes} the broker ${twice} more than once.`
+  if (twice !== undefined) return `${includes} broker ${twice} more than once.`
   const unknown = target.find((broker) => !image.brokers.has(broker))
   const up = Array.from(image.brokers.values()).filter(({ fenced }) => !fenced)
   const running = `Running brokers: ${up.map(({ id }) => id).join(', ')}`

@@ -184,13 +184,13 @@ function automatic(
 function manual(state: ControllerState, topic: CreatableTopic): Result<readonly Replicas[], Refusal> {
   const { assignments, numPartitions, replicationFactor } = topic
   if (numPartitions !== -1 || replicationFactor !== -1) {
-    const message = 'With a manual partition assignment, partitions and replication factor must both be -1'
+    const message = 'With a manual partition assignment, the partition count and the replication factor must both be -1'
     return reject(ErrorCode.INVALID_REQUEST, message)
   }
   const replicas: Replicas[] = []
   for (const { partitionIndex, brokerIds } of [...assignments].sort((a, b) => a.partitionIndex - b.partitionIndex)) {
     if (partitionIndex !== replicas.length) {
-      const message = `The manual partition assignment must list partitions 0 to ${assignments.length - 1} exactly once each`
+      const message = `The manual partition assignment must list each of the partitions 0 to ${assignments.length - 1} exactly once`
       return reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
     }
     const checked = manualReplicas(state, brokerIds)

@@ -63,7 +63,7 @@ export function manualReplicas(state: ControllerState, ids: readonly number[]): 
   }
   if (!replicas.some((broker) => canLead(state, broker))) {
     return invalid(
-      `All brokers of the manual partition assignment ${ids.join(',')} are down, so the partition would have no leader`
+      `All brokers in the manual partition assignment ${ids.join(',')} are down, so the partition would have no leader`
     )
   }
   return ok(replicas)

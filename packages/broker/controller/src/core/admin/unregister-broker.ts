@@ -29,11 +29,11 @@ export function unregisterBroker(
     const advice = `Move them to other brokers first: gregor brokers drain ${brokerId}`
     return failure(
       ErrorCode.INVALID_REQUEST,
-      `Broker ${brokerId} still has ${replicas}, for example of ${first.topic}-${first.partition}. ${advice}`
+      `Broker ${brokerId} still has ${replicas} (for example, ${first.topic}-${first.partition}). ${advice}`
     )
   }
   if (!broker.fenced) {
-    const why = 'a running broker would register again immediately. Stop it first'
+    const why = 'it would register again immediately. Stop it first'
     return failure(ErrorCode.INVALID_REQUEST, `Broker ${brokerId} is running, and ${why}`)
   }
   const forget: MetadataRecord = { type: 'unregisterBroker', brokerId: broker.id, brokerEpoch: broker.epoch }

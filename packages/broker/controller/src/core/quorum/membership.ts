@@ -126,7 +126,7 @@ export function removalProblem(
   const remaining = conf.voters.filter((id) => id !== nodeId) as BrokerId[]
   const dead = remaining.filter((id) => !lives(id))
   if (2 * dead.length < remaining.length || remaining.length === 0) return undefined
-  const message = `Without node ${nodeId} the quorum would have no majority: ${dead.join(', ')} of ${remaining.join(', ')} are down. Remove the voters that are down first`
+  const message = `Removing node ${nodeId} would leave the quorum without a majority: ${dead.join(', ')} of ${remaining.join(', ')} are down. Remove the voters that are down first`
   return refusal(ErrorCode.INVALID_REQUEST, message)
 }
 

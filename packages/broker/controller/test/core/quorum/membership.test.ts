@@ -160,7 +160,7 @@ describe('an operator', () => {
     expect(removalProblem(view(three()), key(3, 'c'), withoutOne)).toMatchObject({
       code: ErrorCode.INVALID_REQUEST,
       message:
-        'Without node 3 the quorum would have no majority: 1 of 1, 2 are down. Remove the voters that are down first'
+        'Removing node 3 would leave the quorum without a majority: 1 of 1, 2 are down. Remove the voters that are down first'
     })
     expect(removalProblem(view(three()), key(1, 'a'), withoutOne)).toBeUndefined()
   })

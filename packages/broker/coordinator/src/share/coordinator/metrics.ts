@@ -18,7 +18,7 @@ export const shareCoordinatorMetrics = defineMetrics({
   states: {
     name: 'gregor_share_coordinator_states',
     type: 'gauge',
-    help: 'Share partition states on this broker: one per partition per share group.'
+    help: 'Number of share partition states on this broker. Each share group has one for each of its partitions.'
   },
   records: {
     name: 'gregor_share_coordinator_records_total',

@@ -43,7 +43,10 @@ function checkMembers(partition: PartitionImage, image: MetadataImage): void {
   const name = nameOf(partition)
   const minIsr = Math.min(minInsyncReplicasOf(partition, image), requiredReplicas(image, partition))
   if (isr.length >= minIsr && elr.length > 0) {
-    throw new Violation('P9', `${name} has ISR [${isr.join()}], enough for ${minIsr}, and ELR [${elr.join()}]`)
+    throw new Violation(
+      'P9',
+      `${name} has ELR [${elr.join()}], although its ISR [${isr.join()}] meets the minimum of ${minIsr}`
+    )
   }
   const both = isr.find((broker) => elr.includes(broker))
   if (both !== undefined) throw new Violation('P9', `broker ${both} is in both the ISR and the ELR of ${name}`)

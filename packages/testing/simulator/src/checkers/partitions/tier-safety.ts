@@ -36,7 +36,7 @@ export class TierSafety implements PartitionRule {
     for (const batch of batchesIn(records)) {
       const { baseOffset, lastOffset, epoch } = batch
       const committed = history.committed.get(baseOffset) ?? epoch
-      if (baseOffset !== next) throw broken(`has a batch at ${baseOffset} where one at ${next} is expected`)
+      if (baseOffset !== next) throw broken(`has a batch at ${baseOffset}, but the next batch should start at ${next}`)
       if (history.strict && epoch !== committed)
         throw broken(`has a batch of epoch ${epoch} at ${baseOffset}, where a batch of epoch ${committed} is committed`)
       history.uploaded.set(baseOffset, batch)

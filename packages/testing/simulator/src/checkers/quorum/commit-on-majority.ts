@@ -28,7 +28,7 @@ export class CommitOnMajority implements QuorumRule {
     if (message.type !== 'appendResponse' || message.reject || message.index <= log.lastIndex) return
     if (node.durableVote !== undefined && message.term < node.durableVote.term) return
     const acknowledged = `acknowledged the log up to ${message.index}`
-    throw new Violation('R7', `node ${node.id} ${acknowledged}, while its disk has it up to ${log.lastIndex}`)
+    throw new Violation('R7', `node ${node.id} ${acknowledged}, but the log on its disk ends at ${log.lastIndex}`)
   }
 
   observed(member: Member, now: RaftStatus, before: RaftStatus | undefined): void {

@@ -54,7 +54,7 @@ export function advance(position: ReadPosition, asked: Asked, data: PartitionDat
   if (logStartOffset > history.deletions.most) {
     throw new Violation(
       'P15',
-      `${where} learns that the log starts at ${logStartOffset}, but no client deleted records up to there`
+      `${where} learns that the log starts at ${logStartOffset}, but no client deleted records up to that offset`
     )
   }
   if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {

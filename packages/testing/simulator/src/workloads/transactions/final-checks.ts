@@ -123,7 +123,8 @@ export function checkCopy(
         const who = describeTransaction(transaction)
         const what = `${input.name}: offset ${offset} is copied by ${who}`
         if (other !== undefined) throw new Violation('T8', `${what} and by ${describeTransaction(other)}`)
-        if (offset >= committedOffset) throw new Violation('T8', `${what}, beyond the committed ${committedOffset}`)
+        if (offset >= committedOffset)
+          throw new Violation('T8', `${what}, beyond the committed offset ${committedOffset}`)
         copied.set(offset, transaction)
       }
     }
@@ -133,7 +134,10 @@ export function checkCopy(
     if (send === undefined) continue
     for (let offset = base; offset <= send.header.lastOffset && offset < committedOffset; offset++) {
       if (copied.has(offset)) continue
-      throw new Violation('T8', `${input.name}: offset ${offset} is not copied, but ${committedOffset} is committed`)
+      throw new Violation(
+        'T8',
+        `${input.name}: offset ${offset} was not copied, but the committed offset is ${committedOffset}`
+      )
     }
   }
 }
