@@ -76,7 +76,7 @@ describe('the files of a log', () => {
     expect(await host.files('t-0', '.log')).toEqual(['0.log linked', '2.log own', '4.log own'])
   })
 
-  test('are copied without indexes from the recovery point onward and marked for recovery, if Kafka was killed', async () => {
+  test('are copied without indexes from the recovery point onward if Kafka was killed, so that Gregor recovers them', async () => {
     await withLog({ recoveryPoint: 2 }, { ended: 'killed' })
     await appendFile(inLog(4, '.log'), 'torn')
     expect((await host.migrate()).notes).toContain('Kafka was killed on this node')
@@ -107,7 +107,7 @@ describe('the files of a log', () => {
 })
 
 describe('logs of 100 GiB with 1 GiB segments', () => {
-  test('are hard-linked entirely, and Gregor starts a new segment after each active one', async () => {
+  test('are fully hard-linked, and Gregor rolls a new segment in each log', async () => {
     const names = Array.from({ length: 50 }, (_, index) => `t${index}`)
     const logs = Object.fromEntries(
       names.map((name) => [name, { segments: segments.slice(0, 2), holeBytes: gibibyte }])
@@ -141,7 +141,7 @@ describe('logs of 100 GiB with 1 GiB segments', () => {
 })
 
 describe("Gregor's directories", () => {
-  test("are created next to each Kafka directory and found through Kafka's config file", async () => {
+  test("are created next to Kafka's directories, and Gregor finds them through Kafka's config file", async () => {
     const [logDirs, metadataDir] = [[host.path('a'), host.path('b')], host.path('data')]
     await host.kafka(metadata)
     await writeKafkaDirectory(logDirs[0]!, {})
@@ -162,7 +162,7 @@ describe("Gregor's directories", () => {
     })
   })
 
-  test('are not used for a disk that is added later, whose configured path is used directly', async () => {
+  test('are not used for a disk that is added later, so Gregor uses the configured path directly', async () => {
     await withLog()
     await host.migrate()
     const logDirs = [host.path('data'), host.path('disk')]
@@ -194,7 +194,7 @@ describe("Gregor's directories", () => {
     expect((await stat(host.path('data-gregor'))).mode & 0o777).toBe(0o750)
   })
 
-  test('are built with a warning if there is enough space to start but not to accept records', async () => {
+  test('are built with a warning if Gregor has enough disk space to start but not to accept records', async () => {
     await withLog()
     expect((await host.migrate({ isDryRun: true })).notes).not.toContain('log.dir.reserved.bytes')
     jest.spyOn(nodeFileSystem, 'freeBytes').mockResolvedValue(gibibyte / 8)
@@ -427,7 +427,7 @@ describe('a repeated migration', () => {
     expect(await directoryChecksums(host.folder)).toEqual(before)
   })
 
-  test('repeats an interrupted build, and Gregor does not start until the build is complete', async () => {
+  test('restarts an interrupted build, which must finish before Gregor can start', async () => {
     await again(() =>
       Promise.all([writeFile(host.path('data-gregor', 'from-kafka.json'), '{}'), rm(inLog(2, '.log', 'data-gregor'))])
     )
@@ -436,7 +436,7 @@ describe('a repeated migration', () => {
     expect(await host.files('t-0', '.log')).toHaveLength(3)
   })
 
-  test('rebuilds the directories if only Kafka has run since, and Gregor refuses to start from the outdated ones', async () => {
+  test('rebuilds the outdated directories if only Kafka has run since the previous migration', async () => {
     await again(kafkaRuns)
     await expect(start()).rejects.toThrow('Apache Kafka has run on')
     expect((await host.migrate()).notes).toContain('Kafka has run since the last attempt')

@@ -45,7 +45,7 @@ describe('gregor migrate', () => {
     expect(notes).not.toContain('not checked')
   })
 
-  test('rejects a record that the coordinator would skip, unless a later record replaces it', async () => {
+  test('rejects a record that the coordinator would skip, unless a later record supersedes it', async () => {
     await withRecords([...consumerGroup('lost', 9), ...consumerGroup('replaced', 9), ...consumerGroup('replaced')])
     expect(await host.refusal()).toMatch(
       /^Gregor cannot read records of lost\. The first is at offset 0 of __consumer_/
@@ -87,7 +87,7 @@ describe('gregor migrate', () => {
   })
 })
 
-test('the migration check maps keys to the same partitions as the coordinators, even for the minimum hash code', () => {
+test('the migration check maps each key to the same partition as the coordinators do, even for the minimum hash code', () => {
   const keys = ['polygenelubricants', 'ü😀', ...manyNames('group', 500)]
   expect(keys.map((key) => kafkaPartitionOf(key, 50))).toEqual(keys.map((key) => partitionFor(key, 50)))
 })
@@ -101,7 +101,7 @@ describe('the inventory entry for a committed offset', () => {
     ['also accepts the value of an open transaction', [offset('g', 1), offset('g', 2, 7)], [['1', ['2']]]],
     ['prefers a later non-transactional commit', [offset('g', 2, 7), offset('g', 3), commit], [['3', undefined]]],
     [
-      'prefers the later write of two transactions, regardless of which ends last',
+      'prefers the later write if two transactions commit it, regardless of which one ends last',
       [offset('g', 2, 7), offset('g', 3, 8), endOfTransaction('g', 8, 'COMMIT'), commit],
       [['3', undefined]]
     ]

@@ -36,7 +36,7 @@ async function stateAfter(...records: Buffer[]): Promise<string> {
 }
 
 describe("Kafka's metadata", () => {
-  test('is imported with the same ids, and no producer id is reused', async () => {
+  test('keeps its ids when it is imported, and no producer id is reused', async () => {
     const { image } = await imported(
       kafka.topic('t'),
       kafka.partition('t', [3, 2]),
@@ -62,7 +62,7 @@ describe("Kafka's metadata", () => {
     expect(image.configOverrides(TOPIC, 'old').size).toBe(0)
   })
 
-  test('includes a metadata transaction only if it has ended', async () => {
+  test('includes a metadata transaction only if the transaction has ended', async () => {
     const [begin, end, abort] = [23, 24, 25].map((key) => kafka.record(key, 0)) as [Buffer, Buffer, Buffer]
     const { image } = await imported(
       begin,
@@ -93,7 +93,7 @@ describe("Kafka's metadata", () => {
     ])
   })
 
-  test('keeps the feature levels that clients depend on, and causes a warning if streams groups are enabled', async () => {
+  test('keeps the feature levels that clients depend on, with a warning if streams groups are enabled', async () => {
     const { image, notes } = await imported(
       kafka.feature('metadata.version', 21),
       kafka.feature('share.version', 1),
@@ -182,7 +182,7 @@ describe('the plan', () => {
     ).toBe(2)
   })
 
-  test('lists brokers that were down, lagging replicas and partitions without a complete replica', async () => {
+  test('lists offline brokers, lagging replicas and partitions that have no complete replica', async () => {
     const lagging = [
       kafka.topic('a'),
       kafka.partition('a', [2, 1], { isr: [2] }),
@@ -232,14 +232,14 @@ describe('configs', () => {
     ])
   })
 
-  test('are skipped if Gregor does not know them, and reported in a single note without their values', async () => {
+  test('are skipped if they are unknown to Gregor, and a single note lists only their names', async () => {
     const unknown = ['a', 'b', 'c', 'd'].map((name) => kafka.config(TOPIC, name, 'vendor.secret', 'hidden'))
     const { image, notes } = await imported(...unknown)
     expect(notes).toBe('The topic config vendor.secret of a, b, c and 1 more is not migrated: it is unknown to Gregor')
     expect(image.configOverrides(TOPIC, 'a').size).toBe(0)
   })
 
-  test('block the migration if they enable tiered storage or are invalid, and are reported together', async () => {
+  test('that are invalid or enable tiered storage block the migration with a single report', async () => {
     const reasons = await refusal(
       kafka.config(TOPIC, 'a', 'remote.storage.enable', 'true'),
       kafka.config(TOPIC, 'b', 'retention.ms', '-7')

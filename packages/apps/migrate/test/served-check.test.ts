@@ -64,7 +64,7 @@ const [failed, pending] = ['failed, 0 served, 0 changed', 'pending, 0 served, 0 
 test.each<[string, Scenario, string]>([
   ['verifies an offset once its coordinator has loaded', { served: ['loading', 'loading', 5] }, served],
   ['waits for a coordinator that is loading', { served: ['loading'] }, pending],
-  ['waits for a partition without a leader', { leader: -1, served: [5] }, pending],
+  ['waits for a partition that has no leader', { leader: -1, served: [5] }, pending],
   ['fails if an offset is missing', { served: ['nothing'] }, failed],
   ['fails if another broker serves the wrong offset', { leader: 2, served: [4] }, failed],
   ['accepts a transient difference', { served: [6, 6, 5] }, served],

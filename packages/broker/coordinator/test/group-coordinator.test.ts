@@ -96,7 +96,7 @@ async function expectAlways(errorCode: ErrorCode, responses: readonly Promise<[s
   expect(codes).toEqual(codes.map(([name]) => [name, errorCode]))
 }
 
-describe('a group coordinator that cannot serve', () => {
+describe('an unavailable group coordinator', () => {
   test('returns NOT_COORDINATOR for groups in partitions that it does not lead', async () => {
     const { coordinator } = new CoordinatorStory()
     await expectAlways(ErrorCode.NOT_COORDINATOR, askEverything(coordinator, 'g'))
@@ -122,7 +122,7 @@ describe('a group coordinator that cannot serve', () => {
     })
   })
 
-  test('returns COORDINATOR_NOT_AVAILABLE while __consumer_offsets does not exist, and after being closed', async () => {
+  test('returns COORDINATOR_NOT_AVAILABLE before __consumer_offsets exists and after shutdown', async () => {
     const story = await CoordinatorStory.leading()
     story.partitionCount = 0
     expect(story.coordinator.partitionOf('g')).toBeUndefined()
@@ -222,7 +222,7 @@ describe('a group coordinator', () => {
     )
   })
 
-  test('stores each group in the partition for its id, and lists the groups of all partitions', async () => {
+  test('stores each group in the partition that its id maps to, and lists the groups of all partitions', async () => {
     const story = await CoordinatorStory.leading()
     const groupIds = groupIdsByPartition()
     await story.answer(
@@ -296,7 +296,7 @@ describe('a group coordinator', () => {
     expect(await story.answer(story.coordinator.sync(sync, 4))).toMatchObject({ errorCode: ErrorCode.NONE })
   })
 
-  test('accepts offsets for the empty group id, which clients without a group have always used', async () => {
+  test('accepts offsets for the empty group id, which standalone consumers have always used', async () => {
     const story = await CoordinatorStory.leading()
     expect(await story.answer(story.coordinator.commitOffsets(commitRequest(''), 8))).toMatchObject({
       topics: [{ partitions: [{ errorCode: ErrorCode.NONE }] }]
@@ -306,7 +306,7 @@ describe('a group coordinator', () => {
     })
   })
 
-  test('requires SyncGroup to include the protocol from v5 on', async () => {
+  test('requires the protocol in SyncGroup v5 and later', async () => {
     const { coordinator } = await CoordinatorStory.leading()
     const sync = { groupId: 'g', generationId: 1, memberId: 'm', groupInstanceId: null, assignments: [] }
     expect(await coordinator.sync({ ...sync, protocolType: null, protocolName: 'range' }, 5)).toMatchObject({

@@ -91,7 +91,7 @@ class Migrated {
   }
 }
 
-test('Kafka stores each misplaced key in the partner of its masked partition, for any number of partitions', () => {
+test('Kafka stores each misplaced key in the partner of the partition that the masked hash selects', () => {
   for (const count of [1, 2, 3, 7, 16, 50, 1000]) {
     const moved = names.filter((name) => misplacedIn(name, count) !== undefined)
     expect(moved.length > 0).toBe(count > 2)
@@ -100,13 +100,13 @@ test('Kafka stores each misplaced key in the partner of its masked partition, fo
   }
 })
 
-describe('offsets that Kafka left in another partition', () => {
+describe('offsets that Kafka stored in another partition', () => {
   test.each([
     ['are recovered', [], { 0: 7, 1: 8 }],
     ['do not replace a later commit', [offset(0, 2)], { 0: 2, 1: 8 }],
     ['do not replace a deleted offset', [offset(0, 2), offset(0, null)], { 1: 8 }],
     ['are discarded if the group was deleted', [offset(0, 2), offset(0, null), groupTombstone], {}],
-    ['are recovered if the group expired without ever committing', [groupTombstone], { 0: 7, 1: 8 }]
+    ['are recovered if the group expired before it ever committed an offset', [groupTombstone], { 0: 7, 1: 8 }]
   ])('%s', async (_, later, expected) => {
     const cluster = new Migrated()
     cluster.store(source, [offset(0, 7), offset(1, 8)])
@@ -116,7 +116,7 @@ describe('offsets that Kafka left in another partition', () => {
     expect(await cluster.leftInSource()).toBe(0)
   })
 
-  test('are logged, and recovered in several rounds if they exceed one response', async () => {
+  test('are recovered in several rounds if they do not fit in one response, and the recovery is logged', async () => {
     const cluster = new Migrated()
     const metadata = 'm'.repeat(4000)
     const ids = misplaced.slice(0, 6)
@@ -135,7 +135,7 @@ describe('offsets that Kafka left in another partition', () => {
     ])
   })
 
-  test('do not reappear after a coordinator change if the group was deleted after they were copied', async () => {
+  test('do not reappear after a failover if they were copied before the group was deleted', async () => {
     const cluster = new Migrated()
     cluster.store(source, [offset(0, 7)])
     cluster.drops = ({ releases }) => releases.length > 0
@@ -147,7 +147,7 @@ describe('offsets that Kafka left in another partition', () => {
     expect([await cluster.offsets(), await cluster.leftInSource()]).toEqual([{}, 0])
   })
 
-  test('stay in their partition until the copy is committed', async () => {
+  test('stay in the original partition until the copy is committed', async () => {
     const cluster = new Migrated()
     cluster.store(source, [offset(0, 7)])
     cluster.story.lead(1)
@@ -180,7 +180,7 @@ describe('offsets that Kafka left in another partition', () => {
   test.each([
     [true, 9],
     [false, 7]
-  ])("are not stable while one of Kafka's transactions is open (commits: %s)", async (commits, expected) => {
+  ])('are unstable while a transaction that began in Kafka is open (commits: %s)', async (commits, expected) => {
     const cluster = new Migrated()
     cluster.store(source, [offset(0, 7)])
     cluster.store(source, [offset(0, 9, { atMs: 2 })], 9)
@@ -223,7 +223,7 @@ describe('while the other partition is unreachable', () => {
     expect(await cluster.offsets()).toEqual({ 0: 7 })
   })
 
-  test('requests are served during a rolling upgrade, and the offsets are recovered after it', async () => {
+  test('requests are served during a rolling upgrade, and the offsets are recovered afterward', async () => {
     const cluster = new Migrated()
     cluster.store(source, [offset(0, 7)])
     cluster.isUpgraded = false
@@ -246,7 +246,7 @@ describe('while the other partition is unreachable', () => {
   })
 })
 
-test('a cluster without misplaced state sends one request for each partition with a partner', async () => {
+test('a cluster that has no misplaced state sends one request for each partition that has a partner', async () => {
   const cluster = new Migrated()
   cluster.store(target, [offset(0, 7)])
   await cluster.load()

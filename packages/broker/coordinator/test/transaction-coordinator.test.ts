@@ -126,7 +126,7 @@ describe('a transaction coordinator', () => {
     })
   })
 
-  test('completes a decided transaction after failing over to another broker', async () => {
+  test('completes a prepared transaction after a failover to another broker', async () => {
     const first = new Coordination()
     await first.lead()
     const { producerId, producerEpoch } = await first.init()
@@ -160,7 +160,7 @@ describe('a transaction coordinator', () => {
     }
   })
 
-  test('returns the appropriate error when it cannot serve', async () => {
+  test('returns the appropriate error when it cannot serve requests', async () => {
     const broker = new Coordination()
     expect(await broker.init()).toMatchObject({ errorCode: ErrorCode.NOT_COORDINATOR })
     broker.partitionCount = 0

@@ -88,7 +88,7 @@ describe('transactional offsets in the log', () => {
     for (const story of [next, last]) expect(await fetched(story, true)).toEqual([[commits ? 5 : 1, 0]])
   })
 
-  test('fail only the request of the producer that wrote them if the log rejects them', async () => {
+  test('cause an error only for their own producer if the log rejects them', async () => {
     const story = await CoordinatorStory.leading()
     const late = story.coordinator.commitTransactionalOffsets(transactional(5), 17)
     const other = story.coordinator.commitOffsets(plain(9), 9)

@@ -40,7 +40,7 @@ test('an admin client creates a topic and lists it', async () => {
   await admin.disconnect()
 })
 
-test('an idempotent producer writes, and a group reads all records and commits its offsets', async () => {
+test('a consumer group reads all records from an idempotent producer and commits its offsets', async () => {
   const producer = kafka.producer({ idempotent: true, maxInFlightRequests: 1 })
   await producer.connect()
   const values = Array.from({ length: 100 }, (_value, index) => `value ${index}`)

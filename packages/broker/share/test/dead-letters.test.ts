@@ -23,7 +23,7 @@ const headersOf = ({ headers }: KafkaRecord): string[] => headers.map(({ key, va
 const fieldOf = (letter: KafkaRecord, name: string): string | undefined =>
   letter.headers.find(({ key }) => key === `__dlq.errors.${name}`)?.value?.toString()
 
-test('errors.deadletterqueue.topic.name: rejected, expired and repeatedly failed records are written to the topic with their cause', async () => {
+test('errors.deadletterqueue.topic.name: a record is written to the topic with a cause if it is rejected, expires or fails repeatedly', async () => {
   const leader = withDeadLetters({ configs: { 'share.delivery.count.limit': 2 } })
   leader.produce([{ key: 'k' }, {}, { headers: { 'expires-at': 1 } }, {}])
   const worker = leader.worker()
@@ -45,7 +45,7 @@ test('errors.deadletterqueue.topic.name: rejected, expired and repeatedly failed
   expect(leader.metric('gregor_share_dead_letters_total workers jobs written')).toBe(3)
 })
 
-test('errors.deadletterqueue.copy.record.enable: a dead letter copies the key, value and headers, except headers that clash with its own', async () => {
+test('errors.deadletterqueue.copy.record.enable: a dead letter includes the original key, value and non-conflicting headers', async () => {
   const leader = withDeadLetters({ configs: copying })
   leader.produce([{ key: 'k', value: 'v', headers: { trace: 't', '__dlq.errors.offset': 'forged' } }], {
     compression: CompressionCodec.GZIP
@@ -76,7 +76,7 @@ test("a dead letter goes to the same partition number as its record, modulo the 
   ])
 })
 
-test('kafka#22802: dead letters are batched within the size limit, and an oversized one is written without the record copy', async () => {
+test('kafka#22802: dead letters are batched up to the size limit, and an oversized dead letter omits the original record', async () => {
   const leader = withDeadLetters({ configs: copying }, { 'max.message.bytes': 2000 })
   leader.produce([800, 800, 1990, 800].map((bytes) => ({ value: 'x'.repeat(bytes) })))
   await rejectAll(leader)
@@ -96,7 +96,7 @@ test('thousands of dead letters arrive exactly once, in order, with their cause'
   )
 })
 
-test('kafka#22502: a dead letter waits for an unavailable topic without blocking its key, and is sent by the next leader', async () => {
+test('kafka#22502: a dead letter does not block its key while the topic is unavailable, and the next leader sends it', async () => {
   const leader = withDeadLetters({ configs: { 'share.ordering': 'key' } })
   leader.letterCode = ErrorCode.NOT_ENOUGH_REPLICAS
   leader.produce([{ key: 'a' }, { key: 'a' }])
@@ -115,7 +115,7 @@ test('kafka#22502: a dead letter waits for an unavailable topic without blocking
   expect(leader.states.of(leader.key)).toMatchObject({ startOffset: 2, deliveryCompleteCount: 0 })
 })
 
-test('a dead letter is sent only after its record is saved as archiving', async () => {
+test("a dead letter is sent only after its record's Archiving state has been saved", async () => {
   const leader = withDeadLetters()
   leader.produce(1)
   const worker = leader.worker()
@@ -163,7 +163,7 @@ test('errors.deadletterqueue.auto.create.topics.enable, errors.deadletterqueue.t
   expect(leader.letters).toHaveLength(1)
 })
 
-test('share.version 1 writes no dead letters', async () => {
+test('no dead letters are written if share.version is 1', async () => {
   const leader = withDeadLetters()
   leader.setLevel(1)
   leader.produce(1)
@@ -211,7 +211,7 @@ async function withDelays(leader = withDeadLetters({ configs: copying })): Promi
   return leader
 }
 
-test('a record scheduled beyond its retention time is copied to the dead-letter topic an hour before retention ends', async () => {
+test('a record that is scheduled beyond its retention time is dead-lettered an hour before retention ends', async () => {
   const leader = await withDelays()
   await leader.pass(7 * dayMs - 3_600_001)
   expect(leader.letters).toEqual([])
@@ -222,7 +222,7 @@ test('a record scheduled beyond its retention time is copied to the dead-letter 
   expect(await leader.worker('b').take()).toBe('1')
 })
 
-test('raising retention keeps a scheduled record, and lowering retention dead-letters the records that would be deleted', async () => {
+test('a scheduled record is kept if retention is raised, but is dead-lettered if lower retention would delete it', async () => {
   const leader = await withDelays()
   const retain = async (days: number): Promise<void> => {
     leader.log.retentionMs = days * dayMs
@@ -239,7 +239,7 @@ test('raising retention keeps a scheduled record, and lowering retention dead-le
   ])
 })
 
-test('records that are deleted before completion are counted, and scheduled ones get a dead letter', async () => {
+test('records are counted if they are deleted before completion, and are also dead-lettered if they were scheduled', async () => {
   const leader = await withDelays()
   leader.produce(3)
   const worker = leader.worker('b')

@@ -3,7 +3,7 @@ import { batchesOf, ErrorCode } from '@gregor/protocol'
 import { Leader } from './support/leader.ts'
 
 describe('acquiring', () => {
-  test('members get different records, in complete batches that may exceed maxRecords', async () => {
+  test('members get different records, and a complete batch may exceed maxRecords', async () => {
     const leader = new Leader()
     for (let batch = 0; batch < 4; batch++) leader.produce(10)
     expect(await leader.worker('a').take({ maxRecords: 5 })).toBe('0-9')
@@ -12,7 +12,7 @@ describe('acquiring', () => {
     expect(await leader.worker('d').take()).toBe('')
   })
 
-  test('an exact limit splits a batch, and the response has only batches with acquired records', async () => {
+  test('an exact limit splits a batch, and the response omits batches that contain no acquired records', async () => {
     const leader = new Leader()
     for (let batch = 0; batch < 3; batch++) leader.produce(10)
     const [a, b] = [leader.worker('a'), leader.worker('b')]
@@ -124,7 +124,7 @@ describe('acknowledging', () => {
     ['an already accepted record', '0 2'],
     ['a record that was never acquired', '2 10'],
     ['a duplicate offset', '2-3 3']
-  ])('acknowledging %s fails all acknowledgements for the partition', async (_, offsets) => {
+  ])('all acknowledgements for a partition fail if they include %s', async (_, offsets) => {
     const leader = new Leader()
     for (let batch = 0; batch < 3; batch++) leader.produce(5)
     const worker = leader.worker()
@@ -164,7 +164,7 @@ describe('acknowledging', () => {
     expect(leader.report().counts.acquired).toBe(5)
   })
 
-  test('a ShareFetch can reacquire the records that it releases, and an invalid acknowledgement does not stop the fetch', async () => {
+  test('a ShareFetch can reacquire the records that it releases, and still fetches if an acknowledgement is invalid', async () => {
     const leader = new Leader()
     leader.produce(2)
     const worker = leader.worker()
@@ -202,7 +202,7 @@ describe('acknowledging', () => {
 })
 
 describe('lock expiry', () => {
-  test('share.record.lock.duration.ms, group.share.record.lock.duration.ms: a record whose lock expires goes to a waiting member', async () => {
+  test('share.record.lock.duration.ms, group.share.record.lock.duration.ms: a waiting member gets a record when its lock expires', async () => {
     for (const options of [
       { configs: { 'share.record.lock.duration.ms': 20_000 } },
       { settings: { 'group.share.record.lock.duration.ms': 20_000 } }
@@ -227,7 +227,7 @@ describe('lock expiry', () => {
     }
   })
 
-  test('share.renew.acknowledge.enable: renewing restarts the lock without a write', async () => {
+  test('share.renew.acknowledge.enable: a renewal restarts the lock timer without writing any state', async () => {
     const leader = new Leader()
     leader.produce(2)
     const worker = leader.worker()
@@ -291,7 +291,7 @@ describe('lock expiry', () => {
     expect(leader.metric('kafka_server_sharegroupmetrics_recordacknowledgements_total Accept')).toBe(15)
   })
 
-  test('a record on its last attempt is alone in its response, even if other partitions have records', async () => {
+  test('a record is delivered alone on its last attempt, even if other partitions have records', async () => {
     const leader = new Leader({ configs: { 'share.delivery.count.limit': 3 }, topics: { jobs: 2 } })
     leader.produce(1)
     const worker = leader.worker()

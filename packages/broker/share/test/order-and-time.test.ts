@@ -73,7 +73,7 @@ describe('ordering by key', () => {
     return { leader, a, b }
   }
 
-  test('a new leader keeps records locked for their worker, which can renew and accept them', async () => {
+  test('a new leader preserves existing locks, so the worker can still renew and accept its records', async () => {
     const { leader, a, b } = await afterLeaderChange()
     expect(await a.settle('renew', '0')).toBe('COORDINATOR_LOAD_IN_PROGRESS')
     await leader.pass()
@@ -102,7 +102,7 @@ describe('ordering by key', () => {
     expect(await b.take()).toBe('0-1#2')
   })
 
-  test('a record is delivered only after the delivery is saved, and not at all if the leader is replaced before that', async () => {
+  test('a record is delivered only after the delivery is saved, so it is not delivered if the leader changes first', async () => {
     const leader = new Leader({ configs: byKey })
     const [a, b] = [leader.worker('a'), leader.worker('b')]
     await Promise.all([a.take(), b.take()])
@@ -221,7 +221,7 @@ describe('deliver-at and expires-at', () => {
     }
   )
 
-  test('share.time.headers.enable: a batch stays a single range if the config is off or the header is absent', async () => {
+  test('share.time.headers.enable: a batch is tracked as a single range if the config is off or the header is absent', async () => {
     const leader = new Leader({ configs: { 'share.time.headers.enable': false } })
     leader.produce([later(leader, 5000), later(leader, -1, 'expires-at')])
     const worker = leader.worker()
@@ -259,7 +259,7 @@ describe('deliver-at and expires-at', () => {
     ['scheduled', (leader: Leader): Job => later(leader, 9000)],
     ['expired', (leader: Leader): Job => later(leader, -1, 'expires-at')],
     ['blocked', (): Job => ({ key: 'busy' })]
-  ])('a fetch with no wait time finds an available record that follows many %s records', async (_, job) => {
+  ])('a fetch finds an available record behind many %s records, even if its wait time is 0', async (_, job) => {
     const leader = new Leader({ configs: { 'share.ordering': 'key' } })
     leader.produce([{ key: 'busy' }])
     expect(await leader.worker('holder').take()).toBe('0')
@@ -268,7 +268,7 @@ describe('deliver-at and expires-at', () => {
     expect(await leader.worker().take({ maxRecords: 1, isExact: true })).toBe('11')
   })
 
-  test('a record that expires before it is due is not delivered when the clock is set back', async () => {
+  test('a record is never delivered if it expires before it is due, even if the clock is set back', async () => {
     const leader = new Leader()
     leader.produce([{ headers: { ...later(leader, 9000).headers, ...later(leader, 1000, 'expires-at').headers } }])
     const worker = leader.worker()

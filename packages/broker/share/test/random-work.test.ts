@@ -146,7 +146,7 @@ class Model {
   }
 }
 
-test('with random member actions and leader changes, every record ends up accepted or dead-lettered according to the rules', async () => {
+test('every record is eventually accepted or dead-lettered correctly, despite random member actions and leader changes', async () => {
   const configs = [fc.constantFrom('none', 'key'), fc.constantFrom('none', 'linear')] as const
   await fc.assert(
     fc.asyncProperty(...configs, fc.array(step, { maxLength: 80, size: 'max' }), async (ordering, backoff, steps) => {

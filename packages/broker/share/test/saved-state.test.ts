@@ -28,7 +28,7 @@ describe("a group's start offset", () => {
     expect(await worker.take()).toBe('5-6')
   })
 
-  test('kafka#19861: uninitialized state is an error, and loading is retried', async () => {
+  test('kafka#19861: fails to load if the state is uninitialized, and the load is retried', async () => {
     const leader = new Leader()
     leader.produce(1)
     const request = { groupId: 'strangers' }
@@ -67,7 +67,7 @@ describe('leader and coordinator changes', () => {
     ['0-5', '3-6'],
     ['0 2 4-5', '1 3-6']
   ])(
-    'if offsets %s are accepted and the log then loses 3 to 5, the new records at the lost offsets are delivered',
+    'if offsets %s are accepted and the log then loses offsets 3 to 5, new records at the lost offsets are still delivered',
     async (done, next) => {
       const leader = new Leader()
       for (const count of [3, 3]) leader.produce(count)
@@ -107,7 +107,7 @@ describe('leader and coordinator changes', () => {
     expect(await worker.settle('accept', '0')).toBe('NOT_LEADER_OR_FOLLOWER')
   })
 
-  test('a leader that does not know it was replaced confirms no acknowledgements', async () => {
+  test('a stale leader confirms no acknowledgements, even if it does not know that it was replaced', async () => {
     const leader = new Leader()
     leader.produce(2)
     const worker = leader.worker()
@@ -168,7 +168,7 @@ describe('leader and coordinator changes', () => {
 })
 
 describe('offsets without records', () => {
-  test('records that the log has deleted are complete, regardless of their state', async () => {
+  test('records count as complete once the log has deleted them, regardless of their state', async () => {
     const leader = new Leader({ configs: { 'share.release.backoff.mode': 'fixed' } })
     leader.produce(4)
     leader.produce(4)
@@ -183,7 +183,7 @@ describe('offsets without records', () => {
     expect(leader.report()).toMatchObject({ startOffset: 6, counts: { backoff: 0, acquired: 2 } })
   })
 
-  test('records removed by compaction are complete, before or after their first delivery', async () => {
+  test('records count as complete if compaction removes them, whether or not they have been delivered', async () => {
     const leader = new Leader()
     for (let batch = 0; batch < 2; batch++) leader.produce(2)
     const worker = leader.worker()
@@ -199,7 +199,7 @@ describe('offsets without records', () => {
     ['none', '0-4'],
     ['key', '0 4']
   ])(
-    'gaps within a batch are left for the client to report, unless the leader decodes the batch (ordering %s)',
+    'the client reports gaps within a batch, unless the leader decodes the batch (ordering %s)',
     async (ordering, expected) => {
       const leader = new Leader({ configs: { 'share.ordering': ordering } })
       leader.log.append(

@@ -31,7 +31,7 @@ test.each([
   expect(leader.manager.sessions.size).toBe(0)
 })
 
-test('the final request applies its acknowledgements and releases the remaining records without backoff', async () => {
+test('the final request of a session applies its acknowledgements and releases the remaining records without backoff', async () => {
   const leader = new Leader({ configs: { 'share.release.backoff.mode': 'fixed' } })
   leader.produce(3)
   const worker = leader.worker()
@@ -42,7 +42,7 @@ test('the final request applies its acknowledgements and releases the remaining 
   expect(await worker.settle('accept', '0')).toBe('SHARE_SESSION_NOT_FOUND')
 })
 
-test('a fetch whose connection closes acquires nothing more, and its locks are released', async () => {
+test('a fetch stops acquiring records and releases its locks when its connection closes', async () => {
   const leader = new Leader()
   leader.produce(1)
   const worker = leader.worker()
@@ -55,7 +55,7 @@ test('a fetch whose connection closes acquires nothing more, and its locks are r
   expect(await leader.worker('b').take()).toBe('0#2 1')
 })
 
-test("a member's new session keeps its locks, even when the old connection closes", async () => {
+test('a member keeps its locks when it opens a new session, even after the old connection closes', async () => {
   const leader = new Leader()
   leader.produce(2)
   const [before, after] = [leader.worker('a'), leader.worker('a')]
@@ -68,7 +68,7 @@ test("a member's new session keeps its locks, even when the old connection close
   expect(await leader.worker('b').take()).toBe('1#2')
 })
 
-test('a member that removes a partition from its session stops fetching it but keeps its locks', async () => {
+test('a member keeps its locks on a partition after it removes the partition from its session', async () => {
   const leader = new Leader()
   leader.produce(1)
   const worker = leader.worker()
@@ -112,7 +112,7 @@ test('a session cannot accumulate partitions that do not exist', async () => {
   expect(leader.manager.sessions.size).toBe(0)
 })
 
-test('a member that loses permission on a topic can neither fetch nor acknowledge its records', async () => {
+test("a member can neither fetch nor acknowledge a topic's records after it loses permission on the topic", async () => {
   const leader = new Leader()
   leader.produce(1)
   const worker = leader.worker()
@@ -125,7 +125,7 @@ test('a member that loses permission on a topic can neither fetch nor acknowledg
   expect(leader.report().counts.acquired).toBe(1)
 })
 
-test('share.version 0 closes sessions, releases locks and cancels all timers', async () => {
+test('setting share.version to 0 closes sessions, releases locks and cancels all timers', async () => {
   const leader = new Leader()
   leader.produce(1)
   const worker = leader.worker()
@@ -135,7 +135,7 @@ test('share.version 0 closes sessions, releases locks and cancels all timers', a
   expect([leader.manager.sessions.size, leader.log.watchers.size, leader.time.timerCount]).toEqual([0, 0, 0])
 })
 
-test('a partition that no member fetches is unloaded, and its metrics are removed', async () => {
+test('a partition is unloaded and its metrics are removed when no member is fetching from it', async () => {
   const leader = new Leader()
   const worker = leader.worker()
   await worker.take()

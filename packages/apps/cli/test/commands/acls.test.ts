@@ -80,7 +80,7 @@ describe('gregor acls', () => {
     await expect(removeAcls(session, 'alice', ['Write'], onOrders)).rejects.toThrow('there is no such ACL')
   })
 
-  test('reports whether a user may perform an operation, and which rule decided it', async () => {
+  test('reports whether a user may perform an operation, and names the rule that applies', async () => {
     const session = fakeSession({ superUsers: 'User:admin' })
     await addAcls(session, 'alice', ['write'], onOrders)
     const ask = (who: string, what: string) => checkAccess(session, who, what, { topic: 'orders', host: '127.0.0.1' })

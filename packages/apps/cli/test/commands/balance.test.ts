@@ -23,7 +23,7 @@ const moving: MoveProgress = {
   secondsLeft: 3
 }
 
-test('reports a balanced cluster, with the reasons for any remaining imbalance', () => {
+test('reports that the cluster is balanced, and explains any remaining imbalance', () => {
   expect(balanceText(quiet, [])).toBe('The cluster is balanced.')
   expect(balanceText({ ...quiet, notes: ['Rack a has more'] }, [])).toMatch(
     /^The cluster is balanced\.\n\n.*\n- Rack a/

@@ -11,7 +11,7 @@ const open = (...words: string[]) => openProgram(words, { keepsOutputFree: false
 const job = { value: Buffer.alloc(0), variables: {}, timeLimitMs: undefined }
 const shell = async (line: string, input = {}) => (await open('sh', '-c', line)).run({ ...job, ...input })
 
-test('passes the value unchanged on standard input, and the variables in the environment', async () => {
+test('passes the value unchanged on standard input, and sets the environment variables', async () => {
   const value = Buffer.from([0, 10, 255])
   const variables = { OUT: join(directory, 'value') }
   expect(await shell('cat >"$OUT"', { value, variables })).toEqual({ kind: 'exit', status: 0 })
@@ -22,12 +22,12 @@ test('reports the exit status of a command that does not read its input', async 
   expect(await shell('exit 65', { value: Buffer.alloc(1 << 20) })).toEqual({ kind: 'exit', status: 65 })
 })
 
-test('distinguishes a signal from the time limit', async () => {
+test('distinguishes between a signal and a timeout', async () => {
   expect(await shell('kill -KILL $$')).toEqual({ kind: 'signal', signal: 'SIGKILL' })
   expect(await shell('trap "exit 0" TERM; sleep 30 & wait', { timeLimitMs: 100 })).toEqual({ kind: 'time-limit' })
 })
 
-test('rejects a program that cannot be started, before any job runs', async () => {
+test('checks that the program can be started before it runs any job', async () => {
   const script = join(directory, 'script')
   await expect(open('no-such-program')).rejects.toThrow('there is no program "no-such-program" in PATH')
   await expect(open('echo hello')).rejects.toThrow("write -- sh -c '…'")
@@ -38,7 +38,7 @@ test('rejects a program that cannot be started, before any job runs', async () =
   await expect(open(`${script}.dos`)).rejects.toThrow(String.raw`names "/bin/sh\r"`)
 })
 
-test('reports a deleted program as not started rather than as a failed job', async () => {
+test('reports a failure to start, not a failed job, if the program has been deleted', async () => {
   const script = join(directory, 'vanishing')
   writeFileSync(script, '#!/bin/sh\n', { mode: 0o755 })
   const program = await open(script)

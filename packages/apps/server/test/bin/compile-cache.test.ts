@@ -61,7 +61,7 @@ async function keptFiles(): Promise<ReadonlyMap<string, number>> {
   )
 }
 
-test('a broker caches its compiled code, and the next broker reuses it', async () => {
+test('a broker caches its compiled code, which is reused on the next start', async () => {
   await runBroker()
   const kept = await keptFiles()
   expect(kept.size).toBeGreaterThan(5)
@@ -70,7 +70,7 @@ test('a broker caches its compiled code, and the next broker reuses it', async (
   expect(await keptFiles()).toEqual(kept)
 }, 30_000)
 
-test('a damaged cache file is recompiled', async () => {
+test('the code is recompiled if the cache file is damaged', async () => {
   await runBroker()
   const kept = await keptFiles()
   await Promise.all(Array.from(kept.keys(), damage))

@@ -81,7 +81,7 @@ describe('lazy loading in the gregor command', () => {
     writeFileSync(unusable, settings.join('\n'))
   })
 
-  test.each(['--version', '--help'])('%s loads the command line but no broker code', (option) => {
+  test.each(['--version', '--help'])('%s loads the CLI but no broker code', (option) => {
     const run = gregor([option])
     expect(run.code).toBe(0)
     expect(run.own.toSorted()).toEqual(published('basics', 'cli', 'rolldown-runtime'))
@@ -103,14 +103,14 @@ describe('lazy loading in the gregor command', () => {
     expect(run.own.toSorted()).toEqual(published(...files))
   })
 
-  test('loaded files contain only ASCII, because any other character doubles the memory used by a file', () => {
+  test('every loaded file is pure ASCII, because any other character would double its memory usage', () => {
     const merged = join(repository, 'dist')
     const files = readdirSync(merged).filter((name) => name.endsWith('.cjs'))
     expect(files.filter((name) => !isAscii(readFileSync(join(merged, name))))).toEqual([])
     expect(files).toContain('broker.cjs')
   })
 
-  test('a server loads only a few files, no commands, and no third-party code except native modules', () => {
+  test('a server loads only a few files, which include no commands and no third-party code except native modules', () => {
     const run = gregor(['server', unusable])
     expect(run.code).toBe(1)
     expect(run.output).toContain('cannot start')
@@ -130,7 +130,7 @@ describe('lazy loading in the gregor command', () => {
     expect([...loaded].filter((name) => ['core', 'broker', 'host', 'operator'].includes(name))).toEqual(['core'])
   })
 
-  test('a server without the bundle loads only the protobufjs reader, and no code for colored logs', () => {
+  test('an unbundled server loads only the reader from protobufjs, and skips the code for colored logs', () => {
     const run = gregor(['server', unusable], { GREGOR_BUNDLE: 'off' })
     expect(run.output).toContain('cannot start')
     expect(packagesOf(run)).toEqual(expect.arrayContaining(['@grpc/grpc-js', 'level', 'pino', 'protobufjs']))

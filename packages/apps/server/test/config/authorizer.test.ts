@@ -29,7 +29,7 @@ describe('the authorizer in a config file', () => {
     expect(() => readNodeConfig('f', text)).toThrow(standard)
   })
 
-  test('must be set for super.users to have an effect, unless nodes use TLS', () => {
+  test('is required by super.users, unless the nodes use TLS', () => {
     expect(warningsOf('super.users=User:admin')).toEqual([
       `super.users has no effect without authorizer.class.name=${standard}`
     ])

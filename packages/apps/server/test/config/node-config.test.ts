@@ -47,13 +47,16 @@ describe('node config', () => {
     ['127.0.0.1', '10.0.0.7', true],
     ['broker-two', '10.0.0.7', false],
     ['localhost', '127.0.0.1', false]
-  ])('a broker that advertises %s and has a peer at %s gets a loopback warning: %s', (advertised, other, warns) => {
-    const text = combined.replace('broker-two.example', advertised).replace('1@127.0.0.1', `1@${other}`)
-    const found = readNodeConfig('server.properties', text).warnings.filter((line) =>
-      line.includes('advertised.listeners')
-    )
-    expect(found).toHaveLength(warns ? 1 : 0)
-  })
+  ])(
+    'if a broker advertises %s and has a peer at %s, a loopback warning is expected: %s',
+    (advertised, other, warns) => {
+      const text = combined.replace('broker-two.example', advertised).replace('1@127.0.0.1', `1@${other}`)
+      const found = readNodeConfig('server.properties', text).warnings.filter((line) =>
+        line.includes('advertised.listeners')
+      )
+      expect(found).toHaveLength(warns ? 1 : 0)
+    }
+  )
 
   test('node.id, broker.id: either key sets the node id', () => {
     const older = combined.replace('node.id=2', 'broker.id=3')
@@ -82,14 +85,14 @@ describe('node config', () => {
     expect(problemsOf(combined.replace('/data/a,/data/b', value))).toEqual([expect.stringContaining(message)])
   })
 
-  test('cordoned.log.dirs: must list log directories of this node, or be just *', () => {
+  test("cordoned.log.dirs: must be either * or a list of this node's log directories", () => {
     const problems = (dirs: string): string[] => problemsOf(`${combined}cordoned.log.dirs=${dirs}\n`)
     expect(['', '/data/b', '/data/a,/data/b', '*'].flatMap(problems)).toEqual([])
     expect(problems('/data/c').join()).toContain("contains /data/c, but the broker's log dirs are /data/a, /data/b")
     expect(problems('*,/data/a').join()).toContain('* means all log dirs and must be the only entry')
   })
 
-  test('all problems in a file are reported together, each only once', () => {
+  test('all problems in a file are reported together, without duplicates', () => {
     const text = combined.replace('node.id=2', 'node.id=two').replace('controller.listener.names=CONTROLLER', '')
     expect(problemsOf(`${text}num.partitions=0\n`)).toEqual([
       expect.stringContaining('node.id=two: expected'),
@@ -117,7 +120,7 @@ describe('node config', () => {
     ])
   })
 
-  test('a listener without a protocol is rejected, except for the two default listeners of a plaintext cluster', () => {
+  test('every listener needs a protocol, except for the two default listeners of a plaintext cluster', () => {
     const named = (names: string, map: string): string[] =>
       problemsOf(
         combined
@@ -149,7 +152,7 @@ describe('node config', () => {
     }
   })
 
-  test('keys for a listener that this node does not have cause a warning', () => {
+  test('a key causes a warning if it refers to a listener that this node does not have', () => {
     const text = `${combined}listener.name.plaintext.num.network.threads=5\nlistener.name.outside.num.network.threads=5\n`
     expect(readNodeConfig('f', text).warnings).toEqual([
       expect.stringContaining('without effect: listener.name.plaintext.num.network.threads'),
@@ -157,7 +160,7 @@ describe('node config', () => {
     ])
   })
 
-  test("Kafka 4's sample file, which lists the node as its only bootstrap server, results in a single-node quorum", () => {
+  test("Kafka 4's sample config file creates a single-node quorum, because the node is its own bootstrap server", () => {
     const sample = `process.roles=broker,controller
 node.id=1
 controller.quorum.bootstrap.servers=localhost:9093
@@ -193,7 +196,7 @@ log.retention.check.interval.ms=300000
     expect(config.warnings[0]).not.toContain('num.io.threads')
   })
 
-  test('a node that is not a listed voter joins the quorum, and gets a warning unless it is a broker-only node', () => {
+  test('a node that is not in the voter list joins the quorum, with a warning unless it is broker-only', () => {
     const outsider = combined.replace('node.id=2', 'node.id=7')
     expect(readNodeConfig('f', outsider)).toMatchObject({
       nodeId: 7,
@@ -218,7 +221,7 @@ log.retention.check.interval.ms=300000
     })
   })
 
-  test('a node with bootstrap servers discovers the quorum through them, and uses its advertised listener as its own address', () => {
+  test('a node discovers the quorum through its bootstrap servers, and uses its advertised listener as its address', () => {
     const joiner = combined
       .replace(/controller\.quorum\.voters=.*/, 'controller.quorum.bootstrap.servers=10.0.0.1:9093,10.0.0.2:9093')
       .replace('broker-two.example:9093', 'broker-two.example:9093,CONTROLLER://broker-two.example:19093')
@@ -301,13 +304,13 @@ controller.listener.names=CONTROLLER
     ])
   })
 
-  test('an unknown key causes a warning with its line and the closest known key', () => {
+  test('the warning for an unknown key includes the line number and the closest known key', () => {
     expect(readNodeConfig('f', `${combined}num.partition=3\n`).warnings).toEqual([
       'f:8: unknown key num.partition is ignored; did you mean num.partitions?'
     ])
   })
 
-  test('a key for an unsupported feature causes a warning unless it has its default value', () => {
+  test('a key for an unsupported feature causes a warning unless the key has its default value', () => {
     const text = `${combined}transaction.two.phase.commit.enable=true\nssl.client.auth=none\nssl.keystore.location=\n`
     expect(readNodeConfig('f', text).warnings).toEqual([
       expect.stringMatching(
@@ -322,7 +325,7 @@ controller.listener.names=CONTROLLER
     expect(config.warnings).toEqual(['f:9: num.partitions is set more than once; this line takes effect'])
   })
 
-  test('all invalid values are reported with file, line, key, value and allowed values', () => {
+  test('the error for each invalid value includes the file, line, key, value and allowed values', () => {
     expect(problemsOf(`${combined}num.partitions=many\nauto.create.topics.enable=yes\n`)).toEqual([
       'server.properties:8: num.partitions=many: expected a whole number from 1 to 2147483647',
       'server.properties:9: auto.create.topics.enable=yes: expected true or false'

@@ -88,7 +88,7 @@ describe('client authentication', () => {
     expect(problem).not.toContain('secret')
   })
 
-  test('login modules can be defined in the file that KAFKA_OPTS refers to', () => {
+  test('login modules can be defined in the JAAS file named in KAFKA_OPTS', () => {
     const environment = { KAFKA_OPTS: '-Xmx1g -Djava.security.auth.login.config=/etc/jaas.conf' }
     const readFile = (path: string): string => {
       if (path !== '/etc/jaas.conf') throw new Error(`there is no ${path}`)
@@ -165,7 +165,7 @@ describe('OAUTHBEARER', () => {
   })
 })
 
-test("gregor.bootstrap.scram: defines the initial users, together with Kafka's inter-broker accounts", () => {
+test("gregor.bootstrap.scram: defines initial users in addition to Kafka's inter-broker accounts", () => {
   const { bootstrapUsers } = read(
     'sasl.enabled.mechanisms=SCRAM-SHA-512',
     `listener.name.external.scram-sha-512.sasl.jaas.config=${scram} required username="broker" password="x";`,

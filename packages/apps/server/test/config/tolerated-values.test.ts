@@ -37,7 +37,7 @@ test('per-address limits still apply if one entry in the list uses a host name',
   expect([values[key], warnings]).toEqual(['127.0.0.1:200,::1:5', [expect.stringContaining('host names')]])
 })
 
-test('an unknown config provider prevents startup only if a relevant value needs it', () => {
+test('an unknown config provider prevents startup only if a relevant setting uses it', () => {
   expect(read(...vault, 'ssl.key.password=${vault:a:b}', 'plugin.secret=${vault:a:b}').warnings).toContainEqual(
     expect.stringContaining('provider vault needs')
   )

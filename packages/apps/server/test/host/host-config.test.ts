@@ -50,7 +50,7 @@ const summary = ({ processes }: HostConfig) =>
     folders: [...config.logDirs, config.metadataDir]
   }))
 
-test('gregor.processes: the first process runs the node defined in the file, and each other process runs an additional broker', () => {
+test('gregor.processes: the first process runs the configured node, and the others each run an additional broker', () => {
   expect(summary(read({ 'gregor.processes': '3' }))).toEqual([
     {
       id: 1,
@@ -185,11 +185,11 @@ test.each([
     'a controller-only node runs as one process'
   ],
   [{ 'gregor.processes': '101' }, 'gregor.processes=101: expected a whole number from 1 to 100']
-])('%j is rejected with a suggested fix if there are several processes', (settings, message) => {
+])('%j is rejected on a multi-process host, and the error suggests a fix', (settings, message) => {
   expect(refusal({ 'gregor.processes': '2', ...settings })).toContain(message)
 })
 
-test('a process builds the same config from the properties that it receives, with variables resolved', () => {
+test('a process rebuilds the same config from the resolved properties that it receives', () => {
   const { processes } = read({
     'config.providers': 'env',
     'config.providers.env.class': 'EnvVarConfigProvider',
@@ -209,12 +209,12 @@ test.each([
   [{ 'gregor.processes.id.step': '100' }, 'the process ids change'],
   [{ 'admin.port': '9000' }, 'the admin port changes'],
   [{ listeners: 'PLAINTEXT://:9093,CONTROLLER://:19092' }, "broker 1 would get another broker's port"]
-])('the problem with a rolling restart to %j is: %s', (settings, problem) => {
+])('a rolling restart to the config %j has this problem: %s', (settings, problem) => {
   const now = { 'gregor.processes': '2' }
   expect(changeProblem(read(now), read({ ...now, ...settings }))).toBe(problem)
 })
 
-test('running more processes than cores causes a warning', () => {
+test('a host gets a warning if it runs more processes than it has cores', () => {
   const host = read({ 'gregor.processes': '3' })
   expect(warnOfCores(host, 3)).toEqual([])
   expect(warnOfCores(host, 2)).toEqual([expect.stringContaining('is 3, more than the available cores (2)')])

@@ -13,7 +13,7 @@ const ask = (url: string, ...responses: readonly BrokerResponses[]) =>
 const ok = (text: string): AdminResponse => ({ status: 200, text })
 const no = (status: number, text: string): AdminResponse => ({ status, text })
 
-test('a host is ready when all its brokers are, and reports those that are not', async () => {
+test('a host is ready only when all its brokers are ready, and lists any unready brokers', async () => {
   expect(await ask('/readyz', { '/readyz': ok('ready\n') }, { '/readyz': ok('ready\n') })).toMatchObject(ok('ready\n'))
   const short = { '/readyz': no(503, 'records wait: free space\nclients wait: more\n') }
   expect(await ask('/readyz', { '/readyz': ok('ready\n') }, short)).toEqual(
@@ -28,7 +28,7 @@ test('the response comes from the broker that has the data', async () => {
   expect(await ask('/groups/history?group=g', elsewhere, other)).toMatchObject(other['/groups/history'])
 })
 
-test('the node parameter selects one broker, which responds as it would on its own port', async () => {
+test('the "node" parameter selects one broker, which responds as it would on its own port', async () => {
   const text = '# HELP a A.\n# TYPE a gauge\na 1\n'
   const metrics = { '/metrics': ok(text) }
   expect(await ask('/metrics?node=2', {}, metrics)).toEqual(ok(text))

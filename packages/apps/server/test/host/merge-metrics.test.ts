@@ -4,7 +4,7 @@ import { mergeMetrics } from '../../src/host/merge-metrics.ts'
 import { nodeClock } from '../../src/io/node-ports.ts'
 import { createPrometheusMetrics } from '../../src/io/prometheus.ts'
 
-test('each family appears once, with the series of all processes', () => {
+test('each metric family appears once and contains the series from all processes', () => {
   const text = (requests: number): string => `# HELP requests_total Requests, as in {api="Fetch"}.
 # TYPE requests_total counter
 requests_total{api="Fetch",user="a \\"b\\""} ${requests}
@@ -33,7 +33,7 @@ pushed{node="102"} 1.5e-7
 `)
 })
 
-test('merging keeps every broker series, and no metric defines its own node label', async () => {
+test('merging preserves the series of every broker, and no metric defines its own "node" label', async () => {
   const { text } = await createPrometheusMetrics({ tables: metricTables, clock: nodeClock, ofProcess: true }).scrape()
   const seriesOf = (metrics: string): string[] => metrics.split('\n').filter((line) => /^[^#]/.test(line))
   const merged = seriesOf(mergeMetrics([{ node: 7, text }]))

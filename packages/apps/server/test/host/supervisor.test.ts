@@ -82,7 +82,7 @@ test('only the broker that exited is restarted, with a growing delay', async () 
   }
 })
 
-test("an unresponsive process delays the host's metrics for less than the scrape timeout", async () => {
+test('the host returns its metrics within the scrape timeout even if a process is unresponsive', async () => {
   await started(1, 2)
   processes.get(2)!.ask = () => new Promise(() => {})
   const responses = Promise.all(supervisor.brokers.map((broker) => broker.ask('/metrics')))
@@ -101,7 +101,7 @@ test('a failed first start is not retried', async () => {
   expect(time.timerCount).toBe(0)
 })
 
-test('stopping the host shuts down the first broker last, because it may lead the quorum, and restarts nothing', async () => {
+test('the host stops the first broker last, because that broker may lead the quorum', async () => {
   await started(1, 2, 3)
   processes.get(3)!.end(failure)
   await seen()
@@ -111,7 +111,7 @@ test('stopping the host shuts down the first broker last, because it may lead th
   expect(await seen()).toEqual([])
 })
 
-test("brokers restart one at a time, each after the previous broker's replicas are in sync", async () => {
+test("a rolling restart waits until each broker's replicas are in sync before it restarts the next broker", async () => {
   await started(1, 2)
   isInSync = false
   const changed = supervisor.change(hostOf([1, 2, 3], '+'))
@@ -156,7 +156,7 @@ test.each([
   expect(time.timerCount).toBe(0)
 })
 
-test('a stop during a rolling restart leaves nothing running', async () => {
+test('stopping the host during a rolling restart leaves no process running', async () => {
   await started(1, 2)
   const changed = supervisor.change(hostOf([1, 2], '+'))
   await seen()

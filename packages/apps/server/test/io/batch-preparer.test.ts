@@ -63,7 +63,7 @@ describe('the batch preparer thread', () => {
     expect(await preparer.prepare(batchOf('a', 10), gzip, unpackedBytesMax)).toMatchObject({ ok: true })
   })
 
-  test('keeps its batches queued and retries if it cannot start because file descriptors have run out', async () => {
+  test('keeps its batches queued and retries if a lack of file descriptors prevents it from starting', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'gregor-thread-'))
     const [entry, mark] = [join(directory, 'worker.mjs'), join(directory, 'started')]
     const worker = new URL('../../dist/io/batch-worker.js', import.meta.url).href

@@ -38,7 +38,7 @@ const options = (keyBytesMax: number): PassOptions => ({
 })
 
 test.each([128, 1 << 20])(
-  'the compaction thread gives the same result as an inline pass, with %i bytes for keys',
+  'the compaction thread gives the same result as inline compaction, given %i bytes of memory for keys',
   async (keyBytesMax) => {
     const here = new CompactionPass(options(keyBytesMax))
     const there = thread.open(options(keyBytesMax))

@@ -27,7 +27,7 @@ log.dirs=/data
 const ownKey = (file: string): string => `listener.name.controller.ssl.keystore.location=${file}`
 const trust = `ssl.truststore.location=${authority.file}`
 
-test("nodes use their listener's certificates, falling back to the broker's", async () => {
+test("a node uses its listener's certificates, or else the broker-wide certificates", async () => {
   const { peers, told } = await open(ownKey(own), trust, 'super.users=User:CN=one;User:CN=two')
   expect(peers!.tls.certificate.subject).toBe('CN=node')
   expect(peers!.tls.clientAuth).toBe('required')
@@ -46,7 +46,7 @@ test('ssl.endpoint.identification.algorithm: a certificate for the wrong host ca
   expect([peers!.checksHost, told]).toEqual([false, []])
 })
 
-test('a certificate that other nodes will reject is reported at startup, and a missing trust store prevents startup', async () => {
+test('startup reports a certificate that other nodes would reject, and fails if the trust store is missing', async () => {
   const forServers = authority.issue('/CN=node', { usage: 'serverAuth' }).file
   expect((await open(ownKey(forServers), trust)).told).toEqual([
     expect.stringMatching(/other nodes will reject the certificate of CONTROLLER: .* clientAuth/)

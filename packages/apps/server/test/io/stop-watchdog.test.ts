@@ -26,7 +26,7 @@ async function startWatched(stoppedMs: number): Promise<{ child: ChildProcess; o
   return { child: started, output: () => text }
 }
 
-test('stopped.process.kill.ms: a process that is stopped for that long is killed, and the reason is logged', async () => {
+test('stopped.process.kill.ms: a process is killed if it stays suspended for this long, and the reason is logged', async () => {
   const { child: watched, output } = await startWatched(400)
   const ended = once(watched, 'close')
   watched.kill('SIGSTOP')
@@ -42,7 +42,7 @@ test('stopped.process.kill.ms: a process that is stopped for that long is killed
   expect(JSON.parse(line).time).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.000Z$/)
 })
 
-test('a process that is stopped for a shorter time continues and exits normally', async () => {
+test('a process that is suspended only briefly resumes and exits normally', async () => {
   const { child: watched } = await startWatched(60_000)
   watched.kill('SIGSTOP')
   watched.kill('SIGCONT')

@@ -29,7 +29,7 @@ test('a thread returns the same file details as the file system, and omits unrea
   expect([found[0], found.at(-2), found.at(-1)?.size]).toEqual([undefined, undefined, 2])
 })
 
-test('only the newest files are read in a directory with many files', async () => {
+test('only the newest files are read if a directory has many files', async () => {
   dir = await mkdtemp(join(tmpdir(), 'gregor-survey-'))
   await mkdir(join(dir, 't-0'))
   for (let index = 100; index < 140; index++) await writeFile(join(dir, 't-0', `${index}.log`), 'content')

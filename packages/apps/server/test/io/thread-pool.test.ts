@@ -8,7 +8,7 @@ afterEach(() => {
 })
 
 test.each([1, 2, 5, 20])(
-  'with %d log directories, each gets eight threads and some remain for other work',
+  'each of %d log directories gets eight threads, and some threads remain for other work',
   (logDirs) => {
     delete process.env['UV_THREADPOOL_SIZE']
     sizeThreadPool(logDirs)
@@ -22,7 +22,10 @@ test.each([
   ['4', 2, 1],
   ['12', 3, 3],
   ['1', 1, 1]
-])('with a pool of %s threads and %d log directories, each directory gets %d', (threads, logDirs, operations) => {
-  process.env['UV_THREADPOOL_SIZE'] = threads
-  expect(fileOperationsMax(logDirs)).toBe(operations)
-})
+])(
+  'with a pool of %s threads and %d log directories, each directory gets %d threads',
+  (threads, logDirs, operations) => {
+    process.env['UV_THREADPOOL_SIZE'] = threads
+    expect(fileOperationsMax(logDirs)).toBe(operations)
+  }
+)

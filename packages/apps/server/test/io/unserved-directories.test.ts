@@ -16,7 +16,7 @@ const warnings = (...ids: readonly number[]): string[] =>
     processes: ids.map((nodeId) => ({ config: { nodeId } }))
   } as never)
 
-test('leftover data of a broker that no longer runs on this host causes a warning with a suggested fix', () => {
+test('a warning suggests a fix if the host still has data from a broker that no longer runs on it', () => {
   expect(warnings(1)).toEqual([])
   for (const id of ['2', '3', 'lost+found']) mkdirSync(join(directory, 'brokers', id), { recursive: true })
   expect(warnings(1, 2, 3)).toEqual([])

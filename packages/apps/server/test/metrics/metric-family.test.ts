@@ -8,7 +8,7 @@ const lines = (family: MetricFamily): string[] =>
     .filter((line) => line !== '' && !line.startsWith('#'))
 
 describe('a metric', () => {
-  test('without labels exists before its first update', () => {
+  test('exists before its first update if it has no labels', () => {
     const family = new MetricFamily({ name: 'a_total', type: 'counter', help: 'What\nit \\ is' })
     expect(family.text(0)).toBe('# HELP a_total What\\nit \\\\ is\n# TYPE a_total counter\na_total 0\n')
   })

@@ -16,7 +16,7 @@ function onsetAfter(...isrs: number[][]) {
   return onsets.partitions.get(states.at(-1)!)
 }
 
-test('records when a partition first lost a replica and when it last lost one', () => {
+test('records the first and the most recent time that a partition lost a replica', () => {
   expect(onsetAfter([1, 2, 3], [1, 2], [1], [1, 3])).toEqual({ lackingMs: 1, worseMs: 2 })
 })
 

@@ -23,7 +23,7 @@ describe('quantiles', () => {
     )
   })
 
-  test('are 0 without values, and for values near 0', () => {
+  test('are 0 if there are no values or the values are near 0', () => {
     const quantiles = new RecentQuantiles()
     expect(quantiles.read(parts, 0)).toEqual([0, 0])
     quantiles.observe(0)
@@ -31,7 +31,7 @@ describe('quantiles', () => {
     expect(quantiles.read(parts, 0)).toEqual([0, 0])
   })
 
-  test('no longer reflect a minute of high values after ten minutes', () => {
+  test('stop reflecting a one-minute spike after ten minutes', () => {
     const quantiles = new RecentQuantiles()
     quantiles.read(parts, 0)
     for (let index = 0; index < 1000; index++) quantiles.observe(500)

@@ -29,7 +29,7 @@ function start(...records: MetadataRecord[]) {
   return { apply, voters, detail: () => caughtUp.check().detail }
 }
 
-test('readiness waits for each replica to catch up after startup, and again after the broker has been fenced', () => {
+test('a broker is not ready after startup or fencing until every replica has caught up', () => {
   const { apply, detail } = start(partition(0, 2, [2]), partition(1, 2, [2]))
   expect(detail()).toBe('catching up: orders-0 and 1 more')
   apply(partition(0, 2, [2, 1]), partition(1, 2, [2, 1]))
@@ -49,14 +49,14 @@ test('readiness waits for each replica to catch up after startup, and again afte
   expect(detail()).toBe('catching up: orders-0')
 })
 
-test('readiness ignores leaderless partitions, so that a cold start cannot deadlock', () => {
+test('the readiness check ignores leaderless partitions, so that a cold start cannot deadlock', () => {
   const { apply, detail } = start(partition(0, -1, []))
   expect(detail()).toBe('caught up')
   apply(partition(0, 2, [2]))
   expect(detail()).toBe('catching up: orders-0')
 })
 
-test('readiness ignores a replica that is being moved to this broker', () => {
+test('the readiness check ignores a replica that is being moved to this broker', () => {
   const reassignment = { original: ids(2), target: ids(1) }
   const { detail } = start(partition(0, 2, [2]), {
     type: 'reassignment',
@@ -67,7 +67,7 @@ test('readiness ignores a replica that is being moved to this broker', () => {
   expect(detail()).toBe('caught up')
 })
 
-test('readiness waits until a former voter has rejoined the quorum', () => {
+test('a former voter is not ready until it has rejoined the quorum', () => {
   const { voters, detail } = start({
     type: 'quorumMember',
     member: { nodeId: self, directoryId: 'd', host: 'h', port: 1, voter: true }

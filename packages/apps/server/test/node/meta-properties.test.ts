@@ -52,7 +52,7 @@ describe('meta.properties', () => {
     })
   })
 
-  test('the identity survives a flipped bit in any byte, and truncation at any point', async () => {
+  test('the identity survives any single flipped bit and any truncation', async () => {
     const [first] = await read()
     const written = { ...first!, clusterId: 'MkU3OEVBNTcwNTJENDM2Qg', quorumMember: true, storageId: 'x' }
     await writeDirectoryIdentity(written, fileSystem)
@@ -85,7 +85,7 @@ describe('meta.properties', () => {
     expect((await read())[0]).toEqual({ ...first, directoryId: 'gjFzAZ0kTMqyHCXlSIkKXg' })
   })
 
-  test("another node's directory, or directories from two clusters, are rejected with a suggested fix", async () => {
+  test('a directory from another node or another cluster is rejected, and the error suggests a fix', async () => {
     const [first, second] = await read()
     await writeDirectoryIdentity({ ...first!, clusterId: 'one' }, fileSystem)
     await expect(read(2)).rejects.toThrow(

@@ -9,17 +9,17 @@ describe('the file descriptor plan', () => {
     [65_536, 2, 1024, 63_430],
     [Infinity, 1, 1024, Infinity]
   ])(
-    'divides %d descriptors with %d log directories into %d for partition files and %d for clients',
+    'given %d descriptors and %d log directories, allocates %d to partition files and %d to clients',
     (limit, dirs, logFiles, connections) => {
       expect(planDescriptors(limit, { logDirs: dirs })).toEqual({ limit, logFiles, connections })
     }
   )
 
-  test('reserves descriptors for the connections and cache of a bucket', () => {
+  test("reserves descriptors for a bucket's connections and cache", () => {
     expect(planDescriptors(1024, { logDirs: 1, hasTier: true })).toMatchObject({ logFiles: 422, connections: 422 })
   })
 
-  test('warns at startup if the limit is too low for the partitions, and suggests a value', () => {
+  test('warns at startup if the limit is too low for the number of partitions, and suggests a higher limit', () => {
     const there = { partitions: 500, logDirs: 1 }
     const warning = descriptorWarning(planDescriptors(256, { logDirs: 1 }), there)
     expect(warning).toMatch(

@@ -25,7 +25,7 @@ test('reads into the same buffer cause no collection', () => {
   expect(dueAt([20, 20, 20, 20, 20])).toEqual([])
 })
 
-test('small reads measure buffer memory only occasionally', () => {
+test('buffer memory is measured only occasionally during small reads', () => {
   let looks = 0
   const pacer = new YoungPacer(() => looks++)
   for (let read = 0; read < 2048; read++) pacer.isDue(4096)

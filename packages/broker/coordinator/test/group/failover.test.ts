@@ -65,7 +65,7 @@ describe('after a failover', () => {
     expect(after.heartbeat(member.memberId, 1, 'i1')).toBe(ErrorCode.FENCED_INSTANCE_ID)
   })
 
-  test('an empty group continues from its generation', () => {
+  test('an empty group keeps its generation', () => {
     const before = new GroupStory()
     const { leader, follower } = stablePair(before)
     before.leave(leader.memberId, follower.memberId)
@@ -189,7 +189,7 @@ describe('after any sequence of requests', () => {
     )
   })
 
-  test('an idle group ends up with no pending requests, no members and one timer', () => {
+  test('an idle group ends up with one timer and no pending requests or members', () => {
     fc.assert(
       fc.property(history, (events) => {
         const story = new GroupStory()

@@ -8,7 +8,7 @@ import { GroupStory } from '../support/group-story.ts'
 const reported = (story: GroupStory): string[] =>
   story.history().events.map(({ what, epoch, member, detail }) => `${epoch} ${what} ${member ?? '-'}: ${detail}`)
 
-test("records a classic group's joins, rebalance reasons and departures, including the departing members' offsets", () => {
+test("records a classic group's joins, rebalance reasons, departed members and their offsets", () => {
   const story = withTopics(new GroupStory(), { t: 2 })
   const member = new StoryClassic('one')
   settle(story, [member])
@@ -59,7 +59,7 @@ test("records a consumer group's assignments, timeouts, replaced instances and p
   ])
 })
 
-test('records changes that the log rejects', () => {
+test('records a change even if the log rejects it', () => {
   const story = withTopics(new GroupStory(), { t: 2 })
   const member = new StoryConsumer('a')
   member.join(story)

@@ -47,7 +47,7 @@ describe("a member's session", () => {
     expect(waiting.response).toMatchObject({ generationId: 3 })
   })
 
-  test('expires after five minutes for a new member awaiting its first response, because its client may be gone', () => {
+  test('expires after a new member has waited five minutes for its first response, because the client may be gone', () => {
     const story = new GroupStory()
     const first = story.joinTwice({ rebalanceTimeoutMs: 3_600_000 }).response!
     story.sync(first, { [first.memberId]: 'all' })
@@ -60,7 +60,7 @@ describe("a member's session", () => {
     expect(abandoned.errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
   })
 
-  test('is extended by heartbeats without setting new timers', () => {
+  test('does not need a new timer for each heartbeat', () => {
     const story = new GroupStory()
     const { leader } = stablePair(story)
     const timers = story.timerCount
@@ -84,7 +84,7 @@ describe('Heartbeat', () => {
 })
 
 describe('leaving a group', () => {
-  test('triggers a rebalance, and preserves the generation even when the last member leaves', () => {
+  test('triggers a rebalance, and the group keeps its generation even if it becomes empty', () => {
     const story = new GroupStory()
     const { leader, follower } = stablePair(story)
     expect(story.leave({ memberId: leader.memberId, reason: 'closing' }).members).toEqual([
@@ -101,7 +101,7 @@ describe('leaving a group', () => {
     expect(story.joinTwice().response).toMatchObject({ generationId: 4 })
   })
 
-  test('returns a result for each member and triggers only one rebalance when several members leave together', () => {
+  test('triggers only one rebalance when several members leave together, and returns a result for each member', () => {
     const story = new GroupStory()
     const { leader, follower } = stablePair(story)
     story.events = []
@@ -143,7 +143,7 @@ describe('leaving a group', () => {
     })
   })
 
-  test('an empty group whose record could not be written is stored by the next sweep', () => {
+  test("the next sweep writes an empty group's record if an earlier write failed", () => {
     const story = new GroupStory()
     const member = story.joinTwice().response!
     story.sync(member, { [member.memberId]: 'all' })

@@ -112,7 +112,7 @@ function comeToRest(story: GroupStory, clients: readonly Client[]): void {
   }
 }
 
-test('with any mix of classic and consumer protocol clients, a partition never has two owners and eventually has one', () => {
+test('every partition eventually has an owner and never has two, for any mix of classic and consumer protocol clients', () => {
   fc.assert(
     fc.property(histories, ({ isCooperative, events }) => {
       const story = withTopics(new GroupStory({ 'group.initial.rebalance.delay.ms': 0 }), { t: 3 })
@@ -147,7 +147,7 @@ test('with any mix of classic and consumer protocol clients, a partition never h
   )
 })
 
-test('a group can change its protocol repeatedly without any partition having two owners', () => {
+test('a partition never has two owners, even if the group changes its protocol repeatedly', () => {
   const story = withTopics(new GroupStory(), { t: 6 })
   const classics = [new StoryClassic('a'), new StoryClassic('b')]
   settle(story, classics)

@@ -83,7 +83,7 @@ describe('when a consumer protocol member joins a classic group', () => {
     expect(sizes(...members, joining)).toEqual([2, 2, 2])
   })
 
-  test('members can commit with their generation in any request version until they rejoin', () => {
+  test('existing members can commit with their old generation until they rejoin, regardless of the request version', () => {
     const { story, members } = classicGroup()
     const [one] = members
     const joining = new StoryConsumer('new')
@@ -98,7 +98,7 @@ describe('when a consumer protocol member joins a classic group', () => {
     expect(story.offset('t', 0)).toBe(8)
   })
 
-  test('a member that has rejoined but not received the response can commit with the previous generation', () => {
+  test('a member can commit with the previous generation while its rejoin response is in flight', () => {
     const { story, members } = classicGroup({ isCooperative: true })
     const [one] = members
     new StoryConsumer('new').join(story)
@@ -147,7 +147,7 @@ describe('when a consumer protocol member joins a classic group', () => {
     expect(all(...members, third, fourth, joining)).toEqual(partitions)
   })
 
-  test('the join is rejected if the upgrade is prevented by the policy, the protocol type, the group size or a subscription', () => {
+  test('the join is rejected if the policy, the protocol type, the group size or a subscription prevents the upgrade', () => {
     const refused = (...group: Parameters<typeof classicGroup>): unknown =>
       new StoryConsumer('new').join(classicGroup(...group).story).errorCode
     for (const policy of ['disabled', 'downgrade']) {
@@ -167,7 +167,7 @@ describe('when a consumer protocol member joins a classic group', () => {
     expect(broken.list()).toMatchObject([{ groupType: 'classic' }])
   })
 
-  test('the classic group continues if the log rejects the upgrade', () => {
+  test('the group remains a classic group if the log rejects the upgrade', () => {
     const { story, members } = classicGroup()
     story.holdAppends()
     const joining = new StoryConsumer('new').askToJoin(story)
@@ -246,7 +246,7 @@ describe('classic members of a consumer group', () => {
     expect(story.join({ version: 3, protocolType: 'connect' }).errorCode).toBe(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
   })
 
-  test('notice added partitions even if all members are classic', () => {
+  test('detect new partitions even if no member uses the consumer protocol', () => {
     const { story, members } = classicGroup({}, { 'group.consumer.migration.policy': 'upgrade' })
     const consumer = new StoryConsumer('new')
     consumer.join(story)
@@ -270,7 +270,7 @@ describe('when the last consumer protocol member is gone', () => {
   }
 
   test.each([{ isCooperative: false }, { isCooperative: true }])(
-    'the group is downgraded to a classic group with the next generation once the member leaves (%j)',
+    'the group becomes a classic group with the next generation if that member left voluntarily (%j)',
     (options) => {
       const { story, members, consumer } = mixedGroup(options)
       const epoch = members[0].generation
@@ -309,7 +309,7 @@ describe('when the last consumer protocol member is gone', () => {
     expect(story.heartbeat(one.memberId, epoch)).toBe(ErrorCode.ILLEGAL_GENERATION)
   })
 
-  test('another broker continues with the classic group after a failover', () => {
+  test('another broker loads the group as a classic group after a failover', () => {
     const { story, members, consumer } = mixedGroup()
     consumer.leave(story)
     const after = failOver(story)
@@ -319,7 +319,7 @@ describe('when the last consumer protocol member is gone', () => {
     expect(all(...members)).toEqual(partitions)
   })
 
-  test("the group becomes a classic group after the member's session expires", () => {
+  test("the group becomes a classic group if that member's session expired", () => {
     const { story, members, consumer } = mixedGroup({ sessionTimeoutMs: 120_000 })
     expect(consumer.owned).toHaveLength(2)
     story.advance(45_000)
@@ -384,7 +384,7 @@ describe('static members', () => {
     expect(sizes(first, second)).toEqual([3, 3])
   })
 
-  test('can switch a single-member group back to the classic protocol immediately', () => {
+  test('can switch back to the classic protocol immediately if the group has only one member', () => {
     const story = withTopics(new GroupStory(), { t: 2 })
     const consumer = new StoryConsumer('a', { instanceId: 'i' })
     consumer.join(story)

@@ -84,14 +84,14 @@ describe('committing offsets', () => {
     )
   })
 
-  test('returns ILLEGAL_GENERATION for a member of an unknown group, or GROUP_ID_NOT_FOUND from v9 on', () => {
+  test('returns ILLEGAL_GENERATION for a member of an unknown group, or GROUP_ID_NOT_FOUND in v9 and later', () => {
     const story = new GroupStory()
     const member = { memberId: 'm', generationIdOrMemberEpoch: 3 }
     expect(story.commitError({ t: [1] }, { ...member, version: 8 })).toBe(ErrorCode.ILLEGAL_GENERATION)
     expect(story.commitError({ t: [1] }, { ...member, version: 9 })).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
   })
 
-  test('offset.metadata.max.bytes: rejects longer metadata for that partition only', () => {
+  test('offset.metadata.max.bytes: oversized metadata fails only the affected partition', () => {
     const story = new GroupStory({ 'offset.metadata.max.bytes': 4 })
     expect(story.commitError({ t: [1] }, { metadata: '12345' })).toBe(ErrorCode.OFFSET_METADATA_TOO_LARGE)
     expect(story.log).toEqual([])
@@ -101,7 +101,7 @@ describe('committing offsets', () => {
 })
 
 describe('deletion', () => {
-  test('only an empty group can be deleted, and all its records get tombstones', () => {
+  test('a group can be deleted only if it is empty, and the deletion writes a tombstone for each record', () => {
     const story = new GroupStory()
     expect(story.deleteGroup().errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
     const { leader, follower } = stablePair(story)
@@ -130,7 +130,7 @@ describe('deletion', () => {
     expect(story.offsets()).toEqual({ 't-0': 1 })
   })
 
-  test('deleting a group with many offsets takes several appends, and completes after the last one', () => {
+  test('deleting a group with many offsets completes only after several appends', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: Array.from({ length: 2500 }, (_, index) => index) })
     story.holdAppends()
@@ -151,7 +151,7 @@ describe('deletion', () => {
     expect(story.join({ memberId }).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
   })
 
-  test('members that join while their group is being deleted continue in a new group', () => {
+  test('members that join while their group is being deleted end up in a new group', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: [1] })
     story.holdAppends()
@@ -250,7 +250,7 @@ describe('offset expiry', () => {
     expect(story.offsets()).toEqual({})
   })
 
-  test('in a stable group, only offsets of unsubscribed topics expire', () => {
+  test('in a stable group, offsets expire only for topics that no member subscribes to', () => {
     const story = new GroupStory({ 'offsets.retention.minutes': 60 })
     const member = story.joinTwice({ sessionTimeoutMs: 1_800_000 }).response!
     story.sync(member, { [member.memberId]: 'all' })
@@ -262,7 +262,7 @@ describe('offset expiry', () => {
     expect(story.offsets()).toEqual({ 'topic-0': 1 })
   })
 
-  test('offsets do not expire while the log rejects the tombstones', () => {
+  test('offsets do not expire as long as the log rejects their tombstones', () => {
     const story = new GroupStory({ 'offsets.retention.minutes': 1 })
     story.commitOffsets({ t: [1] })
     story.holdAppends()
@@ -301,7 +301,7 @@ describe('describing and listing groups', () => {
     })
   })
 
-  test('an unknown group is reported as Dead before v6, and as an error from v6 on', () => {
+  test('an unknown group is reported as Dead before v6, and as an error in v6 and later', () => {
     const story = new GroupStory()
     expect(story.describe(5)).toMatchObject({ errorCode: ErrorCode.NONE, groupState: 'Dead' })
     expect(story.describe(6)).toMatchObject({

@@ -25,12 +25,12 @@ describe('joining a group', () => {
     expect(story.log).toEqual([])
   })
 
-  test('before v4 a new member joins immediately', () => {
+  test('a new member joins immediately if it uses a version older than v4', () => {
     const story = new GroupStory()
     expect(story.join({ version: 3 }).response).toMatchObject({ errorCode: ErrorCode.NONE, memberId: 'client-uuid1' })
   })
 
-  test('a pending member id is valid for the session timeout', () => {
+  test('a pending member id is valid until the session timeout expires', () => {
     const story = new GroupStory()
     const { memberId } = story.join({ sessionTimeoutMs: 6000 }).response!
     story.advance(6000)
@@ -63,7 +63,7 @@ describe('joining a group', () => {
 })
 
 describe('a rebalance', () => {
-  test('makes all members rejoin, and sends the member list only to the leader, which assigns the partitions', () => {
+  test('makes all members rejoin, and sends the member list only to the leader', () => {
     const story = new GroupStory()
     const first = story.joinTwice({ clientId: 'a' }).response!
     story.sync(first, { [first.memberId]: 'all' })
@@ -102,7 +102,7 @@ describe('a rebalance', () => {
     ])
   })
 
-  test('sends no assignment before it is stored', () => {
+  test('does not send an assignment until the assignment is stored', () => {
     const story = new GroupStory()
     story.holdAppends()
     const member = story.joinTwice().response!
@@ -172,7 +172,7 @@ describe('a rebalance', () => {
     expect(story.heartbeat(leader.memberId, 2)).toBe(ErrorCode.REBALANCE_IN_PROGRESS)
   })
 
-  test('waits until members with pending ids join or the ids expire', () => {
+  test('waits until each pending member id has been used or has expired', () => {
     const story = new GroupStory()
     const first = story.joinTwice().response!
     story.sync(first, { [first.memberId]: 'all' })
@@ -233,7 +233,7 @@ describe('a rebalance', () => {
     expect(members.map(({ response }) => response?.protocolName)).toEqual(['sticky', 'sticky', 'sticky'])
   })
 
-  test('group.initial.rebalance.delay.ms: the first rebalance is delayed, and late joiners extend the delay up to the rebalance timeout', () => {
+  test('group.initial.rebalance.delay.ms: late joiners extend the delay of the first rebalance, up to the rebalance timeout', () => {
     const story = new GroupStory({ 'group.initial.rebalance.delay.ms': 3000 })
     const first = story.join({ version: 3, rebalanceTimeoutMs: 7000 })
     story.advance(2000)

@@ -42,7 +42,7 @@ describe('a consumer group', () => {
     ['450', 450],
     ['9000', 500]
   ])(
-    "group.consumer.min.heartbeat.interval.ms, group.consumer.max.heartbeat.interval.ms: a group's override of %s takes effect as %i",
+    'group.consumer.min.heartbeat.interval.ms, group.consumer.max.heartbeat.interval.ms: if a group sets %s, the effective interval is %i',
     (own, heartbeatIntervalMs) => {
       const bounds = {
         'group.consumer.min.heartbeat.interval.ms': 400,
@@ -59,7 +59,7 @@ describe('a consumer group', () => {
     ['450', 450],
     ['9000', 500]
   ])(
-    "group.consumer.min.session.timeout.ms, group.consumer.max.session.timeout.ms: a group's override of %s takes effect as %i",
+    'group.consumer.min.session.timeout.ms, group.consumer.max.session.timeout.ms: if a group sets %s, the effective timeout is %i',
     (own, timeoutMs) => {
       const story = storyOf({
         'group.consumer.min.session.timeout.ms': 400,

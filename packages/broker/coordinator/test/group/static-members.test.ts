@@ -25,7 +25,7 @@ describe('a static member', () => {
     expect(story.join(leaderInstance).response).toMatchObject({ errorCode: ErrorCode.NONE, memberId: 'i1-uuid1' })
   })
 
-  test('keeps its assignment across a restart with no rebalance, and gets the response once its new id is stored', () => {
+  test('keeps its assignment across a restart without triggering a rebalance', () => {
     const story = new GroupStory()
     const { leader, follower } = stableStaticPair(story)
     story.holdAppends()
@@ -54,7 +54,7 @@ describe('a static member', () => {
     expect(story.heartbeat(follower.memberId, 2, 'i2')).toBe(ErrorCode.FENCED_INSTANCE_ID)
   })
 
-  test('is instructed to skip the assignment if it was the leader (before v9, the response names its old id as the leader)', () => {
+  test('is instructed to skip the assignment if it was the leader (before v9, its old id is reported as the leader)', () => {
     const story = new GroupStory()
     const { leader } = stableStaticPair(story)
     const skips = story.join(leaderInstance).response!
@@ -97,7 +97,7 @@ describe('a static member', () => {
     expect(story.sync(first, {}, leaderInstance).errorCode).toBe(ErrorCode.FENCED_INSTANCE_ID)
   })
 
-  test('counts as joined if it returns during a rebalance, and its earlier JoinGroup is fenced', () => {
+  test('fences its earlier JoinGroup and counts as joined if it returns during a rebalance', () => {
     const story = new GroupStory()
     const { leader } = stableStaticPair(story)
     const waiting = story.join({ ...leaderInstance, memberId: leader.memberId })
@@ -108,7 +108,7 @@ describe('a static member', () => {
     expect(replacing.response).toMatchObject({ generationId: 3, leader: replacing.response!.memberId })
   })
 
-  test('stays in the group until its session expires if it does not rejoin', () => {
+  test('stays in the group until its session expires, even if it does not rejoin', () => {
     const story = new GroupStory()
     const { leader, follower } = stableStaticPair(story)
     const rejoined = story.join({ ...leaderInstance, memberId: leader.memberId })
@@ -135,7 +135,7 @@ describe('a static member', () => {
     })
   })
 
-  test('can be removed by an administrator using only its instance id', () => {
+  test('can be removed by an administrator who specifies only its instance id', () => {
     const story = new GroupStory()
     const { leader, follower } = stableStaticPair(story)
     const response = story.leave({ groupInstanceId: 'i2', reason: 'moved' }, { groupInstanceId: 'nobody' })

@@ -97,7 +97,7 @@ describe('transactional offsets', () => {
     expect(story.offsets()).toEqual({ 'orders-0': 11, 'orders-1': 20 })
   })
 
-  test('are unstable for readers with requireStable until the marker is committed', () => {
+  test('are reported as unstable to requireStable fetches until the marker is committed', () => {
     const story = new GroupStory()
     story.commitOffsets({ orders: [3, 4] })
     expect(stableCode(story)).toBe(0)
@@ -180,7 +180,7 @@ describe('with several offsets for one partition', () => {
     expect(story.offset('orders', 0)).toBe(20)
   })
 
-  test('an offset that the log rejects supersedes nothing', () => {
+  test('an offset does not replace earlier offsets if the log rejects it', () => {
     const story = new GroupStory()
     commit(story, 10)
     story.holdAppends()
@@ -205,7 +205,7 @@ describe('offsets of an open transaction', () => {
     expect(story.offset('orders', 0)).toBe(-1)
   })
 
-  test('prevent the expiry of the committed offset that they would replace', () => {
+  test('keep the previously committed offset from expiring', () => {
     const story = new GroupStory()
     story.commitOffsets({ orders: [3, 4] })
     commit(story, 10)
@@ -215,7 +215,7 @@ describe('offsets of an open transaction', () => {
     expect(story.offsets()).toEqual({ 'orders-0': 10 })
   })
 
-  test('are deleted by OffsetDelete, and when their topic is deleted', () => {
+  test('are removed by OffsetDelete or by the deletion of their topic', () => {
     const story = new GroupStory()
     commit(story, 10)
     commit(story, 11, { partition: 1 })

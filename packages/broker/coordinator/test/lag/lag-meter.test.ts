@@ -60,7 +60,7 @@ function meter(
   return { lag, shown, current }
 }
 
-test('record lag is summed over partitions, and time lag is the maximum of any partition', async () => {
+test('record lag is the sum over all partitions, and time lag is the maximum', async () => {
   const requested: string[] = []
   const { lag, shown } = meter([group('a', 7, 4, 1), group('b', 10)], { ports: ports(requested) })
   await lag.refresh()
@@ -75,7 +75,7 @@ test('record lag is summed over partitions, and time lag is the maximum of any p
   expect(requested.sort()).toEqual(['ends at 1', 'ends at 2', 'time of 4 at 2', 'time of 7 at 1'])
 })
 
-test('group.lag.metrics.groups.max: groups beyond the limit are counted but not measured, and deleted groups lose their metrics', async () => {
+test('group.lag.metrics.groups.max: groups beyond the limit are counted, but their lag is not measured', async () => {
   const { lag, shown, current } = meter([group('a', 7), group('b', 8), group('c', 9)], { groupsMax: 2 })
   await lag.refresh()
   expect(shown.values.get('gregor_group_lag_groups_left_out')).toBe(1)
@@ -89,7 +89,7 @@ test('group.lag.metrics.groups.max: groups beyond the limit are counted but not 
   })
 })
 
-test('an unresponsive leader affects only the lag of its own partitions, and concurrent scrapes send no extra queries', async () => {
+test('an unresponsive leader affects only the lag of its own partitions', async () => {
   const requested: string[] = []
   let response: (ends: readonly number[]) => void = () => {}
   const slow: LagPorts = {

@@ -93,7 +93,7 @@ const task = (transactionalId: string, producerId: number, partitions: readonly 
 })
 
 describe('MarkerWriter', () => {
-  test('sends one request per leader for all transactions that end together', async () => {
+  test('sends one request per leader for all transactions that end at the same time', async () => {
     const cluster = new Cluster()
     cluster.lead(1, 'a-0', 'a-1')
     cluster.lead(2, 'a-2')
@@ -144,7 +144,7 @@ describe('MarkerWriter', () => {
     expect(cluster.written).toEqual(Array.from({ length: 100 }, (_, producer) => `t${producer} 0`))
   })
 
-  test('follows a partition to its next leader', async () => {
+  test("sends the marker to the partition's new leader", async () => {
     const cluster = new Cluster()
     cluster.lead(1, 'a-0')
     cluster.writer.write(task('t', 10, [0]), 0)
@@ -214,7 +214,7 @@ describe('MarkerWriter', () => {
     }
   )
 
-  test('treats a partition with a later producer epoch as done', async () => {
+  test('skips a partition that already has a later producer epoch', async () => {
     const cluster = new Cluster()
     cluster.lead(1, 'a-0')
     cluster.writer.write(task('t', 10, [0]), 0)

@@ -39,7 +39,7 @@ function startRuntime(log = new MemoryLog()) {
 const settled = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve))
 
 describe('coordinator partitions', () => {
-  test('serve only while this broker leads them', async () => {
+  test('serve requests only while this broker leads them', async () => {
     const { runtime, read, put } = startRuntime()
     expect(await put(0, 'k', 'v')).toMatchObject({ errorCode: ErrorCode.NOT_COORDINATOR })
     runtime.onLeadership(0, true, 5)
@@ -52,7 +52,7 @@ describe('coordinator partitions', () => {
     expect(await read(0, 'k')).toBe(`error ${ErrorCode.NOT_COORDINATOR}`)
   })
 
-  test('fail pending requests when leadership is lost, and load the committed state when it is regained', async () => {
+  test('fail their pending requests when the broker loses leadership, and reload the committed state when it is leader again', async () => {
     const { runtime, time, log, put, read } = startRuntime()
     runtime.onLeadership(0, true, 1)
     await settled()
@@ -71,7 +71,7 @@ describe('coordinator partitions', () => {
     expect(await read(0, 'k')).toBe('committed')
   })
 
-  test('ignore duplicate leadership changes and those from older epochs', async () => {
+  test('ignore leadership changes that are duplicates or have an older epoch', async () => {
     const { runtime, events, read } = startRuntime()
     runtime.onLeadership(0, true, 5)
     await settled()
@@ -126,7 +126,7 @@ describe('coordinator partitions', () => {
     expect(await read(0, 'k')).toBe('v')
   })
 
-  test('all receive broadcasts, which are deferred while a partition is loading', async () => {
+  test('each receive every broadcast, but only after they have finished loading', async () => {
     const { runtime, time, log, events } = startRuntime()
     runtime.onLeadership(0, true, 1)
     await settled()

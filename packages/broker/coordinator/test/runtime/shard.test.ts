@@ -167,7 +167,7 @@ describe('a coordinator shard', () => {
     expect(story.shard.state).toBe('closed')
   })
 
-  test('rejects writes instead of queuing without bound, and leaves the state unchanged', async () => {
+  test('rejects writes without changing its state when its queue is full', async () => {
     const story = await Story.loaded({ queuedBytesMax: 100, batchBytesMax: 50 })
     const accepted = [story.put('a', 'x'.repeat(30)), story.put('b', 'x'.repeat(30))]
     const refused = story.put('c', 'x')
@@ -259,7 +259,7 @@ describe('a coordinator shard', () => {
     expect(story.time.timerCount).toBe(0)
   })
 
-  test('handles input that arrived in time before firing an overdue timer', async () => {
+  test('handles pending input before it fires an overdue timer, if the input arrived in time', async () => {
     const story = await Story.loaded()
     const { time, shard } = story
     shard.inject({ type: 'remind', key: 'first', delayMs: 10 })

@@ -28,7 +28,7 @@ describe('a versioned map', () => {
     expect(asObject(map.committedEntries())).toEqual({ a: 1 })
   })
 
-  test('treats writes made before recording starts as committed', () => {
+  test('treats a write as committed if it happened before recording started', () => {
     const undoLog = new UndoLog()
     const map = new VersionedMap<string, number>(undoLog)
     map.set('a', 1)
@@ -37,7 +37,7 @@ describe('a versioned map', () => {
     expect(undoLog.position).toBe(0)
   })
 
-  test('rolls back to the start of an append, and commits only up to its end', () => {
+  test('rolls back to the start of an append, and commits only up to the end of an append', () => {
     const { undoLog, map } = recordingMap()
     map.set('a', 1)
     const afterFirst = undoLog.position

@@ -26,7 +26,7 @@ describe('uninitialized state', () => {
   })
 })
 
-describe('initialize', () => {
+describe('initializing a state', () => {
   test('replaces the entire state, and resets the leader epoch', async () => {
     const story = await ShareStateStory.inUse()
     await story.write({ startOffset: 50, deliveryCompleteCount: 1, stateBatches: [batch(51, 51, 2)] })
@@ -36,7 +36,7 @@ describe('initialize', () => {
     expect(await story.read(3)).toMatchObject({ stateEpoch: 2, startOffset: 7, stateBatches: [] })
   })
 
-  test('keeps the progress when it is retried, and rejects an older epoch', async () => {
+  test('preserves progress on a retry, and rejects an older epoch', async () => {
     const story = await ShareStateStory.inUse()
     await story.write({ startOffset: 50 })
     expect((await story.initialize(1, 0)).errorCode).toBe(ErrorCode.NONE)
@@ -53,7 +53,7 @@ describe('initialize', () => {
   })
 })
 
-test('a change that replaces the state can move the state backwards, and survives a failover', async () => {
+test('replacing the state can move it backwards, and the change survives a failover', async () => {
   const story = await ShareStateStory.inUse()
   await story.write({ startOffset: 50, deliveryCompleteCount: 10, stateBatches: [batch(51, 60, 2)] })
   await story.write({ startOffset: 20, deliveryCompleteCount: REPLACES_STATE, stateBatches: [batch(22, 24, 2)] })
@@ -82,7 +82,7 @@ describe('fencing', () => {
     expect(await story.write({ startOffset: 8, stateEpoch: 2 })).toBe(ErrorCode.NONE)
   })
 
-  test('a group that is recreated with the same epoch does not get writes meant for the deleted group', async () => {
+  test('a recreated group does not receive writes meant for its predecessor, even if the epoch is the same', async () => {
     const story = await ShareStateStory.inUse()
     await story.answer(story.coordinator.delete(key))
     expect(await story.write({ startOffset: 50 })).toBe(ErrorCode.INVALID_REQUEST)
@@ -91,7 +91,7 @@ describe('fencing', () => {
   })
 })
 
-describe('write', () => {
+describe('a write', () => {
   test('never moves the start offset or the completed count backwards, even if the write is delayed', async () => {
     const story = await ShareStateStory.inUse()
     await story.write({ startOffset: 10, deliveryCompleteCount: 2, stateBatches: [batch(11, 12, 2)] })
@@ -103,14 +103,14 @@ describe('write', () => {
   })
 
   test.each([batch(5, 4, 2), batch(-1, 4, 2), batch(1, 4, 1), batch(1, 4, 2, -1)])(
-    'rejects the change %j',
+    'is rejected if it contains the change %j',
     async (invalid) => {
       const story = await ShareStateStory.inUse()
       expect(await story.write({ stateBatches: [invalid] })).toBe(ErrorCode.INVALID_REQUEST)
     }
   )
 
-  test('has no effect, and is not visible in any response, if the log rejects it', async () => {
+  test('has no visible effect if the log rejects it', async () => {
     const story = await ShareStateStory.inUse()
     const written = story.beginWrite({ startOffset: 10, stateBatches: [batch(11, 12, 2)] })
     const read = story.coordinator.read(key, LeaderEpoch(5))
@@ -136,7 +136,7 @@ test.each(['at once', 'by the next coordinator'])('the states of a deleted topic
   expect((await story.initialize(2, 0)).errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
 })
 
-test('keys start with their type, and a tombstone of either type deletes the state', () => {
+test('each key starts with its record type, and a tombstone of either type deletes the state', () => {
   const fields = ['0007776f726b657273', 'ababcccdeeff00112233445566778899', '00000000'].join('')
   expect(shareStateCodec.encode({ type: 'tombstone', key }).key.toString('hex')).toBe(`0000${fields}`)
   const decoded = (type: string) => shareStateCodec.decode(Buffer.from(type + fields, 'hex'), null)

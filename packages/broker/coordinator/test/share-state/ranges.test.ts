@@ -57,7 +57,7 @@ test('each offset gets its most advanced state, regardless of the order or repet
   )
 })
 
-test('adjacent completed ranges are merged when there are many, but not across a gap or an incomplete record', () => {
+test('a large number of completed ranges are merged, but never across a gap or an incomplete record', () => {
   const done = Array.from({ length: 3000 }, (_, offset) =>
     batch(offset, offset, offset % 2 === 0 ? 2 : 4, 1 + (offset % 3))
   )
@@ -75,7 +75,7 @@ test('adjacent completed ranges are merged when there are many, but not across a
   ])
 })
 
-test('a small update shares the ranges of a large state', () => {
+test('a small update reuses the existing ranges of a large state', () => {
   const stateBatches = Array.from({ length: 1000 }, (_, index) => batch(2 * index, 2 * index, 2))
   const header = { snapshotEpoch: 0, leaderEpoch: 0, startOffset: 0, deliveryCompleteCount: 0 }
   const large = fromSnapshot(

@@ -27,7 +27,7 @@ describe('snapshots', () => {
     expect(typesIn(story)).toMatch(/^su{3}su{200,205}su{200,205}su+$/)
   })
 
-  test('a snapshot that is too large for the topic does not fail the write, and is not retried immediately', async () => {
+  test('a write still succeeds if its snapshot is too large for the topic, and the snapshot is not retried immediately', async () => {
     const story = await ShareStateStory.inUse(perSnapshot(3))
     await story.write({ stateBatches: everyOther(30_000) })
     const written = story.beginWrite({})

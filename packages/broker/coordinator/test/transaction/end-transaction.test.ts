@@ -29,7 +29,7 @@ describe('adding partitions to a transaction', () => {
     expect(story.log.length).toBe(before)
   })
 
-  test('is rejected for any other producer', () => {
+  test('is rejected if the request comes from a different producer', () => {
     const story = new TransactionStory()
     const { producerId, producerEpoch } = story.producer()
     const { add } = { add: (claim: object) => story.add({ producerId, producerEpoch, ...claim }, { a: [0] }).response }
@@ -105,7 +105,7 @@ describe('EndTxn with a new epoch per transaction (KIP-890)', () => {
     expect(story.end(next, 'abort').response).toMatchObject({ errorCode: 0, producerEpoch: next.producerEpoch + 1 })
   })
 
-  test('fences a zombie with the previous epoch if the current producer does not bump epochs', () => {
+  test('fences a zombie that uses the previous epoch, if the current producer does not bump epochs', () => {
     const story = new TransactionStory()
     const zombie = story.producer()
     const producer = story.producer()
@@ -117,7 +117,7 @@ describe('EndTxn with a new epoch per transaction (KIP-890)', () => {
   })
 
   test.each(['Empty', 'CompleteCommit', 'CompleteAbort'])(
-    'can abort but cannot commit when no transaction is open, after %s',
+    'allows an abort but not a commit in the %s state',
     (state) => {
       const story = new TransactionStory()
       let producer = story.producer()
@@ -136,7 +136,7 @@ describe('EndTxn with a new epoch per transaction (KIP-890)', () => {
     }
   )
 
-  test('switches to a new producer id at the last epoch', () => {
+  test('switches to a new producer id when the epochs are exhausted', () => {
     const { story, last: producer } = storyAtLastEpoch()
     const { producerId } = producer
     story.add(producer, { a: [0] })
@@ -156,7 +156,7 @@ describe('EndTxn with a new epoch per transaction (KIP-890)', () => {
 })
 
 describe('EndTxn with one epoch for all transactions', () => {
-  test.each(['commit', 'abort'] as const)('can %s, and accepts a retry', (outcome) => {
+  test.each(['commit', 'abort'] as const)('can %s a transaction, and accepts a retry', (outcome) => {
     const story = new TransactionStory()
     const producer = story.producer()
     const other = outcome === 'commit' ? 'abort' : 'commit'
@@ -171,7 +171,7 @@ describe('EndTxn with one epoch for all transactions', () => {
     expect(story.describe().producerEpoch).toBe(0)
   })
 
-  test('is rejected without a transaction, and for any other producer', () => {
+  test('is rejected if no transaction is open or if it comes from a different producer', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     expect(story.end(producer, 'commit', V0).errorCode).toBe(ErrorCode.INVALID_TXN_STATE)

@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { TransactionStory } from '../support/transaction-story.ts'
 
 describe('the next coordinator', () => {
-  test('loads an id in the Empty state, and continues from its last epoch', () => {
+  test('loads a transactional id in the Empty state, and continues from its last epoch', () => {
     const story = new TransactionStory()
     story.producer()
     expect(story.failover().init().response).toMatchObject({ errorCode: 0, producerId: 1, producerEpoch: 1 })
@@ -22,7 +22,7 @@ describe('the next coordinator', () => {
     expect(next.state).toBe('PrepareAbort')
   })
 
-  test.each(['commit', 'abort'] as const)('completes a decided %s', (outcome) => {
+  test.each(['commit', 'abort'] as const)('completes a prepared %s', (outcome) => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0], b: [1, 2] })
@@ -44,7 +44,7 @@ describe('the next coordinator', () => {
     expect(next.end(producer, outcome).response).toMatchObject({ errorCode: 0, producerEpoch: 1 })
   })
 
-  test('completes an abort without a transaction', () => {
+  test('completes an abort that was requested while no transaction was open', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.end(producer, 'abort')
@@ -65,7 +65,7 @@ describe('the next coordinator', () => {
     expect(next.add(bumped, { a: [0] }).response).toBe(ErrorCode.NONE)
   })
 
-  test('ignores reports about markers that its predecessor requested', () => {
+  test('ignores the results of marker writes that its predecessor requested', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })

@@ -18,7 +18,7 @@ describe('InitProducerId', () => {
     })
   })
 
-  test('waits for the log, and has no effect if the log rejects the record', () => {
+  test('waits for its record to commit, and has no effect if the log rejects the record', () => {
     const story = new TransactionStory()
     story.holdAppends()
     const refused = story.init()
@@ -68,7 +68,7 @@ describe('InitProducerId', () => {
     expect(story.describe()).toMatchObject({ producerId: next, producerEpoch: 0 })
   })
 
-  test('lets a producer that exhausted its epochs retry its request', () => {
+  test('accepts a retry from a producer that has exhausted its epochs', () => {
     const { story, last } = storyAtLastEpoch()
     const { producerId } = last
     const expected = { producerId, producerEpoch: EPOCH_MAX - 1 }
@@ -94,7 +94,7 @@ describe('InitProducerId', () => {
     expect(story.end(zombie, 'commit').errorCode).toBe(ErrorCode.PRODUCER_FENCED)
   })
 
-  test('fences the previous instance even at the last epoch', () => {
+  test('fences the previous instance even if it has the maximum epoch', () => {
     const { story, last } = storyAtLastEpoch()
     const { producerId } = last
     story.add({ producerId, producerEpoch: EPOCH_MAX - 1 }, { a: [0] })
@@ -106,7 +106,7 @@ describe('InitProducerId', () => {
     expect(producerEpoch).toBe(1)
   })
 
-  test('does not let a zombie with exhausted epochs fence the current owner of its transactional id', () => {
+  test('prevents a zombie from fencing the current producer when the zombie has exhausted its epochs', () => {
     const { story, last } = storyAtLastEpoch()
     const { producerId } = last
     const producer = story.producer()

@@ -152,7 +152,7 @@ function outcomes(log: readonly TransactionRecord[]): ReadonlyMap<string, string
   return found
 }
 
-describe('random histories with rejected and lost appends and coordinator failovers', () => {
+describe('random histories that include rejected appends, lost appends and failovers', () => {
   test.each([1, 2, 3, 4])('use only legal transitions, keep confirmed outcomes, and terminate (part %i)', (part) => {
     for (let seed = part * 1000; seed < part * 1000 + 250; seed++) {
       const history = new History(seed)

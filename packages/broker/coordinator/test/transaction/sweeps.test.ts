@@ -7,7 +7,7 @@ const DAY_MS = 24 * 60 * MINUTE_MS
 
 describe('a timed-out transaction', () => {
   test.each([TransactionVersion.v0, TransactionVersion.v2])(
-    'is aborted and its producer is fenced (version %i)',
+    'is aborted, and its producer is fenced (version %i)',
     (version) => {
       const story = new TransactionStory()
       const producer = story.producer()

@@ -121,7 +121,7 @@ test('a client sees only the groups that it may describe, or all groups if it ha
   expect((await list()).toSorted()).toEqual(['mine', 'theirs'])
 })
 
-test('a subscription pattern matches only authorized topics, and groups that use unauthorized topics are hidden', async () => {
+test('a subscription pattern matches only authorized topics, and a group is hidden if it uses an unauthorized topic', async () => {
   const harness = await withOrders(topic.read)
   allow(harness, group.read)
   const member = { groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 1000, topicPartitions: [] }
@@ -136,7 +136,7 @@ test('a subscription pattern matches only authorized topics, and groups that use
   expect(await describeGroup()).toMatchObject({ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, members: [] })
 })
 
-test('omits unauthorized transactions, and unauthorized topics within a transaction', async () => {
+test('transaction responses omit unauthorized transactions and topics', async () => {
   const harness = await withOrders()
   allow(harness, transactionalId.write, topic.write)
   const { producerId, producerEpoch } = await harness.call(InitProducerIdApi, 3, {
@@ -165,7 +165,7 @@ test('omits unauthorized transactions, and unauthorized topics within a transact
   expect(await list()).toEqual([])
 })
 
-test('DescribeLogDirs returns an empty list to unauthorized clients in versions without a top-level error', async () => {
+test('DescribeLogDirs returns an empty list to an unauthorized client if the version has no top-level error code', async () => {
   const harness = await withOrders()
   harness.logDirs = [
     { path: '/data', failure: undefined, freeBytes: 1, totalBytes: 2, isCordoned: false, logs: [], futures: [] }

@@ -46,7 +46,7 @@ test('warns once about a stored ACL whose host matches no client', async () => {
   expect(harness.logger.lines.filter((line) => line.includes('"app.example.com" matches no client'))).toHaveLength(1)
 })
 
-test('authorizer.class.name: without an authorizer everything is allowed, and with one the ACLs are enforced', async () => {
+test('authorizer.class.name: ACLs are enforced only if an authorizer is configured', async () => {
   const open = setUp({ 'authorizer.class.name': '' })
   expect(await codesOf(open, ['orders'])).toEqual([['orders', 0]])
   const closed = setUp()
@@ -84,7 +84,7 @@ describe('a denial', () => {
     expect(harness.replicas.appends).toHaveLength(1)
   })
 
-  test('closes the connection with acks=0', async () => {
+  test('closes the connection if the request uses acks=0', async () => {
     const harness = setUp()
     await expect(produce(harness, ['orders'], { acks: 0 })).rejects.toThrow(
       'User:ANONYMOUS does not have Write permission on topic orders'
@@ -92,7 +92,7 @@ describe('a denial', () => {
     expect(harness.replicas.appends).toEqual([])
   })
 
-  test('is logged once, with the denying ACL or with the command that would allow the operation', async () => {
+  test('is logged once, along with either the Deny ACL or a command that grants the permission', async () => {
     const harness = setUp()
     await codesOf(harness, ['orders'])
     await codesOf(harness, ['orders'])
@@ -204,7 +204,7 @@ describe('known Kafka vulnerabilities', () => {
   })
 
   test.each([null, 'theirs'])(
-    'a single transactional batch requires permission on its transactional id, %s (CVE-2018-17196)',
+    'even a single transactional batch requires permission on its transactional id (id: %s, CVE-2018-17196)',
     async (id) => {
       const harness = setUp()
       allow(harness, topic.write)
@@ -226,7 +226,7 @@ describe('known Kafka vulnerabilities', () => {
     }
   )
 
-  test('a client that may not change a config learns nothing about its value (CVE-2026-112375)', async () => {
+  test('a client learns nothing about the value of a config that it may not change (CVE-2026-112375)', async () => {
     const harness = setUp()
     const alter = (value: string) =>
       harness.call(IncrementalAlterConfigsApi, 1, {

@@ -69,7 +69,7 @@ test('queues lines while the topic is not writable, and logs the problem once', 
   expect(written().at(-1)).toEqual({ partition: 1, lines: ['first', 'second'] })
 })
 
-test('writes queued lines on close', async () => {
+test('writes the queued lines when it closes', async () => {
   const { written } = start(['audit'])
   topic.add({}, 'last')
   await topic.close()

@@ -36,7 +36,7 @@ function start(config: Readonly<Record<string, string>> = {}) {
   return { harness, lines, createTopics }
 }
 
-test('every API that lets clients change the cluster is audited', () => {
+test('an API is audited if it lets clients change the cluster', () => {
   const changing = new Set(['Create', 'Delete', 'Alter', 'AlterConfigs', 'CreateTokens'])
   // Exceptions: Metadata can auto-create topics, and WriteTxnMarkers ends transactions.
   const others: readonly number[] = [ApiKey.Metadata, ApiKey.WriteTxnMarkers]
@@ -49,7 +49,7 @@ test('every API that lets clients change the cluster is audited', () => {
   expect(missing.map(({ name }) => name)).toEqual([])
 })
 
-test('a login attempt on a listener without SASL is logged, because the client gets no error message', async () => {
+test('a login attempt on a non-SASL listener is logged, because the client gets no error message', async () => {
   const { harness, lines } = start()
   expect(await harness.call(SaslHandshakeApi, 1, { mechanism: 'PLAIN' })).toMatchObject({
     errorCode: ErrorCode.ILLEGAL_SASL_STATE
@@ -102,7 +102,7 @@ describe('a cluster change', () => {
     ])
   })
 
-  test('is logged with config names but not their values, and with the principal if it concerns an ACL', async () => {
+  test('is logged with config names and ACL principals, but without config values', async () => {
     const { harness, lines } = start({ 'authorizer.class.name': authorizer, 'super.users': 'User:ANONYMOUS' })
     const responded = { errorCode: 0, errorMessage: null, resourceType: 2, resourceName: 'orders' }
     harness.controller.answers.set(ApiKey.IncrementalAlterConfigs, { throttleTimeMs: 0, responses: [responded] })
@@ -125,7 +125,7 @@ describe('a cluster change', () => {
   })
 })
 
-test('repeated denials of one client are logged once per second, and do not suppress the denials of other clients', async () => {
+test("a client's repeated denials are logged once per second, without affecting the logging for other clients", async () => {
   const { harness, lines, createTopics } = start({ 'authorizer.class.name': authorizer })
   const refused = { logger: 'gregor.audit', ...client, operation: 'Create', outcome: 'refused' }
   for (let count = 0; count < 10; count++) await createTopics(['orders'])

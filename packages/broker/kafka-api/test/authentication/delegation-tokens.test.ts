@@ -89,7 +89,7 @@ describe('a delegation token', () => {
 
   test.each([
     ['is removed', removeTokenRecord(id)],
-    ['gets an earlier expiry', tokenRecord(token({ expiryMs: Date.now() + hourMs / 2 }))]
+    ['has its lifetime shortened', tokenRecord(token({ expiryMs: Date.now() + hourMs / 2 }))]
   ])('keeps its connections open when it is renewed, but closes them when it %s', async (_, record) => {
     const { harness, connect } = await start()
     harness.cluster.replay([tokenRecord(token())])
@@ -116,7 +116,7 @@ describe('a delegation token', () => {
     expect(harness.logger.lines).not.toContain('A request failed')
   })
 
-  test('is shown with its password to its owner, its renewers and authorized users', async () => {
+  test('is visible, including its password, to its owner, its renewers and authorized users', async () => {
     const { harness, connect } = await start({
       'delegation.token.secret.key': 'key',
       'authorizer.class.name': authorizer,

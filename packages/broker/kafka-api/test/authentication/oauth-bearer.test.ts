@@ -77,7 +77,7 @@ describe('a client with a token', () => {
     expect((await logIn(await provider.token())).sessionLifetimeMs).toBe(5000)
   })
 
-  test('sasl.oauthbearer.clock.skew.seconds: a token is accepted early or late within the allowed clock skew', async () => {
+  test('sasl.oauthbearer.clock.skew.seconds: the validity period of a token is extended at both ends by the allowed skew', async () => {
     const late = await provider.token({ exp: Date.now() / 1000 - 10 })
     const early = await provider.token({ nbf: Date.now() / 1000 + 10 })
     const tolerant = await start()
@@ -121,12 +121,12 @@ describe('token validation', () => {
 
   test.each<[string, () => Promise<string> | string, RegExp]>([
     [
-      'without a signature',
+      'that has no signature',
       () => new UnsecuredJWT(claims).setIssuedAt().setExpirationTime('1h').encode(),
       /signed with "none"/
     ],
     [
-      'when it is signed with the public key',
+      'that is signed with the public key',
       async () =>
         new SignJWT(claims)
           .setIssuedAt()
@@ -135,23 +135,27 @@ describe('token validation', () => {
           .sign(new TextEncoder().encode(await provider.published())),
       /signed with "HS256"/
     ],
-    ['when it never expires', () => provider.token({ exp: undefined }), /has no exp/],
-    ['without an issue time', () => provider.token({ iat: undefined }), /has no iat/],
-    ['when it has expired', () => provider.token({ exp: 1 }), /expired \d+ s ago/],
-    ['without a user', () => provider.token({ sub: ' ' }), /sub claim is not a valid user name/],
-    ["when it is signed with someone else's key", () => stranger.token(), /signature is invalid/],
-    ['with an unknown key', () => provider.token({}, { kid: 'new' }), /no key "new" for "ES256" at http:.*\/keys/],
+    ['that never expires', () => provider.token({ exp: undefined }), /has no exp/],
+    ['that has no issue time', () => provider.token({ iat: undefined }), /has no iat/],
+    ['that has expired', () => provider.token({ exp: 1 }), /expired \d+ s ago/],
+    ['that names no user', () => provider.token({ sub: ' ' }), /sub claim is not a valid user name/],
+    ["that is signed with someone else's key", () => stranger.token(), /signature is invalid/],
     [
-      'when it specifies its own key location',
+      'that is signed with an unknown key',
+      () => provider.token({}, { kid: 'new' }),
+      /no key "new" for "ES256" at http:.*\/keys/
+    ],
+    [
+      'that specifies its own key location',
       () => stranger.token({}, { jku: stranger.url, kid: 'strange' }),
       /no key "strange"/
     ],
     [
-      'when it was tampered with',
+      'that has been tampered with',
       async () => (await provider.token()).replace(/\..*\./, `.${base64url.encode('{}')}.`),
       /signature is invalid/
     ],
-    ['when it is not a JWT', () => 'opaque', /not a signed JWT/]
+    ['that is not a JWT', () => 'opaque', /not a signed JWT/]
   ])('rejects a token %s', async (_, make, says) => {
     const { harness, logIn } = await start()
     const token = await make()
@@ -164,7 +168,7 @@ describe('token validation', () => {
     expect(harness.logger.lines.join()).not.toContain(token)
   })
 
-  test('rejects a token that another user presents', async () => {
+  test('rejects a token that is presented by a different user', async () => {
     const { logIn } = await start()
     expect((await logIn(await provider.token(), 'a=root')).errorMessage).toContain('authorization id')
   })
@@ -189,7 +193,7 @@ describe('token validation', () => {
 })
 
 describe("the identity provider's keys", () => {
-  test('sasl.oauthbearer.jwks.endpoint.url: the keys can be read from a file, and are reloaded for a new key id', async () => {
+  test('sasl.oauthbearer.jwks.endpoint.url: the keys can be read from a file, which is reloaded when a new key id appears', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'gregor-keys-'))
     try {
       const file = join(directory, 'keys.json')
@@ -228,7 +232,7 @@ describe("the identity provider's keys", () => {
     expect((await logIn(await stranger.token({}, { kid: undefined }))).errorMessage).toContain('signature')
   })
 
-  test('are not required at startup, and the broker logs that the provider is down', async () => {
+  test('are not required at startup, but the broker logs a message if the provider is down', async () => {
     const gone = await TokenProvider.start()
     const { url } = gone
     await gone.stop()

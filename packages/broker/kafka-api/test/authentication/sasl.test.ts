@@ -112,8 +112,8 @@ describe('failed logins', () => {
   test.each([
     ['a wrong password', '\0alice\0guess', wrong('PLAIN')],
     ['an unknown user', '\0mallory\0secret', wrong('PLAIN')],
-    ['a user impersonating another, CVE-2017-12610', 'root\0alice\0secret', 'authorization id'],
-    ['too many parts', '\0alice\0secret\0', 'Invalid PLAIN message']
+    ['a user who impersonates another user (CVE-2017-12610)', 'root\0alice\0secret', 'authorization id'],
+    ['a message with too many parts', '\0alice\0secret\0', 'Invalid PLAIN message']
   ])('PLAIN rejects %s', async (_, message, says) => {
     const { harness, connect } = await start()
     const client = await connect()
@@ -155,7 +155,7 @@ describe('failed logins', () => {
   })
 
   test.each([
-    ['a replayed login, CVE-2024-56128', { nonce: 'clientnoncerecorded' }, 'The nonce belongs to a different login'],
+    ['a replayed login (CVE-2024-56128)', { nonce: 'clientnoncerecorded' }, 'The nonce belongs to a different login'],
     ['a different channel binding', { header: 'y,,' }, 'The channel binding does not match']
   ])('SCRAM rejects %s', async (_, changed, says) => {
     const { harness, connect } = await start()
@@ -166,7 +166,7 @@ describe('failed logins', () => {
     await client.untilClosed()
   })
 
-  test('a Metadata request before login gets ILLEGAL_SASL_STATE and no partitions, and the connection is closed', async () => {
+  test('a Metadata request before login fails with ILLEGAL_SASL_STATE and closes the connection', async () => {
     const { harness, connect } = await start()
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const client = await connect()
@@ -179,7 +179,7 @@ describe('failed logins', () => {
     expect(harness.logger.lines.join()).toMatch(/sent Metadata without logging in: .*SCRAM-SHA-512/)
   })
 
-  test('a SASL message is rejected before a mechanism has been selected', async () => {
+  test('a SASL message is rejected if no mechanism has been selected yet', async () => {
     const { connect } = await start()
     const client = await connect()
     expect(await authenticate(client, '\0alice\0secret')).toMatchObject({ errorCode: ErrorCode.ILLEGAL_SASL_STATE })
@@ -204,7 +204,7 @@ describe('failed logins', () => {
   })
 })
 
-test('a listener without SASL rejects a login attempt but keeps serving the client', async () => {
+test('a non-SASL listener rejects a login attempt but keeps serving the client', async () => {
   const harness = new Harness({ time: realTime })
   expect(await harness.call(SaslHandshakeApi, 1, { mechanism: 'PLAIN' })).toEqual({
     errorCode: ErrorCode.ILLEGAL_SASL_STATE,
@@ -227,7 +227,7 @@ test("a removed user's connections are closed", async () => {
   expect(await topicNames(other)).toEqual([])
 })
 
-test('a password change keeps connections open, but removing and re-adding the user in one update closes them', async () => {
+test("a user's connections survive a password change, but not an update that removes and re-adds the user", async () => {
   const { harness, connect } = await start()
   const client = await connect()
   await addUser(harness, 'SCRAM-SHA-512', 4096, 'first')

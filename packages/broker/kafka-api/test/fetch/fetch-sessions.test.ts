@@ -75,7 +75,7 @@ class Client {
 }
 
 describe('a fetch session', () => {
-  test('returns all partitions at first, then only those that changed', () => {
+  test('returns all partitions in the first response, and only changed partitions afterward', () => {
     const client = new Client()
     expect(client.fetch({ partitions: [requested(0), requested(1), requested(2)] })).toEqual({
       id: 100,
@@ -115,7 +115,7 @@ describe('a fetch session', () => {
     expect(client.cache.partitionCount).toBe(1)
   })
 
-  test('moves a partition that returned data to the end of the read order', () => {
+  test('reads a partition last if that partition has just returned data', () => {
     const client = new Client()
     client.fetch({ partitions: [requested(0), requested(1), requested(2)] })
     client.fetch({ sessionId: 100, sessionEpoch: 1 }, { 0: someRecords })
@@ -161,15 +161,15 @@ describe('a request that does not match its session', () => {
   }
 
   test.each<[string, Partial<SessionRequest>, number]>([
-    ['for an unknown session id', { sessionId: 999, sessionEpoch: 1 }, ErrorCode.FETCH_SESSION_ID_NOT_FOUND],
+    ['if the session id is unknown', { sessionId: 999, sessionEpoch: 1 }, ErrorCode.FETCH_SESSION_ID_NOT_FOUND],
     [
-      "for another user's session",
+      'if the session belongs to another user',
       { sessionId: 100, sessionEpoch: 1, principal: 'User:b' },
       ErrorCode.FETCH_SESSION_ID_NOT_FOUND
     ],
-    ['for an epoch that is too high', { sessionId: 100, sessionEpoch: 2 }, ErrorCode.INVALID_FETCH_SESSION_EPOCH],
+    ['if its epoch is too high', { sessionId: 100, sessionEpoch: 2 }, ErrorCode.INVALID_FETCH_SESSION_EPOCH],
     [
-      'for topic names in a session that uses ids',
+      'if it uses topic names in a session that uses topic ids',
       { sessionId: 100, sessionEpoch: 1, usesTopicIds: false },
       ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR
     ]
@@ -198,7 +198,7 @@ describe('a request that does not match its session', () => {
 })
 
 describe('the session cache', () => {
-  test('gives a client no session if no slot is free', () => {
+  test('creates no session if all slots are in use', () => {
     const client = new Client(1)
     expect(client.fetch({ partitions: [requested(0)] })).toEqual({ id: 100, included: [0] })
     expect(client.fetch({ partitions: [requested(1)] })).toEqual({ id: 0, included: [1] })

@@ -19,7 +19,7 @@ function fullMemory() {
   return { time, shares, granted, waiting }
 }
 
-test('takes memory that becomes available in time, and cancels the timer', () => {
+test('a fetch acquires memory that becomes available in time, and cancels its timer', () => {
   const { time, shares, granted, waiting } = fullMemory()
   const space = waiting(500)
   time.advance(499)
@@ -40,7 +40,7 @@ test('a fetch stops waiting for memory after its maximum wait time, which is at 
   expect([granted, shares.answers.waiting]).toEqual([[0, 0], 0])
 })
 
-test('does not call back after the connection has closed', () => {
+test('the callback is not called after the connection has closed', () => {
   const { time, shares, granted, waiting } = fullMemory()
   waiting(500).close()
   shares.answers.release(1000)

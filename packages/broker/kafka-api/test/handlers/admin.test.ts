@@ -66,7 +66,7 @@ describe('CreateTopics', () => {
     expect((await created).topics[0]!.errorCode).toBe(0)
   })
 
-  test('does not wait with validateOnly', async () => {
+  test('does not wait if validateOnly is set', async () => {
     const harness = new Harness()
     const { topics } = await harness.call(CreateTopicsApi, 7, creating('flights', true))
     expect(topics[0]!.errorCode).toBe(0)
@@ -235,7 +235,7 @@ describe('a request that the previous controller may have applied', () => {
     [true, [0, unknown]],
     [false, [unknown, unknown]]
   ])(
-    'DeleteTopics treats an already deleted topic as a success only if the controller changed (changed: %s)',
+    'DeleteTopics succeeds for an already deleted topic only after a controller change (changed: %s)',
     async (moves, codes) => {
       const harness = new Harness()
       harness.cluster.removeTopic(harness.cluster.addTopic({ name: 'never-seen', leaders: [1] }))
@@ -255,7 +255,7 @@ describe('a request that the previous controller may have applied', () => {
     [true, 0],
     [false, INVALID_PARTITIONS]
   ])(
-    'CreatePartitions treats existing partitions as a success only if the controller changed (changed: %s)',
+    'CreatePartitions succeeds for existing partitions only after a controller change (changed: %s)',
     async (moves, code) => {
       const harness = new Harness()
       const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
@@ -274,7 +274,7 @@ describe('a request that the previous controller may have applied', () => {
     [true, 0],
     [false, BROKER_ID_NOT_REGISTERED]
   ])(
-    'UnregisterBroker treats an already removed broker as a success only if the controller changed (changed: %s)',
+    'UnregisterBroker succeeds for an already removed broker only after a controller change (changed: %s)',
     async (moves, code) => {
       const harness = new Harness()
       harness.controller.moves = moves

@@ -89,7 +89,7 @@ describe('DescribeConfigs', () => {
     ])
   })
 
-  test('derives a value from the hours or minutes config but, like Kafka, does not report that config as the source', async () => {
+  test('derives a value from a config in hours or minutes, but does not report that config as the source (as in Kafka)', async () => {
     const harness = new Harness({ config: { 'log.retention.hours': '2' } })
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const resource = { type: 2, name: 'flights', keys: ['retention.ms'] }
@@ -127,7 +127,7 @@ describe('DescribeConfigs', () => {
     expect((await ask(harness, { type: 32, name: '' })).errorCode).toBe(ErrorCode.INVALID_REQUEST)
   })
 
-  test('returns all topic configs without synonyms or documentation by default', async () => {
+  test('returns all topic configs, and omits synonyms and documentation by default', async () => {
     const harness = new Harness()
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const { configs } = await ask(harness, { type: 2, name: 'flights' })
@@ -210,7 +210,7 @@ describe('DescribeTopicPartitions', () => {
     expect(nextCursor).toBeNull()
   })
 
-  test("max.request.partition.size.limit: caps the partitions per response regardless of the client's limit", async () => {
+  test("max.request.partition.size.limit: caps the number of partitions per response, regardless of the client's limit", async () => {
     const harness = new Harness({ config: { 'max.request.partition.size.limit': '2' } })
     harness.cluster.addTopic({ name: 'a', leaders: [1, 1, 1] })
     const request = { topics: [], responsePartitionLimit: 100 }

@@ -57,7 +57,7 @@ describe('a fetch', () => {
     expect(responses[0]).toMatchObject({ topic: 'flights', partitions: [{ errorCode: 0, highWatermark: 3 }] })
   })
 
-  test('waits for data and completes when it arrives', async () => {
+  test('waits until data arrives', async () => {
     const { harness, topicId } = await setUp()
     const fetched = harness.call(FetchApi, 18, request(topicId, { fetchOffset: 3 }))
     expect(harness.replicas.waiting.size).toBe(1)
@@ -84,7 +84,7 @@ describe('a fetch', () => {
     expect(harness.replicas.fetches[0]).toMatchObject({ maxBytes: 2048, minBytes: 2048 })
   })
 
-  test('gets the list of aborted transactions only for read_committed', async () => {
+  test('returns the list of aborted transactions only for read_committed', async () => {
     const { harness, topicId } = await setUp()
     const committed = await harness.call(FetchApi, 18, request(topicId, { isolationLevel: 1 }))
     expect(committed.responses[0]!.partitions[0]!.abortedTransactions).toEqual([])
@@ -98,7 +98,7 @@ describe('a fetch', () => {
   })
 })
 
-describe('reads from followers (KIP-392)', () => {
+describe('follower fetching (KIP-392)', () => {
   const brokers = [
     { id: 1, rack: 'a' },
     { id: 2, rack: 'b' },
@@ -123,7 +123,7 @@ describe('reads from followers (KIP-392)', () => {
     for (const rackId of ['a', '', 'c']) expect(await nearTo(rackId, byRack)).toEqual([])
   })
 
-  test('are used only if the client supports them and the broker is configured for them', async () => {
+  test('is used only if the client supports it and the broker is configured for it', async () => {
     expect(await nearTo('b')).toBeUndefined()
     const { harness } = await setUp(byRack)
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }]
@@ -132,7 +132,7 @@ describe('reads from followers (KIP-392)', () => {
     expect(harness.replicas.fetches[0]!.followerReads).toBeUndefined()
   })
 
-  test('return the preferred read replica to the client', async () => {
+  test('returns the preferred read replica to the client', async () => {
     const { harness, topicId } = await setUp(byRack)
     harness.replicas.preferredReplica = BrokerId(2)
     const { responses } = await harness.call(FetchApi, 18, request(topicId, { rackId: 'b' }))
@@ -141,7 +141,7 @@ describe('reads from followers (KIP-392)', () => {
 })
 
 describe('errors', () => {
-  test('a fetch with an unknown topic completes immediately, and still returns data from the other topics', async () => {
+  test('a fetch that includes an unknown topic returns immediately with the data of the other topics', async () => {
     const { harness, topicId } = await setUp()
     const topics = [...request(topicId, { fetchOffset: 3 }).topics, ...request('zzzzzzzzzzzzzzzzzzzzzw').topics]
     const { responses } = await harness.call(FetchApi, 18, request(topicId, { topics }))
@@ -149,7 +149,7 @@ describe('errors', () => {
     expect(harness.replicas.fetches[0]!.maxWaitMs).toBe(0)
   })
 
-  test('after a leader change, the response has a leader hint, which includes the endpoint from v16 on', async () => {
+  test('the response has a leader hint after a leader change, including the endpoint in v16 and later', async () => {
     const { harness, topicId } = await setUp()
     const leaderHint = { leaderId: BrokerId(2), leaderEpoch: LeaderEpoch(9) }
     harness.replicas.refusals.set(`${topicId}-0`, { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderHint })
@@ -202,7 +202,7 @@ describe('incremental sessions', () => {
     ])
   })
 
-  test('an unknown session is a top-level error', async () => {
+  test('an unknown session causes a top-level error', async () => {
     const { harness, topicId } = await setUp()
     const response = await harness.call(FetchApi, 18, request(topicId, { sessionId: 5, sessionEpoch: 3 }))
     expect(response).toMatchObject({ errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND, sessionId: 0, responses: [] })

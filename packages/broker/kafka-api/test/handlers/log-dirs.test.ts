@@ -43,7 +43,7 @@ describe('DescribeLogDirs', () => {
     return made
   }
 
-  test('returns the contents of each log dir, and which log dirs are offline', async () => {
+  test('returns the contents of each log dir, and marks offline log dirs', async () => {
     const { errorCode, results } = await harness().call(DescribeLogDirsApi, 5, { topics: null })
     expect(errorCode).toBe(ErrorCode.NONE)
     const partition = { offsetLag: 0, isFutureKey: false }
@@ -92,7 +92,7 @@ describe('DescribeLogDirs', () => {
 })
 
 describe('AlterReplicaLogDirs', () => {
-  test('moves a replica only to the last log dir if the request lists it several times', async () => {
+  test('uses the last log dir if the request lists a replica several times', async () => {
     const harness = new Harness()
     harness.cluster.addTopic({ name: 'orders', leaders: [1, 1, 1] })
     harness.moveAnswers.set('orders-1', ErrorCode.REPLICA_NOT_AVAILABLE)

@@ -35,7 +35,7 @@ test('a broker describes its own loggers with their levels', async () => {
   ])
 })
 
-test('logger levels change immediately, without the controller', async () => {
+test('logger levels change immediately, without involving the controller', async () => {
   const harness = brokerWithLoggers()
   expect(await alter(harness, 'gregor.broker', SET, 'ERROR', true)).toBe(NONE)
   harness.loggers.of('gregor.broker').warn({}, 'heard')
@@ -52,13 +52,13 @@ test.each([
   ['an unknown logger', 'nobody', SET, 'INFO', INVALID_CONFIG],
   ['an unknown level', 'root', SET, 'info', INVALID_CONFIG],
   ['a missing level', 'root', SET, null, INVALID_CONFIG],
-  ['an append', 'root', APPEND, 'INFO', INVALID_REQUEST],
+  ['an APPEND operation', 'root', APPEND, 'INFO', INVALID_REQUEST],
   ['deleting the root level', 'root', DELETE, null, INVALID_REQUEST]
 ])('%s is rejected', async (_, name, op, value, code) => {
   expect(await alter(brokerWithLoggers(), name, op, value)).toBe(code)
 })
 
-test('logger changes are applied locally, other changes are forwarded, and the results are in request order', async () => {
+test('a mixed request applies logger changes locally, forwards other changes, and returns the results in order', async () => {
   const harness = brokerWithLoggers()
   const warning = 'flush.ms: without effect'
   const topic = { errorCode: 0, errorMessage: warning, resourceType: 2, resourceName: 't' }

@@ -63,7 +63,7 @@ describe('a leader that this broker can no longer reach', () => {
     expect(coordinators[0]).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, nodeId: -1 })
   })
 
-  test('is not reported to a client that notices its failure before this broker does', async () => {
+  test('is not reported even if the client notices the failure before this broker does', async () => {
     const harness = cluster()
     const unreachableBrokers = new UnreachableBrokers({ ...harness.ports, self: BrokerId(1), noticeMs: 10 })
     const settled = unreachableBrokers.awaitDecision(new Set([BrokerId(2)]))
@@ -83,7 +83,7 @@ describe('a leader that this broker can no longer reach', () => {
     expect(leader(await ask(harness, 'u'))).toEqual([0, 3])
   })
 
-  test('is considered reachable after two seconds without a decision, and can become unreachable again', async () => {
+  test('is considered reachable again if the controller makes no decision within two seconds', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(BrokerId(2), never)
     harness.time.advance(2_000)
@@ -104,7 +104,7 @@ describe('a fenced broker', () => {
   const named = async (harness: Harness): Promise<number[]> =>
     (await ask(harness, 't')).brokers.map(({ nodeId }) => nodeId)
 
-  test('stays listed for ten seconds, so that librdkafka keeps its partitions during the leader change', async () => {
+  test('stays listed for ten seconds, so that librdkafka does not drop partitions during the leader change', async () => {
     const harness = cluster()
     harness.cluster.fence(2, 3)
     expect(await named(harness)).toEqual([1, 2, 3])
@@ -119,7 +119,7 @@ describe('a fenced broker', () => {
     ['4.4.0', [1, 3]],
     ['5.0.0', [1, 3]]
   ])(
-    'is not listed for a Java client whose share consumer would keep fetching from that broker: %s',
+    'is hidden from a Java client whose share consumer would otherwise keep fetching from it: %s',
     async (version, brokers) => {
       const harness = cluster()
       await harness.call(ApiVersionsApi, 3, { clientSoftwareName: 'apache-kafka-java', clientSoftwareVersion: version })

@@ -81,7 +81,7 @@ describe('a Metadata request', () => {
     ])
   })
 
-  test('finds topics by id from v12 on', async () => {
+  test('finds topics by id in v12 and later', async () => {
     const harness = new Harness()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const unknown = 'zzzzzzzzzzzzzzzzzzzzzw'
@@ -98,7 +98,7 @@ describe('a Metadata request', () => {
     ])
   })
 
-  test('returns LISTENER_NOT_FOUND from v6 on if the leader does not have the listener', async () => {
+  test('returns LISTENER_NOT_FOUND in v6 and later if the leader does not have the listener', async () => {
     const brokers = [{ id: 1, listeners: ['PLAINTEXT', 'EXTERNAL'] }, { id: 2 }]
     const harness = new Harness({ brokers, listener: 'EXTERNAL' })
     harness.cluster.addTopic({ name: 'flights', leaders: [2], replicas: [1, 2] })

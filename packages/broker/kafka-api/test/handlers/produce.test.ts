@@ -46,7 +46,7 @@ describe('a batch', () => {
     expect(answer).toMatchObject({ errorCode: 0, baseOffset: 0 })
   })
 
-  test('is not copied on its way to the log', async () => {
+  test('reaches the log without being copied', async () => {
     const { harness, topicId } = setUp()
     const records = batchOf(['x'.repeat(5000)])
     await partitionOf(harness, 13, request(topicId, { records }))
@@ -102,7 +102,7 @@ describe('per-partition errors', () => {
     expect(newer.errorCode).toBe(0)
   })
 
-  test('rejects one partition while appending to the other', async () => {
+  test('rejects one partition but still appends to the other', async () => {
     const { harness, topicId } = setUp()
     const partitionData = [
       { index: 0, records: batchOf(['a']) },
@@ -124,7 +124,7 @@ describe('per-partition errors', () => {
 })
 
 describe('a leader change', () => {
-  test('returns a leader hint, including the endpoint, from v10 on', async () => {
+  test('returns a leader hint with the endpoint in v10 and later', async () => {
     const { harness, topicId } = setUp()
     const leaderHint = { leaderId: BrokerId(3), leaderEpoch: LeaderEpoch(6) }
     harness.replicas.refusals.set(`${topicId}-0`, { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderHint })

@@ -37,12 +37,12 @@ describe('DescribeClientQuotas', () => {
 
   test.each<[string, readonly ComponentData[], boolean, readonly Names[]]>([
     ['all entities', [], false, [alice, aliceAnywhere, anybody, client, address]],
-    ['nothing for a strict filter without components', [], true, []],
+    ['nothing if a strict filter has no components', [], true, []],
     ['all user quotas', [any('user')], false, [alice, aliceAnywhere, anybody]],
     ['user-only quotas', [any('user')], true, [alice, anybody]],
     ["one user's quotas", [exact('user', 'alice')], false, [alice, aliceAnywhere]],
     ['the default quotas', [byDefault('user')], false, [anybody]],
-    ["one user's quotas with any client id", [exact('user', 'alice'), any('client-id')], true, [aliceAnywhere]],
+    ["one user's quotas for all client ids", [exact('user', 'alice'), any('client-id')], true, [aliceAnywhere]],
     ['IP quotas', [any('ip')], true, [address]]
   ])('finds %s', async (_, components, strict, expected) => {
     const { entries } = await harness.call(DescribeClientQuotasApi, 1, { components, strict })
@@ -70,7 +70,7 @@ describe('DescribeClientQuotas', () => {
       'MATCH_TYPE_DEFAULT'
     ],
     ['a duplicate entity type', [any('user'), any('user')], 'INVALID_REQUEST', 'cannot appear more than once'],
-    ['users combined with addresses', [any('user'), any('ip')], 'INVALID_REQUEST', 'IP filter component']
+    ['a filter that combines users and addresses', [any('user'), any('ip')], 'INVALID_REQUEST', 'IP filter component']
   ])('rejects %s', async (_, components, error, message) => {
     const response = await harness.call(DescribeClientQuotasApi, 1, { components, strict: false })
     expect([nameOf(response.errorCode), response.entries]).toEqual([error, null])
@@ -117,7 +117,7 @@ describe('a producer over its quota', () => {
     expect(harness.pauses).toEqual([bytesOf(request) * 1000 - 10_000])
   })
 
-  test('quota.window.num, quota.window.size.seconds: a producer may burst up to the combined quota of all windows but one', async () => {
+  test("quota.window.num, quota.window.size.seconds: a producer's burst allowance is the combined quota of all windows but one", async () => {
     const config = { 'quota.window.num': '3', 'quota.window.size.seconds': '2' }
     const { harness, topicId } = brokerWith({ user: null }, 'producer_byte_rate', 100, config)
     const request = produceTo(topicId)
@@ -171,7 +171,7 @@ describe('a consumer over its quota', () => {
     expect(harness.replicas.fetches.at(-1)!.maxBytes).toBe(10 * batch.length)
   })
 
-  test('still gets a batch that exceeds the burst allowance, after waiting', async () => {
+  test('eventually gets a batch even if the batch exceeds the burst allowance', async () => {
     const { harness, fetch } = await consumer(1)
     expect(await fetch()).toMatchObject({ throttleTimeMs: 0, bytes: batch.length })
     const { throttleTimeMs, bytes } = await fetch()

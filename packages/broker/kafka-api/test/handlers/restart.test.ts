@@ -84,7 +84,7 @@ describe.each(Object.entries(queries))('while brokers are starting, %s', (_api, 
     expect(harness.time.timerCount).toBe(0)
   })
 
-  test('also waits for a leader that is found to be down while this broker is still starting', async () => {
+  test('also waits if this broker is still starting when it finds that the leader is down', async () => {
     const harness = new Harness({ brokers: [{ id: 1 }, { id: 2 }] })
     for (const name of ['of-2', '__consumer_offsets']) harness.cluster.addTopic({ name, leaders: [2], replicas: [2] })
     harness.cluster.fence(1, -1)
@@ -117,7 +117,7 @@ describe('a request', () => {
     expect(await queries.Metadata(harness, 'of-3')).toBe(NO_BROKER)
   })
 
-  test("does not wait when the broker that hosts a partition's only replica dies", async () => {
+  test("does not wait if a partition's only replica is on a broker that has died", async () => {
     const harness = restarted()
     unfence(harness, 1)
     broker2Serves(harness)
@@ -126,7 +126,7 @@ describe('a request', () => {
   })
 
   // A snapshot replaces the whole image, and a request may still hold the partitions of the old one.
-  test('does not wait for a partition that had no leader in an older image', async () => {
+  test('does not wait for a partition that had no leader in an older metadata image', async () => {
     const harness = restarted()
     const starting = new StartingBrokers({ ...harness.ports, nodeId: BrokerId(1) })
     const old = [...harness.cluster.image.topicByName('of-2')!.partitions]
@@ -145,7 +145,7 @@ describe('a request', () => {
   })
 })
 
-test('a starting broker waits until it is serving instead of reporting an empty cluster', async () => {
+test('a starting broker delays its response instead of reporting an empty cluster', async () => {
   const harness = restarted()
   const requested = [
     harness.call(MetadataApi, 13, { topics: [] }),

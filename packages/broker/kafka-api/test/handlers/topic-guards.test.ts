@@ -24,7 +24,7 @@ function setUp(options: HarnessOptions = {}) {
   return { harness, checkSchemas, guarded, open, set, produce }
 }
 
-test('confluent.value.schema.validation: only batches for a topic with this config are validated and rejected', async () => {
+test('confluent.value.schema.validation: batches are validated only if their topic has this config', async () => {
   const { harness, checkSchemas, guarded, open, set, produce } = setUp()
   await produce(guarded)
   set('confluent.value.schema.validation')
@@ -55,7 +55,7 @@ test('confluent.key.schema.validation, confluent.key.subject.name.strategy, conf
   expect(checkSchemas.mock.calls[0]![1]).toEqual(rules)
 })
 
-test('a batch with a slow schema check is still appended before later batches', async () => {
+test('batches are appended in order even if the schema check of an earlier batch is slow', async () => {
   const { checkSchemas, guarded, set, produce } = setUp()
   set('confluent.value.schema.validation')
   checkSchemas.mockImplementationOnce(() => new Promise((resolve) => setImmediate(() => resolve(undefined))))
@@ -79,28 +79,31 @@ test('a batch that cannot be validated gets a retriable error', async () => {
 test.each([
   ['User:root', ErrorCode.NONE],
   ['User:other', ErrorCode.TOPIC_AUTHORIZATION_FAILED]
-])('gregor.protected: %s gets error code %i when writing to or deleting the topic', async (principal, errorCode) => {
-  for (const version of [5, 6]) {
-    const { harness, guarded, open, set, produce } = setUp({ principal, config: { 'super.users': 'User:root' } })
-    set('gregor.protected')
-    expect(await produce(open, guarded)).toMatchObject([{ errorCode: 0 }, { errorCode }])
-    const named =
-      version === 5
-        ? { topicNames: ['open', 'guarded'], topics: [] }
-        : { topicNames: [], topics: [open, guarded].map((topicId) => ({ name: null, topicId })) }
-    const passing = errorCode === ErrorCode.NONE ? ['open', 'guarded'] : ['open']
-    harness.controller.answers.set(DeleteTopicsApi.key, {
-      responses: passing.map((name) => ({ name, topicId: open, errorCode: 0 }))
-    })
-    for (const topicId of [open, guarded]) setImmediate(() => harness.cluster.removeTopic(topicId))
-    const { responses } = await harness.call(DeleteTopicsApi, version, { ...named, timeoutMs: 0 })
-    expect(harness.controller.forwarded[0]!.request).toHaveProperty(
-      [version === 5 ? 'topicNames' : 'topics', 'length'],
-      passing.length
-    )
-    expect(responses).toMatchObject([{ errorCode: 0 }, { errorCode }])
+])(
+  'gregor.protected: %s gets error code %i when it produces to the topic or deletes it',
+  async (principal, errorCode) => {
+    for (const version of [5, 6]) {
+      const { harness, guarded, open, set, produce } = setUp({ principal, config: { 'super.users': 'User:root' } })
+      set('gregor.protected')
+      expect(await produce(open, guarded)).toMatchObject([{ errorCode: 0 }, { errorCode }])
+      const named =
+        version === 5
+          ? { topicNames: ['open', 'guarded'], topics: [] }
+          : { topicNames: [], topics: [open, guarded].map((topicId) => ({ name: null, topicId })) }
+      const passing = errorCode === ErrorCode.NONE ? ['open', 'guarded'] : ['open']
+      harness.controller.answers.set(DeleteTopicsApi.key, {
+        responses: passing.map((name) => ({ name, topicId: open, errorCode: 0 }))
+      })
+      for (const topicId of [open, guarded]) setImmediate(() => harness.cluster.removeTopic(topicId))
+      const { responses } = await harness.call(DeleteTopicsApi, version, { ...named, timeoutMs: 0 })
+      expect(harness.controller.forwarded[0]!.request).toHaveProperty(
+        [version === 5 ? 'topicNames' : 'topics', 'length'],
+        passing.length
+      )
+      expect(responses).toMatchObject([{ errorCode: 0 }, { errorCode }])
+    }
   }
-})
+)
 
 test('a protected topic rejects DeleteRecords and CreatePartitions', async () => {
   const { harness, set } = setUp()

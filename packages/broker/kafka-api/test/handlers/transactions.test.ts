@@ -104,7 +104,7 @@ describe('the coordinator of a transactional id', () => {
 })
 
 describe('a transaction whose client sends AddPartitionsToTxn', () => {
-  test('can be started, produced to and committed', async () => {
+  test('can begin, accept records and commit', async () => {
     const transactions = new Transactions()
     const producer = await transactions.init()
     expect(producer).toMatchObject({ errorCode: 0, producerEpoch: 0 })
@@ -164,7 +164,7 @@ describe('a transaction whose client sends AddPartitionsToTxn', () => {
     await transactions.until('Empty')
   })
 
-  test("rejects a fenced producer with the error code for the request's version", async () => {
+  test('rejects a fenced producer with the error code that matches the request version', async () => {
     const transactions = new Transactions()
     const zombie = await transactions.init()
     await transactions.init()

@@ -9,7 +9,7 @@ const bytes = Buffer.from('bytes')
 const credential = (user: string, mechanism: ScramMechanism, iterations: number) =>
   scramCredentialRecord(user, mechanism, { salt: bytes, storedKey: bytes, serverKey: bytes, iterations })
 
-test('describes all users or the named users, with their mechanisms', async () => {
+test('describes either all users or the named users, including their mechanisms', async () => {
   const harness = new Harness()
   harness.cluster.replay([
     scramSecretRecord(bytes),
@@ -36,7 +36,7 @@ test('describes all users or the named users, with their mechanisms', async () =
   ])
 })
 
-test('deleting a user succeeds if an earlier attempt removed it, but fails for an unknown user', async () => {
+test('deleting a user succeeds if an earlier attempt already removed the user, but fails for an unknown user', async () => {
   const harness = new Harness()
   harness.cluster.replay([credential('alice', 'SCRAM-SHA-256', 4096)])
   harness.controller.moves = true

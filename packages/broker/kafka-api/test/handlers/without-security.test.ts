@@ -32,7 +32,7 @@ test('ACL requests return SECURITY_DISABLED for each entry', async () => {
   expect(filterResults).toEqual([{ ...refused, matchingAcls: [] }])
 })
 
-test('delegation token requests are rejected on a listener without SASL, and the owner is echoed back', async () => {
+test('a non-SASL listener rejects delegation token requests and echoes the owner', async () => {
   const owner = { ownerPrincipalType: 'User', ownerPrincipalName: 'o' }
   const request = { renewers: [], maxLifetimeMs: -1 }
   const notAllowed = { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, principalType: 'User', tokenId: '' }

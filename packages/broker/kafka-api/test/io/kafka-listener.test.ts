@@ -94,7 +94,7 @@ describe('a connection', () => {
     }
   })
 
-  test('does not start a request until a pending fetch has completed', async () => {
+  test('does not start its next request until a pending fetch has completed', async () => {
     const { harness, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const client = await connect(port)
@@ -118,7 +118,7 @@ describe('a connection', () => {
     while (broker.connectionCount > 0) await new Promise(setImmediate)
   })
 
-  test('is paused while the client does not read its responses, and other connections are still served', async () => {
+  test('is paused while its client is not reading responses, without affecting other connections', async () => {
     const { harness, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const writer = await connect(port)
@@ -137,7 +137,7 @@ describe('a connection', () => {
 })
 
 describe('per-connection limits', () => {
-  test('socket.request.max.bytes: a larger request closes the connection, and a request of exactly that size is served', async () => {
+  test('socket.request.max.bytes: a request may be exactly this size, but a larger one closes the connection', async () => {
     const { harness, port } = await start({ config: { 'socket.request.max.bytes': '1000' } })
     const client = await connect(port)
     const name = (length: number) => ({ topics: [{ name: 'x'.repeat(length), topicId: ZERO_TOPIC_ID }] })
@@ -150,7 +150,7 @@ describe('per-connection limits', () => {
     expect(harness.logger.lines[0]).toContain('1001 bytes')
   })
 
-  test('queued.max.requests: the broker stops reading requests while the maximum number is in flight', async () => {
+  test('queued.max.requests: the broker stops reading when this many requests are in flight', async () => {
     const { harness, port } = await start({ config: { 'queued.max.requests': '3' } })
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     harness.replicas.held = []
@@ -172,7 +172,7 @@ describe('per-connection limits', () => {
     return Number(execFileSync(process.execPath, ['-e', script], { encoding: 'utf8' }))
   }
 
-  test('socket.listen.backlog.size: limits pending connections while the broker is busy', async () => {
+  test('socket.listen.backlog.size: limits the number of pending connections while the broker is busy', async () => {
     const { port } = await start({ config: { 'socket.listen.backlog.size': '2' } })
     const connected = knock(port, 20)
     expect([connected > 0, connected < 10]).toEqual([true, true])
@@ -262,7 +262,7 @@ describe('bad input', () => {
     await client.untilClosed()
   })
 
-  test('an ApiVersions request with a version that is too new gets the list of supported versions', async () => {
+  test('an ApiVersions request gets the list of supported versions if its own version is too new', async () => {
     const { port } = await start()
     const client = await connect(port)
     client.socket.write(header(18, 77))
@@ -274,7 +274,7 @@ describe('bad input', () => {
     ).toBe(0)
   })
 
-  test('acks=0 has no response, and an error closes the connection', async () => {
+  test('an acks=0 request gets no response, but closes the connection if it fails', async () => {
     const { harness, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const client = await connect(port)
@@ -288,7 +288,7 @@ describe('bad input', () => {
 })
 
 describe('limits', () => {
-  test('connections.max.idle.ms: idle connections and connections that trickle a request are closed', async () => {
+  test('connections.max.idle.ms: a connection is closed if it is idle or sends its request too slowly', async () => {
     const { harness, broker, port } = await start({ config: { 'connections.max.idle.ms': '60000' } })
     const idle = await connect(port)
     const dripping = await connect(port)
@@ -305,7 +305,7 @@ describe('limits', () => {
     expect(broker.connectionCount).toBe(1)
   })
 
-  test('a waiting fetch does not count as idle', async () => {
+  test('a connection is not idle while it has a pending fetch', async () => {
     const { harness, broker, port } = await start({ config: { 'connections.max.idle.ms': '60000' } })
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const client = await connect(port)
@@ -369,7 +369,7 @@ async function answers(client: TestClient): Promise<boolean> {
 }
 
 describe('stopping the listener', () => {
-  test('completes in-flight requests, then closes connections', async () => {
+  test('completes in-flight requests before it closes the connections', async () => {
     const { harness, broker, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     harness.replicas.held = []
@@ -395,7 +395,7 @@ describe('stopping the listener', () => {
     expect(harness.replicas.waiting.size).toBe(0)
   })
 
-  test('start fails if a port is in use, and leaves no listener open', async () => {
+  test('startup fails and closes all listeners if a port is in use', async () => {
     const { port } = await start()
     const harness = new Harness()
     const second = createBroker({

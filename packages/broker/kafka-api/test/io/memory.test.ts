@@ -58,7 +58,7 @@ test('gregor.memory.max.bytes: large requests wait for memory, while small ones 
   for (const response of responses) expect((await response).responses[0]!.partitionResponses[0]!.errorCode).toBe(0)
 })
 
-test('a connection with an incomplete request is closed after blocking others for too long', async () => {
+test('a connection is closed if its incomplete request blocks other connections for too long', async () => {
   const { harness, topicId } = await start()
   const stuck = await connect()
   stuck.socket.write(stuck.frame(ProduceApi, 13, produceTo(topicId)).subarray(0, 1000))

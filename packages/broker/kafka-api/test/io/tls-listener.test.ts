@@ -106,7 +106,7 @@ describe('a TLS listener', () => {
     ])
   })
 
-  test('ssl.client.auth: requested serves clients without a certificate', async () => {
+  test('ssl.client.auth: with "requested", a client does not need a certificate', async () => {
     const { port, lines } = await start({ 'ssl.client.auth': 'requested' })
     expect(await call(port)).not.toBe('closed')
     expect(lines.join()).toContain('User:ANONYMOUS')
@@ -145,7 +145,7 @@ describe('a TLS listener', () => {
     expect([socket.getProtocol(), socket.getCipher().standardName]).toEqual([protocol, cipher])
   })
 
-  test('uses the new certificate for new connections after a replacement, and keeps existing connections open', async () => {
+  test('uses a replacement certificate for new connections, and keeps existing connections open', async () => {
     const file = `${authority.folder}/changing.pem`
     writeFileSync(file, readFileSync(authority.issue('/CN=old').file))
     const { port, tls } = await start({ 'ssl.keystore.location': file })

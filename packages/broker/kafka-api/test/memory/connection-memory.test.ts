@@ -9,14 +9,14 @@ function connections({ requests = 100, answers = 64 * mebibyte } = {}) {
   return { shares, one: new ConnectionMemory(shares), other: new ConnectionMemory(shares) }
 }
 
-test("the memory budgets plus Node's own needs fit within the default limit", () => {
+test("the default limit covers the memory budgets plus Node's own overhead", () => {
   const { requests, answers, unwritten, indexes, replication, recentRecords } = planMemory(512 * mebibyte)
   expect(requests + answers + unwritten + indexes + replication + 128 * mebibyte).toBe(512 * mebibyte)
   expect(recentRecords).toBeLessThanOrEqual(unwritten)
 })
 
 describe('fetch responses', () => {
-  test('get all the requested memory if the amount is small, and otherwise a sixteenth of the free memory', () => {
+  test('get all the memory that they request if the amount is small, and otherwise get a sixteenth of the free memory', () => {
     const { shares, one, other } = connections()
     expect(one.tryRead(1000, 2000)).toBe(2000)
     expect(other.tryRead(1000, 50 * mebibyte)).toBe(Math.floor((64 * mebibyte - 2000) / 16))
@@ -67,7 +67,7 @@ describe('fetch responses', () => {
   })
 })
 
-test('a closed connection holds no memory, stops waiting, and ignores later calls', () => {
+test('a closed connection releases its memory, stops waiting for more, and ignores later calls', () => {
   const { shares, one, other } = connections()
   const granted: string[] = []
   one.tryRequest(80)
@@ -82,7 +82,7 @@ test('a closed connection holds no memory, stops waiting, and ignores later call
   expect([granted, shares.requests.usedBytes, shares.answers.usedBytes, shares.requests.waiting]).toEqual([[], 0, 0, 0])
 })
 
-test('a connection is reported as blocking while other connections wait for memory that it holds', () => {
+test('a connection is reported as a blocker if it holds memory that other connections are waiting for', () => {
   const { one, other } = connections()
   one.tryRequest(80)
   expect(one.isBlockingOthers).toBe(false)

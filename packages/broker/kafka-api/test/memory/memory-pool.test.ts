@@ -64,7 +64,7 @@ describe('MemoryPool', () => {
     expect(share.usedBytes).toBe(30)
   })
 
-  test('passes memory released inside a grant callback to the next waiter without recursion', () => {
+  test('does not recurse when a grant callback releases memory for the next waiter', () => {
     const share = new MemoryPool({ bytesMax: 10 })
     share.tryTake(10)
     let granted = 0

@@ -24,7 +24,7 @@ test('a small batch uses no memory from the request pool', async () => {
   expect(tries).toEqual([{ bound: 4, used: 0 }])
 })
 
-test('a large batch counts against the request pool only while it is decompressed', async () => {
+test('a large batch counts against the request pool only while it is being decompressed', async () => {
   const { requests, prepare, tries } = setUp(40 * mebibyte)
   expect(await prepare(Buffer.alloc(10), rules)).toMatchObject({ ok: true })
   expect(await prepare(Buffer.alloc(5 * mebibyte), rules)).toMatchObject({ ok: true })

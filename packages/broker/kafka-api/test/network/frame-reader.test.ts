@@ -51,7 +51,7 @@ describe('FrameReader', () => {
     expect(frames).toEqual(whole)
   })
 
-  test('reassembles frames from chunks that ignore frame boundaries', () => {
+  test('reassembles frames even if the chunks do not align with frame boundaries', () => {
     for (let length = 2; length < 40; length++) {
       const reader = new FrameReader(MAX)
       const frames: string[] = []
@@ -74,7 +74,7 @@ describe('memory', () => {
     expect(frame.byteOffset).toBe(chunk.byteOffset + 4)
   })
 
-  test('a claimed size alone allocates nothing', () => {
+  test('no memory is allocated based on the size field alone', () => {
     const size = Buffer.alloc(4)
     size.writeInt32BE(100 * 1024 * 1024)
     const reader = new FrameReader(200 * 1024 * 1024)
@@ -128,7 +128,7 @@ describe('invalid sizes', () => {
     expect(reader.next()).toEqual({ size, sizeBytes: bytes, why: 'size' })
   })
 
-  test('sizes of 8 and of exactly the limit are accepted', () => {
+  test('both the minimum size of 8 and the maximum size are accepted', () => {
     const reader = new FrameReader(MAX)
     reader.push(frameOf(Buffer.alloc(8, 'a')))
     reader.push(frameOf(Buffer.alloc(MAX, 'b')))

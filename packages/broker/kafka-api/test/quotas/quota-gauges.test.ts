@@ -8,7 +8,7 @@ import { ClientQuotas } from '../../src/quotas/client-quotas.ts'
 import { registerQuotaGauges } from '../../src/quotas/quota-gauges.ts'
 import { FakeCluster } from '../support/fake-cluster.ts'
 
-test('a client with a quota has gauges while it is active', () => {
+test('gauges are exported for an active client that has a quota', () => {
   const time = new ManualTime()
   const metadata = new FakeCluster()
   const everybody = new Map([['client-id', null]])

@@ -5,7 +5,7 @@ const windows = { count: 11, lengthMs: 1000 }
 
 describe('RecentUse', () => {
   // Numbers from Apache Kafka's ClientQuotaManagerTest: 6300 bytes in 10.5 s is 600 per second, with a quota of 500.
-  test('throttles after a burst until the burst falls out of the measured windows', () => {
+  test('throttles a client until its burst is no longer in the measured windows', () => {
     const use = new RecentUse(windows)
     let nowMs = 5000
     const step = (amount: number, ms: number): number => {
@@ -40,7 +40,7 @@ describe('RecentUse', () => {
     expect(use.perSecond(11_000)).toBe(0)
   })
 
-  test('measures over the configured windows', () => {
+  test('measures usage over the configured windows', () => {
     const use = new RecentUse({ count: 3, lengthMs: 2000 })
     use.add(4000, 0)
     expect(use.perSecond(0)).toBe(1000)

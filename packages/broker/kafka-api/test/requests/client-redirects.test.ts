@@ -25,7 +25,7 @@ function closingTimes(isolation: Isolation | undefined, apiKeys: readonly number
   return times
 }
 
-test('a broker that is not isolated closes no connection', () => {
+test('a broker closes no connections unless it is isolated', () => {
   expect(closingTimes(undefined, [ApiKey.Produce, ApiKey.Metadata])).toEqual([])
 })
 
@@ -40,11 +40,11 @@ test('the last remaining broker keeps the connections of admin tools open', () =
   expect(closingTimes('alone', [ApiKey.Metadata, ApiKey.DescribeQuorum])).toEqual([])
 })
 
-test("a broker that is cut off closes a producer's connection as soon as the producer requests metadata", () => {
+test("an isolated broker closes a producer's connection as soon as the producer requests metadata", () => {
   expect(closingTimes('cut-off', [ApiKey.Produce, ApiKey.Metadata]).slice(0, 3)).toEqual([0, 100, 200])
 })
 
-test('a client that was looking for a leader cannot connect for 1.5 s, while other clients can', () => {
+test('a client is refused for 1.5 s after it has looked for a leader, but other clients can still connect', () => {
   let nowMs = 0
   const clock = { monotonicMs: () => nowMs, wallMs: () => nowMs }
   const redirects = new ClientRedirects({ replicas: { isolation: () => 'cut-off' }, clock })

@@ -151,7 +151,7 @@ describe('the API registry', () => {
   })
 })
 
-test('simultaneous requests from many clients are time-sliced, and requests with records do not wait for them', async () => {
+test('simultaneous requests from many clients are time-sliced, but requests that carry records skip the queue', async () => {
   const handled: string[] = []
   const { run } = dispatcherOf(
     served(HeartbeatApi, {

@@ -73,7 +73,7 @@ class Story {
 }
 
 describe('order', () => {
-  test('runs one request at a time', async () => {
+  test('requests run one at a time', async () => {
     const story = new Story().take('a', 'b')
     expect(story.pipeline.takes).toBe(false)
     await story.answer('a')
@@ -108,7 +108,7 @@ describe('order', () => {
     expect(story.events).toEqual(['started p1', 'started p2', 'sent p1', 'sent p2', 'started a', 'sent a', 'ready'])
   })
 
-  test('a request without a response keeps its position in the order', async () => {
+  test('a request keeps its position in the order even if it has no response', async () => {
     const story = new Story().take('q', 'a')
     await story.answer('q')
     await story.answer('a')
@@ -117,14 +117,14 @@ describe('order', () => {
 })
 
 describe('limits', () => {
-  test('limits the number of requests in flight', async () => {
+  test('the number of in-flight requests is limited', async () => {
     const story = new Story({ requestsMax: 2 }).take('p1', 'p2')
     expect(story.pipeline.takes).toBe(false)
     await story.answer('p1')
     expect(story.pipeline.takes).toBe(true)
   })
 
-  test('limits the bytes of requests in flight', async () => {
+  test('the total size of in-flight requests is limited', async () => {
     const story = new Story({ bytesMax: 10 }).take('p long', 'p longer')
     expect(story.pipeline.takes).toBe(false)
     await story.answer('p long')
@@ -173,7 +173,7 @@ test("a request's memory is held until all earlier responses are sent or the con
 })
 
 describe('a pause', () => {
-  test('lets requests in progress complete, but starts no new ones', async () => {
+  test('lets in-flight requests complete, but blocks new requests', async () => {
     const story = new Story().take('p1', 'p2', 'a').pause(100)
     await story.answer('p1')
     await story.answer('p2')

@@ -179,7 +179,7 @@ describe('pushed client data', () => {
     expect(push([sent])).toBe('INVALID_REQUEST')
   })
 
-  test('is rejected after the subscriptions change, until the client resubscribes', () => {
+  test('is rejected after a subscription change until the client resubscribes', () => {
     const push = client()
     expect(push([sent])).toBe('NONE')
     subscribe({ metrics: 'org.apache.kafka.consumer.' })

@@ -66,7 +66,7 @@ async function settled<Result>(verifying: Verifying, result: Result | Promise<Re
 }
 
 describe('the transaction coordinator', () => {
-  test('simulator seed 1396: a partition led by another broker is rejected while other partitions are being verified', async () => {
+  test('simulator seed 1396: a partition that another broker leads is rejected during the verification of other partitions', async () => {
     const verifying = new Verifying()
     expect(await settled(verifying, verifying.verify([0, 9]))).toEqual([
       { errorCode: 0, guard: -1 },
@@ -115,7 +115,7 @@ describe('the transaction coordinator', () => {
     expect(verifying.asked).toHaveLength(3)
   })
 
-  test('add.partitions.to.txn.retry.backoff.ms, add.partitions.to.txn.retry.backoff.max.ms: the query is retried until the time limit, and then the client gets the error', async () => {
+  test('add.partitions.to.txn.retry.backoff.ms, add.partitions.to.txn.retry.backoff.max.ms: the client gets the error only after the retries reach the time limit', async () => {
     const verifying = new Verifying()
     verifying.answers = [ErrorCode.CONCURRENT_TRANSACTIONS]
     const [verdict] = await settled(verifying, verifying.verify([0]))

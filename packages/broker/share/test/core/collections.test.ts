@@ -4,7 +4,7 @@ import { DueHeap } from '../../src/core/due-heap.ts'
 import { RangeList } from '../../src/core/range-list.ts'
 import { RecordRange } from '../../src/core/record-range.ts'
 
-test('RangeList matches a sorted array across many chunks', () => {
+test('RangeList behaves like a sorted array, even when it spans many chunks', () => {
   const random = seededRandom()
   const list = new RangeList()
   const slots: (RecordRange | undefined)[] = Array.from({ length: 2000 })
@@ -21,7 +21,7 @@ test('RangeList matches a sorted array across many chunks', () => {
   expect([list.size, list.first, list.toArray()]).toEqual([ranges.length, ranges[0], ranges])
 })
 
-test('DueHeap returns due items earliest first, even after some were removed', () => {
+test('DueHeap returns the earliest due item first, even after removals', () => {
   const random = seededRandom()
   const heap = new DueHeap<number>()
   const times = Array.from({ length: 1000 }, () => random.int(500))

@@ -152,7 +152,7 @@ describe('gregor brokers drain', () => {
     ])
   })
 
-  test('reports that the drain continues when the command is stopped', async () => {
+  test('reports that the drain will continue after the command is stopped', async () => {
     const fake = new FakeCluster()
     fake.onPause = () => fake.stopping.abort()
     const { text, healthy } = await fake.drain()
@@ -187,7 +187,7 @@ describe('gregor brokers drain', () => {
     expect(healthy).toBe(false)
   })
 
-  test("changes nothing with --dry-run, returns the current state with --json, and reports the controller's rejection", async () => {
+  test('supports --dry-run and --json, and reports an error from the controller', async () => {
     const fake = new FakeCluster()
     expect((await fake.drain({ dryRun: true })).text).toBe(
       'Other brokers have space for the 2 replicas (2.0 KiB) of broker 3. Nothing was changed.'

@@ -23,23 +23,26 @@ async function startIn(start: number, end: number, from: string): Promise<number
 }
 
 test.each([1e9, 5e9, 5e10, 5e11, 5e12, 5e13, 5e14, 5e15])(
-  'treats numbers near %d as offsets if the log has offsets that large',
+  'treats numbers near %d as offsets if the log has reached such offsets',
   async (start) => {
     for (const offset of [start - 5, start, start + 90, start + 500])
       expect(await startIn(start, start + 100, String(offset))).toBe(offset)
   }
 )
 
-test.each([0, 5e9, 5e13])('treats milliseconds since 1970 as a time in a log that starts at %d', async (start) => {
-  for (const time of ['1795262400000', '946684800000', '2026-11-21'])
-    expect(await startIn(start, start + 100, time)).toBe(atTime)
-})
+test.each([0, 5e9, 5e13])(
+  'treats an epoch timestamp in milliseconds as a time if the log starts at offset %d',
+  async (start) => {
+    for (const time of ['1795262400000', '946684800000', '2026-11-21'])
+      expect(await startIn(start, start + 100, time)).toBe(atTime)
+  }
+)
 
 test('treats the name of a segment file as an offset', async () => {
   expect(await startIn(0, 100, '00000000000000000042')).toBe(42)
 })
 
-test('rejects a number that could be an offset or a time, and explains how to write each', async () => {
+test('rejects a number that could be an offset or a time, and explains how to disambiguate it', async () => {
   const start = 1_795_262_400_000
   await expect(startIn(start, start + 100, String(start))).rejects.toThrow(
     'write offset:1795262400000 for an offset, or 2026-11-21T12:00:00.000Z for a time'
@@ -47,7 +50,7 @@ test('rejects a number that could be an offset or a time, and explains how to wr
   expect(await startIn(start, start + 100, `offset:${start + 1}`)).toBe(start + 1)
 })
 
-test('rejects seconds since 1970, and numbers too large to represent exactly', async () => {
+test('rejects epoch timestamps in seconds and numbers that are too large to represent exactly', async () => {
   await expect(startIn(0, 100, '1795262400')).rejects.toThrow('2026-11-21T12:00:00.000Z if you meant seconds')
   await expect(startIn(0, 100, '9007199254740993')).rejects.toThrow('too large')
 })

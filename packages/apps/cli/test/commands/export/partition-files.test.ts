@@ -66,7 +66,7 @@ test('limits the size of row groups and files, and writes each record below the 
   expect(groups.filter((group) => group.num_rows !== 2n)).toEqual([])
 })
 
-test('hides an incomplete file, and deletes it on discard', async () => {
+test('hides an incomplete file, and deletes the file if it is discarded', async () => {
   const { files, names } = await open()
   await files.add([0, 1, 2].map(plain), Infinity)
   expect(await names()).toEqual(['.orders-3-00000000000000000000.parquet.part'])

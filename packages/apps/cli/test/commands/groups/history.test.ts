@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { historyText } from '../../../src/commands/groups/history.ts'
 
-test("prints each event's time, epoch, member and reason, and the partitions of a member that left", () => {
+test("prints each event's time, epoch, member and reason, and lists the partitions of a departed member", () => {
   const member = { member: 'c-1', instance: 'pod-0', clientId: 'c', clientHost: '/10.0.0.7' }
   const text = historyText({
     group: 'orders',

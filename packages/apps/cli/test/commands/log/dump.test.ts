@@ -99,7 +99,7 @@ describe('dumping an index', () => {
     return bytes
   }
 
-  test('adds the base offset from the file name, and ignores preallocated space', async () => {
+  test('adds the base offset in the file name to each entry, and ignores preallocated space', async () => {
     const content = Buffer.concat([offsets([5, 100], [9, 200]), Buffer.alloc(80)])
     const { json, text, healthy } = await dump('00000000000000001000.index', content)
     expect(json).toMatchObject({

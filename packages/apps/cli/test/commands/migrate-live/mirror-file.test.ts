@@ -43,7 +43,7 @@ test('finds no client address in the properties of a controller', () => {
   expect(() => clientAddress('f', 'listeners=C://:1\ncontroller.listener.names=C')).toThrow('--from HOST:PORT')
 })
 
-test('excludes a config that Gregor would reject, and lists it among the items that are not copied', () => {
+test('excludes a config that Gregor would reject, and reports it as not copied', () => {
   const configs: KafkaTopic['configs'] = [
     { name: 'retention.ms', value: '5', source: 'topic' },
     { name: 'vendor.key', value: 'x', source: 'topic' },

@@ -13,7 +13,7 @@ const keysAndValues = (records: ReturnType<typeof parse>) =>
   records.map(({ key, value }) => [key && Buffer.from(key).toString(), value && Buffer.from(value).toString()])
 
 describe('parsing text lines', () => {
-  test('uses the line as the value, splits off the key at the first separator, and adds the headers', () => {
+  test('splits a line into key and value at the first separator, and adds the headers', () => {
     expect(text('a=b')[0]).toEqual({ key: null, value: Buffer.from('a=b'), headers: [], timestamp: nowMs })
     const record = text('a=b=c', { keySeparator: '=', header: [['h', 'x']] })[0]!
     expect(record).toMatchObject({ key: Buffer.from('a'), value: Buffer.from('b=c') })
@@ -33,7 +33,7 @@ describe('parsing text lines', () => {
     ])
   })
 
-  test('reports a line without the separator, and allows an empty line only at the end', () => {
+  test('rejects a line that has no separator, and allows an empty line only at the end', () => {
     expect(() => text('b:c\na', { keySeparator: ':' })).toThrow('line 2 has no ":" between key and value')
     expect(() => text('a:b\n\nb:c', { keySeparator: ':' })).toThrow('line 2 has no ":" between key and value')
     expect(keysAndValues(text('a:b\n\n', { keySeparator: ':' }))).toEqual([['a', 'b']])
@@ -41,7 +41,7 @@ describe('parsing text lines', () => {
 })
 
 describe('parsing JSON lines', () => {
-  test('reads strings, objects, base64 and null, as well as partition and timestamp', () => {
+  test('reads strings, objects, base64, null, the partition and the timestamp', () => {
     const document = {
       key: 'k',
       value: { a: 1 },

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { timeHeaders } from '../../../src/commands/queue/send.ts'
 import { timeSpan } from '../../../src/program/shared.ts'
 
-test('measures a delay from when each job is read, and keeps an absolute time fixed', () => {
+test('starts a delay when each job is read, but does not shift an absolute time', () => {
   const headersAt = timeHeaders({ delay: 500, expiresAt: '1970-01-01T00:01:00Z' }, 1000)
   expect(headersAt(7000)).toEqual([
     ['deliver-at', '7500'],

@@ -13,7 +13,7 @@ test.each([
   ],
   [new InvalidInputError('change "deadLetters" or "group"'), 'change --dead-letters or --group'],
   [new ConflictError('use an empty "deadLetters"'), 'use --no-dead-letters']
-])('errors name flags instead of input fields (%#)', async (error, message) => {
+])('an error refers to the flag instead of the input field (%#)', async (error, message) => {
   jest.spyOn(setUpQueue, 'run').mockRejectedValue(error)
   await expect(setup({} as Session, ['jobs'], {})).rejects.toMatchObject({ name: error.name, message })
 })

@@ -91,7 +91,7 @@ const delivery = (offset: number, key?: string): Delivery => ({
 })
 
 describe('Worker', () => {
-  test('runs jobs with the same key sequentially, even if the broker delivers them together', async () => {
+  test('runs jobs sequentially if they share a key, even if the broker delivers them together', async () => {
     const jobs = [
       { ms: 500, key: 'a' },
       { ms: 100, key: 'a' },
@@ -132,7 +132,7 @@ describe('Worker', () => {
     expect(queue).toMatchObject({ taken: 4, said: ['accept 1', 'accept 2', 'accept 3', 'accept 0'], end: 'ended' })
   })
 
-  test('finishes running jobs after a stop, and keeps renewing their locks', async () => {
+  test('lets its active jobs finish when it is stopped, and keeps renewing their locks', async () => {
     const { queue, stop, pass } = working([{ ms: 3500 }, { ms: 100 }])
     await pass(500)
     stop.abort()
@@ -184,7 +184,7 @@ describe('Worker', () => {
     expect(queue).toMatchObject({ said: ['accept 0'], end: 'no right' })
   })
 
-  test('counts idle time from the end of its last job, and only while its partitions are reachable', async () => {
+  test('measures idle time from the end of its last job, excluding periods when its partitions are unreachable', async () => {
     const { queue, pass } = working([{ ms: 2000 }], { untilIdle: 1000, concurrency: 2 })
     await pass(2600)
     queue.seesAll = false

@@ -52,7 +52,7 @@ function fakeCluster() {
 }
 
 describe('gregor topics trim', () => {
-  test('deletes all records through the leader of each partition', async () => {
+  test("deletes all records by sending a request to each partition's leader", async () => {
     const { asked, trim } = fakeCluster()
     expect(await trim({ before: 'latest' })).toEqual({
       json: {
@@ -74,7 +74,7 @@ describe('gregor topics trim', () => {
     })
   })
 
-  test('deletes up to an offset of one partition', async () => {
+  test('deletes the records of one partition up to a given offset', async () => {
     const { asked, trim } = fakeCluster()
     const { json } = await trim({ before: 7, partition: 1 })
     expect(json).toEqual({ topic: 'orders', partitions: [{ partition: 1, start: 7 }] })

@@ -68,12 +68,12 @@ describe('the range assignor', () => {
 })
 
 describe('the uniform assignor', () => {
-  test('balances across all topics together', () => {
+  test('balances partitions across all topics', () => {
     const sizes = [...uniform(input({ t: 1, u: 1, v: 1 }, ['a', 'b', 'c'])).values()].map(sizeOfAssignment)
     expect(sizes).toEqual([1, 1, 1])
   })
 
-  test('gives a new member only its share, and moves no other partitions', () => {
+  test('moves only the partitions that a new member needs for its share', () => {
     const before = input({ t: 6 }, ['b', 'c', 'a'], { previous: { b: { t: [0, 2, 4] }, c: { t: [1, 3, 5] } } })
     expect(plan(uniform(before))).toEqual({ a: { t: [4, 5] }, b: { t: [0, 2] }, c: { t: [1, 3] } })
   })
@@ -88,7 +88,7 @@ describe('the uniform assignor', () => {
     expect(plan(uniform(before))).toEqual({ a: { t: [0, 1, 2, 3] } })
   })
 
-  test('balances members with different subscriptions as evenly as possible', () => {
+  test('balances partitions as evenly as possible when members have different subscriptions', () => {
     const members = input({ t: 4, u: 1 }, ['a', 'b'], { subscriptions: { b: ['u'] }, previous: { a: { u: [0] } } })
     expect(plan(uniform(members))).toEqual({ a: { t: [0, 1, 2, 3] }, b: { u: [0] } })
   })
@@ -179,8 +179,8 @@ const sizeOfAssignment = (assignment: Assignment): number => [...partitionsIn(as
 const sizesOf = (assignments: ReadonlyMap<string, Assignment>): number[] =>
   [...assignments.values()].map(sizeOfAssignment)
 
-describe('uniform, with identical subscriptions', () => {
-  test('keeps partition counts within one of each other', () => {
+describe('the uniform assignor with identical subscriptions', () => {
+  test("keeps the members' partition counts within one of each other", () => {
     fc.assert(
       fc.property(equalGroup, change, (group, then) => {
         const sizes = sizesOf(uniform(changed(after(group, uniform), then)))

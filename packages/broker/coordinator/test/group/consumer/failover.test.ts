@@ -194,7 +194,7 @@ test('after any sequence of requests, another broker loads the same state from t
   )
 })
 
-test('after any sequence of requests, members that keep sending heartbeats eventually own all partitions', () => {
+test('all partitions are eventually assigned after any sequence of requests, as long as members keep sending heartbeats', () => {
   fc.assert(
     fc.property(history, (events) => {
       const story = withTopics(new GroupStory(), { t: 3 })

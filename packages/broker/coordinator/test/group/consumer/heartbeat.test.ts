@@ -26,7 +26,7 @@ describe('joining', () => {
     })
   })
 
-  test('a second member gets its partitions once the first has revoked them', () => {
+  test('a second member gets its partitions once the first member has revoked them', () => {
     const story = storyOf()
     const [first, second] = [new StoryConsumer('a'), new StoryConsumer('b')]
     first.join(story)
@@ -55,7 +55,7 @@ describe('joining', () => {
     expect(story.log).toHaveLength(written)
   })
 
-  test('before v1 the coordinator generates the member id', () => {
+  test('the coordinator generates the member id for requests older than v1', () => {
     const story = storyOf()
     const request = { rebalanceTimeoutMs: 1, subscribedTopicNames: ['t'], topicPartitions: [] }
     expect(story.consumerHeartbeat(request, { version: 0 }).response).toMatchObject({
@@ -104,7 +104,7 @@ describe('member epochs', () => {
     return { story, first, second }
   }
 
-  test('a member with a higher or stale epoch is fenced, and may rejoin immediately', () => {
+  test('a member is fenced if its epoch is too high or too low, but it may rejoin immediately', () => {
     const { story, first } = pair()
     expect(first.beat(story, { memberEpoch: 3 }).errorCode).toBe(ErrorCode.FENCED_MEMBER_EPOCH)
     expect(first.beat(story, { memberEpoch: 1, topicPartitions: null }).errorCode).toBe(ErrorCode.FENCED_MEMBER_EPOCH)
@@ -130,7 +130,7 @@ describe('member epochs', () => {
     expect(first.owned).toHaveLength(4)
   })
 
-  test('the group epoch is bumped by a subscription change, but not by other member changes', () => {
+  test('the group epoch is bumped when a member changes its subscription, but not when it changes other fields', () => {
     const { story, first } = pair()
     first.beat(story, { rebalanceTimeoutMs: 5, rackId: 'r' })
     expect(story.describeConsumers()).toMatchObject({ groupEpoch: 2 })
@@ -140,7 +140,7 @@ describe('member epochs', () => {
     expect(story.describeConsumers()).toMatchObject({ groupEpoch: 3, assignmentEpoch: 3 })
   })
 
-  test('a full heartbeat always returns the assignment, while other heartbeats return it only if it has changed', () => {
+  test('only a full heartbeat returns an assignment that has not changed', () => {
     const { story, first } = pair()
     expect(first.beat(story).assignment).toBeNull()
     const full = { rebalanceTimeoutMs: 60_000, subscribedTopicNames: ['t'] }
@@ -169,7 +169,7 @@ describe('topic changes', () => {
     expect(story.describeConsumers()).toMatchObject({ groupEpoch: 4, groupState: 'Stable' })
   })
 
-  test('the first heartbeat after a failover picks up topic changes made during the failover', () => {
+  test('topic changes made during a failover are applied on the next heartbeat', () => {
     const before = storyOf()
     const member = new StoryConsumer('a')
     member.join(before)
@@ -315,7 +315,7 @@ describe('static members', () => {
 })
 
 describe('writes to the log', () => {
-  test('a heartbeat that sees an uncommitted change waits for the commit', () => {
+  test('a heartbeat waits until any change that it depends on is committed', () => {
     const story = storyOf()
     const member = new StoryConsumer('a')
     story.holdAppends()
@@ -327,7 +327,7 @@ describe('writes to the log', () => {
     expect([joining.response?.memberEpoch, again.response?.memberEpoch]).toEqual([1, 1])
   })
 
-  test('a rejected change is rolled back, and restored members get their sessions back', () => {
+  test('a rejected change is rolled back, which restores the members and their sessions', () => {
     const story = storyOf()
     const member = new StoryConsumer('a')
     member.join(story)

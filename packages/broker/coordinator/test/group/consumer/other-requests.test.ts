@@ -60,7 +60,7 @@ describe('offsets of a consumer group', () => {
     expect(story.offsets()).toEqual({ 't-0': 1 })
   })
 
-  test('expire after the retention time unless a member subscribes to their topic, and the empty group is then deleted', () => {
+  test('expire after the retention time unless a member subscribes to their topic', () => {
     const retentionMs = 10_080 * 60_000
     const { story, member } = withMember({ 'group.consumer.session.timeout.ms': 3 * retentionMs })
     story.commitOffsets({ t: [1], u: [2] }, { memberId: 'a', generationIdOrMemberEpoch: 1 })
@@ -86,7 +86,7 @@ test('ListGroups shows a consumer group with its type and state, but DescribeGro
   expect(story.describeConsumers('simple').errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
 })
 
-test('only an empty group can be deleted, and all its records get tombstones', () => {
+test('a group can be deleted only if it is empty, and the deletion writes a tombstone for each record', () => {
   const { story, member } = withMember()
   expect(story.deleteGroup().errorCode).toBe(ErrorCode.NON_EMPTY_GROUP)
   member.leave(story)
@@ -97,7 +97,7 @@ test('only an empty group can be deleted, and all its records get tombstones', (
 })
 
 describe('a classic group and a consumer group with the same name', () => {
-  test('an empty group can be replaced by a group of the other type, which keeps the offsets', () => {
+  test('an empty group can be replaced by a group of the other type without losing its offsets', () => {
     const { story, member } = withMember()
     story.commitOffsets({ t: [7] }, { memberId: 'a', generationIdOrMemberEpoch: 1 })
     member.leave(story)
@@ -113,7 +113,7 @@ describe('a classic group and a consumer group with the same name', () => {
     expect(story.offset('t', 0)).toBe(7)
   })
 
-  test('a member with a pending id from the classic group joins the consumer group that replaced it', () => {
+  test('a member whose id was pending in the classic group joins the new consumer group', () => {
     const { story, member } = withMember()
     member.leave(story)
     const { memberId } = story.join().response!
@@ -135,7 +135,7 @@ describe('a classic group and a consumer group with the same name', () => {
   })
 })
 
-test('group.coordinator.rebalance.protocols: KIP-848 groups are disabled unless the list includes consumer', () => {
+test('group.coordinator.rebalance.protocols: KIP-848 groups are disabled unless the list includes "consumer"', () => {
   const story = withTopics(new GroupStory({ 'group.coordinator.rebalance.protocols': ['classic'] }), { t: 1 })
   expect(new StoryConsumer('a').join(story).errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION)
 })

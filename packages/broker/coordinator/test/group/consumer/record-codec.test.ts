@@ -15,7 +15,7 @@ function hex(record: GroupRecord): { readonly key: string; readonly value: strin
 const spaced = (text: string): string => text.replaceAll(' ', '')
 
 describe('the consumer group record format', () => {
-  test('encodes the group with its epoch, and the hash as tagged field 0', () => {
+  test("encodes the group's epoch, and stores the hash in tagged field 0", () => {
     expect(hex({ type: 'consumer-group', group: 'g', value: { epoch: 7, metadataHash: 5 } })).toEqual({
       key: spaced('0003 000167'),
       value: spaced('0000 00000007 01 00 08 0000000000000005')
@@ -25,7 +25,7 @@ describe('the consumer group record format', () => {
     )
   })
 
-  test('reads members written by Kafka or by earlier Gregor releases, and writes members that both can read', () => {
+  test('is compatible in both directions with the member records of Kafka and earlier Gregor releases', () => {
     const value = {
       instanceId: null,
       rackId: 'r',

@@ -11,7 +11,7 @@ function emptyGroup(): ShareStory {
   return story
 }
 
-test("a non-empty group's offsets cannot be changed, and the group cannot be deleted", () => {
+test('a non-empty group cannot be deleted or have its offsets changed', () => {
   const story = emptyGroup()
   story.enter('a')
   const codes = [story.alter({ t: [1] }), story.forget('t'), story.deleteGroup()].map(({ errorCode }) => errorCode)
@@ -40,7 +40,7 @@ describe('AlterShareGroupOffsets', () => {
     expect(codes).toEqual([[0, unavailable.errorCode, unknown], [unknown]])
   })
 
-  test('creates the group, and lets share.auto.offset.reset determine the start offsets of unlisted partitions', () => {
+  test('creates the group, and leaves the start offsets of unlisted partitions to share.auto.offset.reset', () => {
     const story = ShareStory.with({ t: 2 })
     story.served(story.alter({ t: [5] }))
     expect(story.describeShare().groupState).toBe('Empty')
@@ -56,7 +56,7 @@ describe('AlterShareGroupOffsets', () => {
     expect(next.tasks).toEqual([])
   })
 
-  test('delays joining members until it completes', () => {
+  test('makes new members wait until it completes', () => {
     const story = emptyGroup()
     story.alter({ t: [5] })
     const joined = story.askToEnter('a')
@@ -80,7 +80,7 @@ describe('AlterShareGroupOffsets', () => {
 })
 
 describe('DeleteShareGroupOffsets', () => {
-  test("deletes the topics' states, so that the config determines their start offsets again", () => {
+  test("deletes each topic's state, so that the start offsets come from the config again", () => {
     const story = emptyGroup()
     const response = story.forget('t', 'unread', 'missing')
     expect(story.states).toEqual({ initializing: [], initialized: ['u-0'], deleting: ['t'] })
@@ -124,7 +124,7 @@ describe('DeleteShareGroupOffsets', () => {
 })
 
 describe('DeleteGroups', () => {
-  test('deletes the states, then all records', () => {
+  test('deletes the partition states first, and then all records of the group', () => {
     const story = emptyGroup()
     const response = story.deleteGroup()
     expect(story.calls).toEqual(['t-0 deleted', 't-1 deleted', 'u-0 deleted'])
@@ -134,7 +134,7 @@ describe('DeleteGroups', () => {
     expect([story.list(), story.core.state.shareSoftState.size, story.timerCount]).toEqual([[], 0, 1])
   })
 
-  test('after a failover, deletes the states but keeps the group until the request is repeated', () => {
+  test('deletes the partition states after a failover, but keeps the group until the request is repeated', () => {
     const story = emptyGroup()
     story.deleteGroup()
     const next = story.successor()
@@ -211,7 +211,7 @@ describe('alongside other group types', () => {
   })
 })
 
-test("the history records events and the time of each member's last heartbeat", () => {
+test("the history contains events and the time of each member's last heartbeat", () => {
   const story = ShareStory.with({ t: 1 })
   story.enter('a')
   const heardAtMs = story.now.wallMs

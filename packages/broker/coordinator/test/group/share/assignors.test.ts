@@ -52,7 +52,7 @@ test('the assignment stays balanced after any change, with one member per partit
   fc.assert(property)
 })
 
-test('members lose only the partitions that a new member gets, and at most one member moves when another leaves', () => {
+test('a join moves only the partitions that the new member gets, and a departure moves at most one member', () => {
   const property = fc.property(memberCount, topics, (count, partitions) => {
     const before = assignEqual(count, partitions)
     expect(assignEqual(count, partitions, before)).toEqual(before)
@@ -64,7 +64,7 @@ test('members lose only the partitions that a new member gets, and at most one m
   fc.assert(property)
 })
 
-test('with different subscriptions, every partition has a member and every subscriber has a partition, in any member order', () => {
+test('every partition has a member and every subscriber has a partition, even if subscriptions differ', () => {
   const subscriptions = fc.array(fc.subarray(['t0', 't1', 't2']), { maxLength: 12 })
   const property = fc.property(subscriptions, subscriptions, topics, (earlier, wanted, partitions) => {
     const members = membersOf(wanted, shareAssignors.simple(membersOf(earlier), partitions))

@@ -17,7 +17,7 @@ describe('members', () => {
     })
   })
 
-  test('a heartbeat that changes nothing writes nothing, and does not repeat the assignment', () => {
+  test('a no-op heartbeat writes no records and does not repeat the assignment', () => {
     const story = ShareStory.with({ t: 2 })
     const { memberEpoch } = story.enter('a')
     const written = story.log.length
@@ -26,7 +26,7 @@ describe('members', () => {
     expect(story.recordsSince(written)).toEqual([])
   })
 
-  test('a new member gets its share of the partitions immediately, and the other members get them back when it leaves', () => {
+  test('partitions are reassigned immediately when a member joins or leaves', () => {
     const story = ShareStory.with({ t: 2 })
     story.enter('a')
     expect(story.told(story.enter('b'))).toEqual(['t-1'])
@@ -117,7 +117,7 @@ describe('configs', () => {
   })
 
   test.each(ownValues)(
-    "share.session.timeout.ms, group.share.min.session.timeout.ms, group.share.max.session.timeout.ms: a group's override of %s takes effect as %i",
+    'share.session.timeout.ms, group.share.min.session.timeout.ms, group.share.max.session.timeout.ms: if a group sets %s, the effective timeout is %i',
     (own, timeoutMs) => {
       const bounds = { 'group.share.min.session.timeout.ms': 400, 'group.share.max.session.timeout.ms': 500 }
       const story = ShareStory.with({ t: 1 }, bounds)
@@ -132,7 +132,7 @@ describe('configs', () => {
   })
 
   test.each(ownValues)(
-    "share.heartbeat.interval.ms, group.share.min.heartbeat.interval.ms, group.share.max.heartbeat.interval.ms: a group's override of %s takes effect as %i",
+    'share.heartbeat.interval.ms, group.share.min.heartbeat.interval.ms, group.share.max.heartbeat.interval.ms: if a group sets %s, the effective interval is %i',
     (own, intervalMs) => {
       const bounds = { 'group.share.min.heartbeat.interval.ms': 400, 'group.share.max.heartbeat.interval.ms': 500 }
       const story = ShareStory.with({ t: 1 }, bounds)
@@ -168,7 +168,7 @@ describe('configs', () => {
 })
 
 describe('writes to the log', () => {
-  test('a response waits for its records to commit, even if the heartbeat is repeated', () => {
+  test('a response is delayed until its records are committed, even if the heartbeat is repeated', () => {
     const story = ShareStory.with({ t: 2 })
     story.enter('a')
     story.holdAppends()
@@ -191,7 +191,7 @@ describe('writes to the log', () => {
     expect(story.describeShare().groupState).toBe('Empty')
   })
 
-  test('a group whose creation is rejected leaves no state behind', () => {
+  test('a group leaves no state behind if its creation is rejected', () => {
     const story = ShareStory.with({ t: 2 })
     const timers = story.timerCount
     story.holdAppends()
@@ -207,7 +207,7 @@ describe('writes to the log', () => {
     ])
   })
 
-  test('a large assignment takes several appends, and a new coordinator finishes a partially written assignment', () => {
+  test('a new coordinator finishes writing a large assignment that spans several appends', () => {
     const story = ShareStory.with({})
     story.overrides.set('share.assignment', 'all')
     for (let member = 1; member <= 60; member++) story.enter(`m${member}`)

@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { ShareStory, unavailable } from '../../support/share-story.ts'
 
 describe('the state of a partition', () => {
-  test('is recorded as initializing, then created, then recorded as initialized before the partition is assigned', () => {
+  test('is marked as initializing, created, and marked as initialized, all before the partition is assigned', () => {
     const story = ShareStory.with({ t: 2 })
     story.holdAppends()
     const joined = story.askToEnter('a')
@@ -52,7 +52,7 @@ describe('the state of a partition', () => {
     expect([story.told(response), response.heartbeatIntervalMs]).toEqual([['t-0'], 5000])
   })
 
-  test('is retried with backoff if its creation fails, without blocking other partitions or reporting the failure twice', () => {
+  test('is retried with backoff if its creation fails, and does not block other partitions', () => {
     const story = ShareStory.with({ t: 2 })
     const joined = story.askToEnter('a')
     story.finishTask((partition) => (partition === 't-1' ? unavailable : undefined))
@@ -77,7 +77,7 @@ describe('the state of a partition', () => {
     expect(story.stateEpoch).toBeGreaterThan(900)
   })
 
-  test('is created by the next coordinator, which ignores outcomes meant for the previous one', () => {
+  test('is created by the next coordinator, which ignores results addressed to the previous coordinator', () => {
     const story = ShareStory.with({ t: 1 })
     story.askToEnter('a')
     const next = story.successor()
@@ -103,7 +103,7 @@ describe('the state of a partition', () => {
 })
 
 describe('topics', () => {
-  test('a topic that is created later is assigned', () => {
+  test('a topic is assigned even if it is created after the member subscribes', () => {
     const story = ShareStory.with({})
     expect(story.enter('a')).toMatchObject({ memberEpoch: 2, assignment: { topicPartitions: [] } })
     story.createTopic('t', 1)
@@ -111,7 +111,7 @@ describe('topics', () => {
     expect(story.told(story.beat('a'))).toEqual(['t-0'])
   })
 
-  test('added partitions start at offset 0, even under the next coordinator', () => {
+  test('added partitions start at offset 0, even after a failover', () => {
     const story = ShareStory.with({ t: 1 })
     story.enter('a')
     story.createTopic('t', 3)
@@ -131,7 +131,7 @@ describe('topics', () => {
     expect(story.calls).toEqual(['t-1 at 0'])
   })
 
-  test('a deleted topic is dropped, and a new topic with the same name starts according to the config', () => {
+  test('a deleted topic is dropped, and its start offsets come from the config if it is recreated', () => {
     const story = ShareStory.with({ t: 2, u: 1 })
     story.enter('a', ['t', 'u'])
     story.deleteTopic('t')
