@@ -41,7 +41,7 @@ test('a permanently lost broker can be removed, and only the records without ano
   )
   const removed = await gregor(['brokers', 'remove', '3', '--accept-loss'])
   expect(removed.stdout).toMatch(
-    /^Discarded records in 1 partition:\n- single-\d: all records\nBroker 3 was removed, also from the metadata quorum/
+    /^Discarded records in 1 partition:\n- single-\d: all records\nBroker 3 was removed from the cluster and the metadata quorum/
   )
 
   const { topics } = JSON.parse((await gregor(['topics', 'describe', 'single', 'pair', '--json'])).stdout)

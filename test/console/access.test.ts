@@ -100,7 +100,7 @@ test('adds a user, grants write permission, revokes it with a warning, and grant
   await dialog.getByRole('button', { name: 'Add ACL', disabled: false }).waitFor()
   await checkPage(page, 'access-grant')
   await press(dialog, 'Add ACL')
-  await sees(page, 'The ACL that decides: Allow User:alice: Write on topics that begin with ord.')
+  await sees(page, 'The deciding ACL: Allow User:alice: Write on topics that begin with ord.')
   await press(page, 'Dismiss')
   await writeAs('alice', password)
 

@@ -137,7 +137,7 @@ test(
     await cluster.start(4)
     await untilCaughtUp([4])
     await succeed(['brokers', 'drain', '3'])
-    expect(await succeed(['brokers', 'remove', '3'])).toContain('also from the metadata quorum')
+    expect(await succeed(['brokers', 'remove', '3'])).toContain('from the cluster and the metadata quorum')
     await expectWhole([1, 2, 4])
   },
   testMs
@@ -162,7 +162,7 @@ test(
       waitMs
     )
     expect(removed).toMatch(
-      /the voters are now 1, 2\.\nWith fewer than three voters, the cluster cannot survive the loss of one/
+      /The voters are now 1, 2\.\nWith fewer than three voters, the cluster cannot survive the loss of one/
     )
     await cluster.start(5)
     await expectWhole([1, 2, 5], [1, 2, 4])

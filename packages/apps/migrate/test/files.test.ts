@@ -259,7 +259,7 @@ describe('a log directory that is a volume root', () => {
   test('keeps using a sibling directory created by the operator or an earlier release', async () => {
     await withLog()
     await Promise.all([mkdir(host.path('data', 'lost+found')), mkdir(host.path('data-gregor'))])
-    expect((await host.migrate()).notes).toContain('In a container, that must be a volume too')
+    expect((await host.migrate()).notes).toContain('In a container, that directory must be a volume too')
     expect(logDirsInUse()).toBe(host.path('data-gregor'))
   })
 })

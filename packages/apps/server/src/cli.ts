@@ -27,8 +27,8 @@ export function gregorProgram(): Command {
     .configureOutput({ outputError: (text, write) => write(inOneLine(text)) })
   program
     .command('server')
-    .description('run one or more brokers in the foreground, from a Kafka server.properties file')
-    .argument('<file>', 'a server.properties file, as for Apache Kafka in KRaft mode')
+    .description('run one or more brokers in the foreground, using a Kafka server.properties file')
+    .argument('<file>', 'a server.properties file in the format used by Apache Kafka in KRaft mode')
     .option('--check', 'summarize the config file and list its errors, without starting a broker')
     .addOption(new Option('--of-host <id>', 'run as a child process of `gregor server`').hideHelp())
     .action(async (file: string, { check, ...options }: { readonly check?: true; readonly ofHost?: string }) => {
@@ -59,7 +59,7 @@ export function gregorProgram(): Command {
     .command('recover-quorum')
     .description('make a stopped controller the only voter, after a majority of voters have lost their disks')
     .argument('<file>', 'the server.properties of a controller that still has its metadata log')
-    .option('--dry-run', 'only show what may be lost; the controller may be running')
+    .option('--dry-run', 'only show what may be lost; works while the controller is running')
     .option('--accept-loss', 'recover even if a majority of the voters may still have their disks')
     .option('--json', 'print one JSON document')
     .action(async (file: string, options: RecoverOptions) => {

@@ -16,7 +16,7 @@ export async function describe(
   { all }: { readonly all?: true }
 ): Promise<Report> {
   const json = await describeConfigs.run(session, { kind, name: resourceName, all })
-  const none = `all configs of ${resourceText(json)} have their defaults; --all shows them`
+  const none = `all configs of ${resourceText(json)} have their default values; use --all to show them`
   const rows = json.configs.map(({ name, value, source, readOnly, sensitive, withoutEffect }) => [
     name,
     sensitive ? '(hidden)' : value,

@@ -18,7 +18,7 @@ export async function adminHttp(
     const isLocal = /^(?:127\.|::1$)/.test(plainAddress(tcp.remoteAddress ?? ''))
     // SCRAM never sends the password, but HTTP basic authentication does.
     if (sasl !== undefined && sasl.mechanism !== 'PLAIN' && tls === undefined && !isLocal)
-      throw new Error('the password would be sent in plaintext; use TLS, or run this on the host of a broker')
+      throw new Error('the password would be sent in plaintext; use TLS, or run this command on the host of a broker')
     const request = send({
       method,
       createConnection: () => socket,

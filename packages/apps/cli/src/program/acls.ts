@@ -15,7 +15,7 @@ export function addAcls(program: Command): void {
   resourceCommand(
     acls,
     'check',
-    'check whether a user may perform an operation, and show the rule that decides; exits with 1 if denied'
+    'check whether a user may perform an operation, and show which rule determines the result; exits with 1 if denied'
   )
     .argument('<principal>', principalHelp)
     .argument('<operation>', operationHelp)

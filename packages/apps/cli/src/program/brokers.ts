@@ -6,13 +6,18 @@ const brokerId = (): Argument =>
 
 export function addBrokers(program: Command): void {
   const brokers = family(program, 'brokers', 'list, drain and remove brokers')
-  clusterCommand(brokers, 'list', 'list the brokers, with the active controller, leaders, replicas and features', {
-    isDefault: true
-  }).action(clusterAction(async () => (await import('../commands/brokers/list.ts')).list))
+  clusterCommand(
+    brokers,
+    'list',
+    'list the brokers with their leader and replica counts, and show the active controller and the features',
+    {
+      isDefault: true
+    }
+  ).action(clusterAction(async () => (await import('../commands/brokers/list.ts')).list))
   clusterCommand(
     brokers,
     'drain',
-    'move all replicas of a broker to other brokers and show the progress; with --json, print only the current state'
+    "move all of a broker's replicas to other brokers and show the progress; with --json, print only the current state"
   )
     .addArgument(brokerId())
     .option('--dry-run', 'only check whether other brokers have enough space')
@@ -23,7 +28,7 @@ export function addBrokers(program: Command): void {
     .action(clusterAction(async () => (await import('../commands/brokers/undrain.ts')).undrain))
   clusterCommand(brokers, 'remove', 'unregister a broker that is stopped and has no replicas')
     .addArgument(brokerId())
-    .option('--accept-loss', 'discard the records that only this broker has, and move its other replicas')
+    .option('--accept-loss', 'discard the records that exist only on this broker, and move its other replicas')
     .option('--dry-run', 'only list the records that would be lost')
     .action(clusterAction(async () => (await import('../commands/brokers/remove.ts')).remove))
 }

@@ -5,7 +5,7 @@ export function addConsume(program: Command): void {
   clusterCommand(
     program,
     'consume',
-    'print the records of a topic up to its current end; with --json, one JSON document per line'
+    'print the records of a topic up to its current end; with --json, print one JSON document per line'
   )
     .argument('<topic>')
     .option(

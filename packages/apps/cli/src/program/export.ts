@@ -5,7 +5,7 @@ import type { ClusterOptions } from '../io/run.ts'
 import { clusterCommand, onCluster, wholeNumber } from './shared.ts'
 
 export function addExport(program: Command): void {
-  clusterCommand(program, 'export', 'write the records of a topic to files, including those in tiered storage')
+  clusterCommand(program, 'export', "write a topic's records to files, including records in tiered storage")
     .argument('<topic>')
     .requiredOption(
       '--parquet',

@@ -11,7 +11,7 @@ export function addGroups(program: Command): void {
   clusterCommand(groups, 'list', 'list the groups of all coordinators, with their lag').action(
     clusterAction(async () => (await import('../commands/groups/list.ts')).list)
   )
-  clusterCommand(groups, 'describe', 'show the members, their partitions, and the lag in records and time')
+  clusterCommand(groups, 'describe', 'show the members, their partitions, and the lag in both records and time')
     .argument('<group...>')
     .option('--history', "show which members joined and left recently, and why (needs the coordinator's admin port)")
     .action((ids: readonly string[], options: ClusterOptions & { readonly history?: boolean }) =>
@@ -41,7 +41,10 @@ export function addGroups(program: Command): void {
       'move forward by this many offsets, or back if negative',
       wholeNumber({ min: -Number.MAX_SAFE_INTEGER })
     )
-    .option('--from-group <group>', 'copy the offsets of another group; with --all-topics, all of them')
+    .option(
+      '--from-group <group>',
+      'copy the offsets of another group; with --all-topics, copy its offsets for every topic'
+    )
     .option('--share', 'if the group does not exist, create it as a share group')
     .option('--execute', 'commit the new offsets')
     .action(clusterAction(async () => (await import('../commands/groups/reset-offsets.ts')).reset))

@@ -10,7 +10,10 @@ export function addMigrate(
   takeOver: (options: Pick<LiveOptions, 'from' | 'dryRun'>) => Promise<number>
 ): void {
   clusterCommand(program, 'migrate', 'take over the data of a stopped Apache Kafka node, or mirror a running cluster')
-    .requiredOption('--from <file>', "a Kafka node's server.properties; with --live, also a broker's host:port")
+    .requiredOption(
+      '--from <file>',
+      "a Kafka node's server.properties; with --live, this can also be a broker's host:port"
+    )
     .option('--dry-run', 'run all checks and report the result without changing anything; works while Kafka is running')
     .option('--live', 'set up MirrorMaker 2 from Kafka to the --bootstrap cluster, or show the mirroring progress')
     .option('--from-config <file>', 'with --live: like --command-config, but for the Kafka cluster')

@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander'
 import { clusterAction, clusterCommand, collectHeader, unescaped, wholeNumber } from './shared.ts'
 
 export function addProduce(program: Command): void {
-  const command = clusterCommand(program, 'produce', 'write each line of standard input to a topic as a record')
+  const command = clusterCommand(program, 'produce', 'read standard input and write one record per line to a topic')
   withRecordOptions(command.argument('<topic>'))
     .addOption(
       new Option('-a, --acks <acks>', 'replicas that must acknowledge a record')
@@ -20,7 +20,7 @@ export function withRecordOptions(command: Command): Command {
       'the text between key and value (\\t = tab); by default, the whole line is the value',
       unescaped
     )
-    .option('--null-value', 'write null for an empty value, which deletes the key in a compacted topic')
+    .option('--null-value', 'write empty values as null; in a compacted topic, a null value deletes the key')
     .option('-H, --header <key=value>', 'add a header to every record; may be given several times', collectHeader)
     .option(
       '-p, --partition <number>',

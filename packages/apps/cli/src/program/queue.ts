@@ -48,11 +48,12 @@ function addSetup(queue: Command): void {
       new Option('--backoff-mode <mode>', 'how the backoff grows; default for a new queue: exponential').choices(modes)
     )
     .addOption(
-      new Option('--order <order>', 'with key, a job waits until earlier jobs with the same key are done').choices(
-        orders
-      )
+      new Option(
+        '--order <order>',
+        'if set to "key", a job waits until earlier jobs with the same key are done'
+      ).choices(orders)
     )
-    .option('--priority <topic,..>', 'deliver from these topics first, listed from most to least urgent', topicNames)
+    .option('--priority <topic,..>', 'the topics to deliver from first, ordered from most to least urgent', topicNames)
     .option('--no-priority', 'give all topics the same priority')
     .option('--dead-letters <topic>', 'the topic for failed jobs; default for a new queue: dlq.GROUP')
     .option('--no-dead-letters', 'drop failed jobs')
@@ -71,7 +72,7 @@ function addSend(queue: Command): void {
     .addOption(new Option('--key <key>', 'the key of every job').conflicts('keySeparator'))
   withRecordOptions(command)
     .addOption(compressionOption())
-    .option('--delay <time>', 'deliver after this time, as in 90s or 2h', timeSpan({ minMs: 0 }))
+    .option('--delay <time>', 'deliver after this delay, as in 90s or 2h', timeSpan({ minMs: 0 }))
     .addOption(
       new Option('--deliver-at <time>', 'deliver at this time (ISO 8601; UTC if no zone is given)').conflicts('delay')
     )
@@ -84,7 +85,7 @@ function addWork(queue: Command): void {
   clusterCommand(
     queue,
     'work',
-    'run a command for each job, with the value as its input; exit status 0 accepts the job, 65 rejects it, any other retries it'
+    "run a command for each job, with the job's value as input; exit status 0 accepts the job, 65 rejects it, and any other status retries it"
   )
     .usage('[options] <topic,..> -- <command...>')
     .addArgument(topics())
@@ -94,7 +95,7 @@ function addWork(queue: Command): void {
     )
     .addOption(group())
     .option('-j, --concurrency <count>', 'how many jobs run at the same time', wholeNumber({ min: 1, max: 1000 }), 1)
-    .option('--time-limit <time>', 'stop a command after this time, and retry its job', shortSpan)
+    .option('--time-limit <time>', 'stop a command that runs for this long, and retry its job', shortSpan)
     .option('-n, --count <count>', 'exit after this many attempts', wholeNumber({ min: 1 }))
     .option('--until-empty', 'exit when all jobs are done, including scheduled jobs')
     .option('--until-idle <time>', 'exit when no job has arrived for this long', shortSpan)
@@ -112,7 +113,12 @@ function addDeadLetters(queue: Command): void {
   clusterCommand(queue, 'dead', 'list the dead letters of a queue, with the reason why each job failed')
     .addArgument(queueName())
     .option('--all', 'include dead letters that were already resent')
-    .option('-n, --count <count>', 'list at most this many, oldest first per partition', wholeNumber({ min: 1 }), 100)
+    .option(
+      '-n, --count <count>',
+      'list at most this many, starting with the oldest in each partition',
+      wholeNumber({ min: 1 }),
+      100
+    )
     .action(clusterAction(async () => (await import('../commands/queue/dead.ts')).listDead))
   clusterCommand(queue, 'redrive', 'show the dead letters that would be resent, and resend them with --execute')
     .addArgument(queueName())

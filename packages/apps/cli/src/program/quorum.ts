@@ -2,7 +2,9 @@ import type { Command } from 'commander'
 import { clusterAction, clusterCommand } from './shared.ts'
 
 export function addQuorum(program: Command): void {
-  clusterCommand(program, 'quorum', 'show the metadata quorum: leader, voters and observers with their lag').action(
-    clusterAction(async () => (await import('../commands/quorum.ts')).showQuorum)
-  )
+  clusterCommand(
+    program,
+    'quorum',
+    'show the leader, voters and observers of the metadata quorum, and the lag of each'
+  ).action(clusterAction(async () => (await import('../commands/quorum.ts')).showQuorum))
 }

@@ -5,7 +5,10 @@ import { adminOption, clusterAction, clusterCommand, onCluster } from './shared.
 export function addRestore(program: Command): void {
   const restore = clusterCommand(program, 'restore', 'recreate the tiered topics of a lost cluster from its bucket')
     .argument('[topic...]', 'names or ids; default: all')
-    .requiredOption('--from <bucket>', 'as in s3://name/prefix; the brokers of this cluster must be configured for it')
+    .requiredOption(
+      '--from <bucket>',
+      'as in s3://name/prefix; the brokers of this cluster must be configured to use this bucket'
+    )
     .option('--force', 'take over the bucket even if the former cluster is still running')
   withRecoveryOptions(restore).action(
     clusterAction(async () => (await import('../commands/recovery/restore.ts')).restore)

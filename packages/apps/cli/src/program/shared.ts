@@ -8,7 +8,7 @@ export function clusterCommand(parent: Command, name: string, description: strin
   const command = parent.command(name, kind).description(description)
   return command
     .addOption(
-      new Option('-b, --bootstrap <host:port,..>', 'brokers to connect to first; same as --bootstrap-server')
+      new Option('-b, --bootstrap <host:port,..>', 'brokers for the initial connection; same as --bootstrap-server')
         .default('127.0.0.1:9092')
         .env('GREGOR_BOOTSTRAP')
     )

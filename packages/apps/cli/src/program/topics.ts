@@ -19,7 +19,7 @@ export function addTopics(program: Command): void {
   clusterCommand(
     topics,
     'describe',
-    'show the leader, replicas, ISR and ELR of each partition, the configs that are set, and the size in tiered storage'
+    "show each partition's leader, replicas, ISR and ELR, and the topic's explicit configs and size in tiered storage"
   )
     .argument('<topic...>')
     .action(clusterAction(async () => (await import('../commands/topics/describe.ts')).describe))
@@ -30,7 +30,7 @@ export function addTopics(program: Command): void {
     .option('-c, --config <key=value>', 'set a config; may be given several times', collectPair)
     .option('--dry-run', 'only check whether the topic could be created')
     .action(clusterAction(async () => (await import('../commands/topics/change.ts')).create))
-  clusterCommand(topics, 'alter', 'add partitions, set and remove configs')
+  clusterCommand(topics, 'alter', 'add partitions, and set or remove configs')
     .argument('<topic>')
     .option('-p, --partitions <count>', 'new number of partitions', partitionCount)
     .option('-c, --config <key=value>', 'set a config; may be given several times', collectPair)
@@ -38,7 +38,11 @@ export function addTopics(program: Command): void {
     .action(clusterAction(async () => (await import('../commands/topics/change.ts')).alter))
   clusterCommand(topics, 'trim', 'delete the oldest records, or all of them')
     .argument('<topic>')
-    .requiredOption('--before <offset|latest>', 'first offset to keep, or latest to delete all records', offsetOrLatest)
+    .requiredOption(
+      '--before <offset|latest>',
+      'the first offset to keep; "latest" deletes all records',
+      offsetOrLatest
+    )
     .option('--partition <number>', 'only this partition', wholeNumber())
     .action(clusterAction(async () => (await import('../commands/topics/change.ts')).trim))
   clusterCommand(topics, 'delete', 'delete topics with all their records')

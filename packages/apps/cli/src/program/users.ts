@@ -6,7 +6,7 @@ export function addUsers(program: Command): void {
   clusterCommand(users, 'list', 'list users and their SCRAM mechanisms').action(
     clusterAction(async () => (await import('../commands/users.ts')).list)
   )
-  clusterCommand(users, 'add', 'add a user or change a password, which is read from a prompt or standard input')
+  clusterCommand(users, 'add', 'add a user or change a password; reads the password from a prompt or standard input')
     .argument('<name>')
     .addOption(
       new Option('--mechanism <name>', 'the SCRAM mechanism')

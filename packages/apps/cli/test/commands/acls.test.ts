@@ -86,7 +86,7 @@ describe('gregor acls', () => {
     const ask = (who: string, what: string) => checkAccess(session, who, what, { topic: 'orders', host: '127.0.0.1' })
     expect(await ask('alice', 'write')).toMatchObject({
       healthy: true,
-      text: 'Yes: User:alice may Write on topic orders. The ACL that decides: Allow User:alice: Write on topic orders.'
+      text: 'Yes: User:alice may Write on topic orders. The deciding ACL: Allow User:alice: Write on topic orders.'
     })
     expect(await ask('alice', 'read')).toMatchObject({
       healthy: false,
@@ -95,7 +95,7 @@ describe('gregor acls', () => {
     expect((await ask('admin', 'read')).text).toContain('listed in super.users')
     await addAcls(session, 'User:*', ['all'], { ...onOrders, deny: true })
     expect((await ask('alice', 'write')).text).toContain(
-      'No: User:alice may not Write on topic orders. The ACL that decides: Deny User:*: All'
+      'No: User:alice may not Write on topic orders. The deciding ACL: Deny User:*: All'
     )
   })
 

@@ -48,7 +48,7 @@ async function checkAndBuild(node: KafkaNode, { isDryRun, random, onPlan }: Migr
   const findings = new Findings()
   if (earlier === 'unfinished') findings.note("An earlier attempt was interrupted. Rebuilding Gregor's directories")
   if (earlier === 'outdated')
-    findings.note("Kafka has run since the last attempt, and Gregor has not. Rebuilding Gregor's directories")
+    findings.note("Kafka has run since the last attempt, but Gregor has not. Rebuilding Gregor's directories")
   if (earlier === 'unchecked')
     findings.note('An earlier version of Gregor built the directories but never ran on them. Rebuilding them')
   const logEnd = kafkaLogEnd(node.metadataDir) ?? ''

@@ -50,7 +50,7 @@ export function rejectKafkaDirectory({ logDirs, metadataDir }: Directories): voi
   if (found === undefined) return
   throw new Error(
     `${found} contains Apache Kafka data (${KAFKA_METADATA_DIRECTORY}). Nothing was changed: Kafka can still use the directory. ` +
-      'To migrate the data, stop Kafka and run `gregor migrate --from FILE` with this config file. To start empty, set log.dirs to new directories'
+      'To migrate the data, stop Kafka and run `gregor migrate --from FILE` with this config file. To start with no data, set log.dirs to new directories'
   )
 }
 
@@ -86,7 +86,7 @@ function checkAllPresent({ logDirs, metadataDir }: Directories, origin: Origin):
   const there = [...new Set([metadataDir, ...logDirs])].filter(isBuilt)
   if (there.length >= origin.folders) return
   throw new Error(
-    `\`gregor migrate\` built ${origin.folders} directories, but only ${there.join(', ')} can be found. Correct log.dirs, mount all disks, or run it again`
+    `\`gregor migrate\` built ${origin.folders} directories, but only ${there.join(', ')} can be found. Correct log.dirs, mount all disks, or run the migration again`
   )
 }
 

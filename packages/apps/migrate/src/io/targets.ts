@@ -99,7 +99,7 @@ export async function checkFreeSpace(node: KafkaNode, plans: readonly DirPlan[],
     } else if (takesRecords && free - needed < reserved) {
       findings.note(
         `The disk of ${names} will have ${sizeText(free - needed)} free. With less than log.dir.reserved.bytes (${sizeText(reserved)}), ` +
-          'Gregor rejects new records. Free some space before starting it'
+          'Gregor rejects new records. Free some space before you start Gregor'
       )
     }
   }
@@ -114,7 +114,7 @@ export async function noteCaveats(plans: readonly DirPlan[], findings: Findings)
       )
     } else if (isVolumeRoot(resolve(path))) {
       findings.note(
-        `${path} is the root of a volume, but Gregor's data is outside it, because ${target} exists. In a container, that must be a volume too`
+        `${path} is the root of a volume, but Gregor's data is outside it, because ${target} exists. In a container, that directory must be a volume too`
       )
     }
     if (!canLink && logs.length > 0) {

@@ -43,7 +43,7 @@ export function checkLogs(image: KafkaImage, nodeId: number, dirs: readonly Foun
   const leftovers = dirs.flatMap((dir) => dir.leftovers)
   if (leftovers.length > 0)
     findings.note(
-      `Directories of deleted topics, stray replicas and unfinished moves between log directories are not migrated: ${abbreviatedList(leftovers)}`
+      `The directories of deleted topics, of stray replicas and of unfinished moves between log directories are not migrated: ${abbreviatedList(leftovers)}`
     )
 }
 
@@ -51,8 +51,8 @@ export function checkFormats(dirs: readonly FoundDir[], findings: Findings): voi
   const old = dirs.flatMap(({ logs }) => logs).filter(({ magic }) => magic < MAGIC_V2)
   for (const [magic, logs] of groupBy(old, (log) => log.magic)) {
     findings.obstacle(
-      `The log of ${abbreviatedList(logs.map(({ name }) => name))} has records in message format v${magic}, from before Kafka 0.11, which Gregor does not read. ` +
-        'Delete the old records in Kafka, or copy the topic, which rewrites them in the current format'
+      `The log of ${abbreviatedList(logs.map(({ name }) => name))} has records in message format v${magic}, from before Kafka 0.11. Gregor does not read this format. ` +
+        'Delete the old records in Kafka, or copy the topic so that they are rewritten in the current format'
     )
   }
 }

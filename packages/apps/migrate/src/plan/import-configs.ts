@@ -82,7 +82,7 @@ export function importConfigs(image: KafkaImage, node: ImportingNode, findings: 
 
 const tiered =
   "is true: some records are in remote storage, in a format that only Kafka's plugin can read. " +
-  'Copy the records to a topic without tiered storage and delete this topic, or migrate with MirrorMaker 2'
+  'Either migrate with MirrorMaker 2, or copy the records to a topic without tiered storage and delete this topic'
 
 function classifyConfig({ type, name: owner }: KafkaConfigs, name: string, text: string, node: ImportingNode): Verdict {
   if (name === 'remote.storage.enable' && text.trim().toLowerCase() === 'true') return { type: 'obstacle', why: tiered }

@@ -94,7 +94,7 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
   const roleNames = values['process.roles']
   const roles = { broker: roleNames.includes('broker'), controller: roleNames.includes('controller') }
   if (!roles.broker && !roles.controller) {
-    reject('process.roles', 'is required: broker, controller, or broker,controller for both roles')
+    reject('process.roles', 'is required: use "broker" or "controller", or "broker,controller" for both roles')
   }
 
   const listeners = readListeners(values.listeners, (message) => reject('listeners', message))
@@ -260,7 +260,7 @@ function readQuorum(
     if (servers.length > 0) return { voters: [], bootstrapServers: readServers(servers, reject) }
     reject(
       'controller.quorum.voters',
-      'is required: every node of the quorum as id@host:port, as in 1@10.0.0.1:9093,2@10.0.0.2:9093,3@10.0.0.3:9093'
+      'is required: list every node of the quorum as id@host:port, as in 1@10.0.0.1:9093,2@10.0.0.2:9093,3@10.0.0.3:9093'
     )
     return { voters: [], bootstrapServers: [] }
   }

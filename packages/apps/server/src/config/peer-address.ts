@@ -28,7 +28,7 @@ export function defaultPeerListener(
   return {
     listener: { name, host: served.host, port },
     beside: served.name,
-    warning: `Gregor brokers communicate over a separate port. listeners has no entry for it, so this broker uses ${port}. To choose another port, add ${name}://HOST:PORT to listeners`
+    warning: `Gregor brokers communicate over a separate port. The listeners config has no entry for it, so this broker uses ${port}. To choose another port, add ${name}://HOST:PORT to listeners`
   }
 }
 

@@ -45,7 +45,7 @@ export function peerWarnings(options: {
     }
     return namedNodes(config.values) === undefined
       ? [
-          `every certificate that the trust store of ${name} trusts is accepted as a node certificate: unless only nodes have such certificates, set super.users to the principals of the nodes`
+          `every certificate that the trust store of ${name} trusts is accepted as a node certificate. If anything other than a node has such a certificate, set super.users to the principals of the nodes`
         ]
       : []
   }

@@ -50,7 +50,7 @@ export function readHostConfig(
 export function warnOfCores({ processes: { length } }: Pick<HostConfig, 'processes'>, cores: number): string[] {
   if (length <= cores) return []
   return [
-    `gregor.processes is ${length}, more than the available cores (${cores}), which uses more memory without adding throughput. Run at most one process per core`
+    `gregor.processes is ${length}, more than the available cores (${cores}). The extra processes use memory without adding throughput. Run at most one process per core`
   ]
 }
 

@@ -26,7 +26,7 @@ export function openApi(operations: readonly Operation[]): object {
     paths[path] = { ...paths[path], [method.toLowerCase()]: entryOf(operation) }
   }
   const error = s.object({
-    error_code: s.integer('The HTTP status, or a code that starts with it.'),
+    error_code: s.integer('The HTTP status, or a longer code that starts with the HTTP status.'),
     message: s.string()
   })
   const statuses = Object.entries(errorStatuses).map(([status, meaning]) => `${status}: ${meaning}`)

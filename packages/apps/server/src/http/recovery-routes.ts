@@ -21,14 +21,14 @@ export const routes = (wiring: Wiring): readonly Route[] => [
   {
     method: 'POST',
     path: undeletePath,
-    doc: 'Restores the deleted topic `?topic=NAME`, as `gregor topics undelete` does. Also takes `dry-run` and `accept-loss`.',
+    doc: 'Restores the deleted topic given by `?topic=NAME`, as `gregor topics undelete` does. Also takes `dry-run` and `accept-loss`.',
     permission: 'Create on the topic or the cluster',
     handle: async (request) => json(await undelete(request, recoveryOf(wiring, request)).catch(explain))
   },
   {
     method: 'POST',
     path: restorePath,
-    doc: 'Restores the topics of a lost cluster `?from=BUCKET`, as `gregor restore` does. Also takes `topic`, `dry-run`, `accept-loss` and `force`.',
+    doc: "Restores a lost cluster's topics from the bucket given by `?from=BUCKET`, as `gregor restore` does. Also takes `topic`, `dry-run`, `accept-loss` and `force`.",
     permission: 'Alter and Create on the cluster',
     handle: async (request) => json(await restore(request, recoveryOf(wiring, request)).catch(explain))
   }
@@ -57,7 +57,7 @@ async function undelete({ query, caller }: HttpRequest, recovery: Recovery): Pro
   if (topic === undefined) {
     throw new HttpError(
       404,
-      `There is no deleted topic ${wanted} that can be restored. Only tiered topics can be restored, within gregor.tier.undelete.ms; \`gregor topics undelete\` lists them.`
+      `There is no deleted topic ${wanted} that can be restored. Only tiered topics can be restored, and only until gregor.tier.undelete.ms has passed. Run \`gregor topics undelete\` to list them.`
     )
   }
   if (topic.outcome === 'restored' && !options.dryRun)

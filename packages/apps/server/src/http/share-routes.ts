@@ -7,7 +7,7 @@ import type { Wiring } from './wiring.ts'
 export const routes = (wiring: Wiring): readonly Route[] =>
   reportRoutes({
     path: reportsPath,
-    doc: 'Returns the acquired and waiting records of the share group `?group=NAME`, as `gregor why` shows them. Filter with `topic`, `partition` and `offset`.',
+    doc: 'Returns the acquired and waiting records of the share group given by `?group=NAME`, as `gregor why` shows them. Filter with `topic`, `partition` and `offset`.',
     permission: 'Describe on the group and the topic',
     parseQuery,
     brokersFor: leadersIn,

@@ -81,6 +81,6 @@ function warnUnlessFor(host: string, { tls, name, who, setBy, logger }: HostChec
   const names = tls.certificate.subjectAltName ?? 'no subject alternative name'
   logger.warn(
     { listener: name, host },
-    `${who} connect to ${host}, which is not in the certificate of ${name} (${names}), so most will reject the certificate. Correct ${setBy}, or have a certificate issued for that host`
+    `${who} connect to ${host}, which is not in the certificate of ${name} (${names}), so most of them will reject the certificate. Correct ${setBy}, or have a certificate issued for that host`
   )
 }

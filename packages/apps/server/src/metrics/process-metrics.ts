@@ -23,7 +23,7 @@ export const processMetrics = defineMetrics({
   networkIdleUnsuffixed: {
     name: 'kafka_network_socketserver_networkprocessoravgidlepercent',
     type: 'gauge',
-    help: 'Same as networkprocessoravgidle_percent, under the name that other JMX exporter rules produce.'
+    help: 'Same as networkprocessoravgidle_percent. Some JMX exporter rules produce this name instead.'
   },
   diskReadBytes: {
     name: 'kafka_server_kafkaserver_linux_disk_read_bytes',

@@ -35,7 +35,7 @@ export const adminRoutes = {
     answer: (): AdminResponse => ({ status: 200, text: 'ok\n' })
   },
   '/readyz': {
-    doc: 'Returns 503 with the reason until the broker is serving clients.',
+    doc: 'Returns 503 and a reason until the broker is serving clients.',
     answer: ({ readiness }) => readinessResponse(readiness())
   },
   '/caught-up': {
@@ -51,7 +51,7 @@ export const adminRoutes = {
     answer: balanceResponse
   },
   '/groups/history': {
-    doc: "Returns the recent events of the group `?group=NAME`. Served by the group's coordinator.",
+    doc: "Returns the recent events of the group given by `?group=NAME`. Served by the group's coordinator.",
     answer: historyResponse
   }
 } satisfies Record<string, AdminRoute>

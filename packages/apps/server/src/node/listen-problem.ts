@@ -7,12 +7,12 @@ export function listenProblem(error: NodeJS.ErrnoException): string {
     case 'EADDRINUSE':
       return 'another process is using that port: stop it, or choose another port'
     case 'EADDRNOTAVAIL':
-      return 'this host does not have that address: use one of its addresses, or leave the host empty for all of them'
+      return 'this host does not have that address: use one of its addresses, or leave the host empty to listen on all addresses'
     case 'EACCES':
       return 'permission denied: ports below 1024 require privileges, so choose a higher port'
     case 'ENOTFOUND':
     case 'EAI_AGAIN':
-      return 'the host name cannot be resolved: correct it, or leave the host empty for all addresses'
+      return 'the host name cannot be resolved: correct it, or leave the host empty to listen on all addresses'
     default:
       return error.message
   }

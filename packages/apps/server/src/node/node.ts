@@ -187,7 +187,7 @@ class Node {
     if (controller.quorumStatus === undefined) {
       const why = metadataLog.isLost
         ? 'its metadata log was lost, and a majority of the voters must be up to readmit it'
-        : 'the first start requires all voters, and a node with an empty disk must be admitted by a majority of them'
+        : 'all voters must be up for the first start, and a majority of them must admit a node with an empty disk'
       return { ready: false, detail: `not a member of the quorum yet: ${why}` }
     }
     if (controller.lifecycle.brokerEpoch < 0) {

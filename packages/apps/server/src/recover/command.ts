@@ -24,7 +24,7 @@ export function runRecoverQuorum(file: string, options: RecoverOptions): Promise
     const config = readConfigOr(file, abort)!.file
     if (!config.roles.controller) {
       abort(
-        `node ${config.nodeId} has no controller role. Run this command on a controller, and leave this node running: its copy of the metadata is used if it is the newest`
+        `node ${config.nodeId} has no controller role. Run this command on a controller. Leave this node running, because its copy of the metadata is used if it is the newest`
       )
     }
     const onCopy = options.dryRun === true

@@ -18,7 +18,7 @@ export function planText({ clusterId, source, nodes, partitionsAtRisk }: Plan): 
     ...nodes.map(nodeText),
     '',
     'What may be lost:',
-    `- Metadata changes after entry ${source.index}, if there were any: topics, partitions, configs, users and ACLs. Deleted users and ACLs would reappear. Brokers rename logs that the metadata does not list to *-stray, and do not delete them.`,
+    `- Metadata changes after entry ${source.index}, if there were any: topics, partitions, configs, users and ACLs. Deleted users and ACLs would reappear. If a log is not in the metadata, the broker renames it to *-stray instead of deleting it.`,
     '- Records that were stored only on the lost disks. Each partition continues with the longest log among the brokers that are running when this node starts.',
     ...(risks.length > 0 ? risks : ['As of that entry, every partition had an in-sync replica on a surviving node.'])
   ].join('\n')
@@ -42,7 +42,7 @@ function riskText({ waitsFor, outOfSyncOn }: Plan['partitionsAtRisk'][number]): 
 
 export function mayBeNeedlessText(nodeId: number, { nodes }: Plan): string {
   const voters = nodes.filter(({ voter, metadata }) => voter && metadata !== 'lost').map((node) => node.nodeId)
-  return `a majority of the voters may still have their metadata logs (${[nodeId, ...voters].join(', ')}). If so, start them and check their network: the quorum then recovers without data loss. If they are permanently lost, add --accept-loss`
+  return `a majority of the voters may still have their metadata logs (${[nodeId, ...voters].join(', ')}). If so, start them and check their network: the quorum then recovers without data loss. If those voters are permanently lost, add --accept-loss`
 }
 
 export function dryRunText(nodeId: number, plan: Plan): string {

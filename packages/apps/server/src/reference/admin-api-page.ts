@@ -12,9 +12,9 @@ curl localhost:9644/admin/v1/topics/orders
 \`\`\`
 
 - Callers [log in](../operate/security.md#http) as they do on the Kafka port, and their ACLs apply. Lists contain only the resources that the caller may see. Changes appear in the audit log.
-- Send every POST, and every request with a body, with \`Content-Type: application/json\`. Cross-site browser requests are rejected.
-- Unknown fields are rejected. For a list in a query, repeat the parameter.
-- \`console.read.only=true\` rejects all routes that change something.
+- Set \`Content-Type: application/json\` on every POST and on every request that has a body. Cross-site browser requests are rejected.
+- Unknown fields are rejected. To pass a list in a query string, repeat the parameter.
+- With \`console.read.only=true\`, the broker rejects every request that would change something.
 - A successful response has status 200. Later releases may add fields to it. An error is JSON with \`error_code\` and \`message\`:
 
 ${table(['status', 'meaning'], Object.entries(errorStatuses)).trimEnd()}`

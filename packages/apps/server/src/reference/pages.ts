@@ -20,14 +20,14 @@ export interface ReferencePage {
   readonly text: string
 }
 
-const commandIntroduction = `\`gregor\` runs brokers, inspects clusters and changes them. In a clone it is \`node_modules/.bin/gregor\`.
+const commandIntroduction = `\`gregor\` runs brokers and administers clusters. In a clone of the repository, the command is \`node_modules/.bin/gregor\`.
 
-- \`-b, --bootstrap <host:port,..>\` (or \`--bootstrap-server\`) names the brokers to connect to first. \`GREGOR_BOOTSTRAP\` sets it for all commands; the default is 127.0.0.1:9092.
+- \`-b, --bootstrap <host:port,..>\` (or \`--bootstrap-server\`) lists the brokers for the initial connection. \`GREGOR_BOOTSTRAP\` sets it for all commands; the default is 127.0.0.1:9092.
 - \`--timeout <seconds>\` sets the timeout for connecting and for each response; the default is 10.
 - \`--command-config <file>\` names a file with Kafka client settings for TLS, such as \`security.protocol\` and \`ssl.truststore.location\`. \`GREGOR_COMMAND_CONFIG\` sets it for all commands. [Security](../operate/security.md) has an example.
 - \`--json\` prints one JSON document with stable field names. \`gregor consume\` prints one document per line.
-- The exit code is 0 for success, 1 for a failure, and 2 for an invalid command line. \`why\`, \`doctor\` and \`log dump\` also exit with 1 when they find a problem, and \`brokers drain\` when it stops before the broker is empty.
-- An error is printed as one line on stderr that says what happened and what to do next.`
+- The exit code is 0 for success, 1 for a failure, and 2 for an invalid command line. The commands \`why\`, \`doctor\` and \`log dump\` also exit with 1 when they find a problem. The command \`brokers drain\` exits with 1 if it stops before the broker is empty.
+- An error is printed to stderr as one line, which says what happened and what to do next.`
 
 export async function referencePages(): Promise<ReferencePage[]> {
   const program = gregorProgram()
@@ -36,7 +36,7 @@ export async function referencePages(): Promise<ReferencePage[]> {
     page(
       'config-broker.md',
       'Broker configuration',
-      "The keys of `server.properties`. Names, units and defaults are Kafka's. Keys marked (own) exist only in Gregor. Keys marked (dynamic) can be changed without a restart, with `gregor configs set broker`. Keys marked (dynamic for a listener) can be changed this way only for one listener of one broker. Keys that start with `ssl.` can be set for one listener: `listener.name.external.ssl.client.auth`.",
+      'The keys of `server.properties`. Names, units and defaults are the same as in Kafka. Keys marked (own) exist only in Gregor. Keys marked (dynamic) can be changed without a restart, with `gregor configs set broker`. Keys marked (dynamic for a listener) can be changed this way only for one listener of one broker. Keys that start with `ssl.` can be set for one listener: `listener.name.external.ssl.client.auth`.',
       configReference(allBrokerKeys)
     ),
     page(
@@ -102,8 +102,8 @@ export async function referencePages(): Promise<ReferencePage[]> {
 const healthIntroduction = `\`gregor doctor\`, \`GET /admin/v1/health\` and the console's overview report these conditions. The alerts in \`deploy/prometheus/alerts.yml\` use the same thresholds, but have their own \`for\` durations.
 
 - Only a finding with the level \`problem\` makes \`gregor doctor\` exit with 1. Conditions that are based on load or on past events have the level \`remark\`.
-- A finding is pending until it is known to have lasted for the time in the table. The console lists pending findings and those with the severity \`info\` as remarks.
-- A check whose data cannot be collected reports \`not-checked\`. For the checks \`brokers\`, \`quorum\` and \`partitions\`, that is a problem.`
+- A finding is pending until it is known to have lasted for the time in the table. In the console, a finding appears as a remark if it is pending or has the severity \`info\`.
+- A check whose data cannot be collected reports \`not-checked\`. If the check is \`brokers\`, \`quorum\` or \`partitions\`, this finding has the level \`problem\`.`
 
 function healthTable(): string {
   const rows = (Object.keys(conditions) as ConditionId[]).map((id) => {

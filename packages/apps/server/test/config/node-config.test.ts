@@ -336,7 +336,7 @@ controller.listener.names=CONTROLLER
     [
       'process.roles=broker,controller',
       '',
-      /process\.roles: is required: broker, controller, or broker,controller for both roles/
+      /process\.roles: is required: use "broker" or "controller", or "broker,controller" for both roles/
     ],
     [
       'process.roles=broker,controller',

@@ -18,7 +18,9 @@ export const addAcls = operation({
   route: 'POST /acls',
   permission: { cluster: 'Alter' },
   input,
-  result: s.object({ acls: s.array(aclEntry, 'The ACLs that did not exist before. Removing them undoes the change.') }),
+  result: s.object({
+    acls: s.array(aclEntry, 'The ACLs that were newly added. To undo the change, remove these ACLs.')
+  }),
   async run(session, given) {
     const acls = given.acls.map(aclOf)
     // CreateAcls is not atomic, so validate first. An Allow without its accompanying Deny would grant too much.

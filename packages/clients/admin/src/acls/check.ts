@@ -12,7 +12,7 @@ const openByDefault = 'allow.everyone.if.no.acl.found'
 
 export const checkAccess = operation({
   name: 'acls check',
-  summary: 'Checks whether a principal may perform an operation, and returns the rule that decides.',
+  summary: 'Checks whether a principal may perform an operation, and returns the rule that determined the result.',
   route: 'GET /acls/check',
   permission: { cluster: ['Describe', 'DescribeConfigs'] },
   input: s.object({ ...accessFields, host: s.optional(s.name('The IP address of the client. Default: 127.0.0.1.')) }),
@@ -20,7 +20,7 @@ export const checkAccess = operation({
     allowed: s.boolean(),
     rule: s.union(
       [s.oneOf(['no authorizer', 'super user', 'no ACL is about the resource', 'no ACL allows it']), aclEntry],
-      'The ACL that decides, or the reason why none does.'
+      'The ACL that determined the result. If there is no such ACL, this is the reason for the result.'
     )
   }),
   async run(session, { host = '127.0.0.1', ...access }) {
@@ -52,6 +52,6 @@ export function reasonOf({ rule }: Pick<AclDecision, 'rule'>): string {
     case 'no ACL allows it':
       return 'No ACL allows it.'
     default:
-      return `The ACL that decides: ${aclSentence(rule)}.`
+      return `The deciding ACL: ${aclSentence(rule)}.`
   }
 }

@@ -14,7 +14,7 @@ const kinds = ['topic', 'group', 'cluster', 'transactionalId', 'delegationToken'
 
 export const accessFields = {
   principal: s.name('For example User:alice. A name without a type means a user.'),
-  operation: s.name('For example Read, DescribeConfigs or All, in any case.'),
+  operation: s.name('For example Read, DescribeConfigs or All. Case-insensitive.'),
   resource: s.oneOf(kinds),
   name: s.optional(s.name('The name of the resource, or * for all. Required unless the resource is the cluster.'))
 }
@@ -22,7 +22,7 @@ export const accessFields = {
 /** An input always identifies exactly one ACL, even in a removal: omitted fields are defaults, not wildcards. */
 export const aclInput = s.object({
   ...accessFields,
-  prefixed: s.optional(s.boolean('Apply to all resources whose names start with the name.')),
+  prefixed: s.optional(s.boolean('Apply the ACL to all resources whose names start with the given name.')),
   host: s.optional(s.name('An IP address or a range such as 10.0.0.0/8. Default: * (any host).')),
   deny: s.optional(s.boolean('Deny the operation instead of allowing it.'))
 })

@@ -21,7 +21,7 @@ export const drainStatusSchema = s.object({
   up: s.boolean('False if the broker is fenced.'),
   replicas: s.integer('The number of replicas that are still on the broker.'),
   bytes: s.number('The number of bytes left to copy, based on the log sizes that brokers report.'),
-  moving: s.integer('The number of replicas that are being moved and are not stuck.'),
+  moving: s.integer('The number of replicas that are being moved, excluding stuck replicas.'),
   stuck: s.array(stuckReplica, 'Replicas that currently cannot leave the broker.')
 })
 

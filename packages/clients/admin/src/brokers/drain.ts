@@ -23,7 +23,8 @@ export const drainBroker = operation({
 
 export const previewDrain = operation({
   name: 'brokers drain preview',
-  summary: "Checks whether other brokers have space for a broker's replicas, and fails with the reasons if not.",
+  summary:
+    "Checks whether other brokers have space for a broker's replicas. If they do not, the request fails and lists the reasons.",
   route: 'POST /brokers/{id}/drain/preview',
   isReadOnly: true,
   permission: { cluster: ['Describe', 'AlterConfigs'] },

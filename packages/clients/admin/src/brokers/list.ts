@@ -8,7 +8,7 @@ import { quorumState } from './quorum-state.ts'
 export const listBrokers = operation({
   name: 'brokers list',
   summary:
-    'Lists all registered brokers, including fenced ones. Replicas are counted in the topics that the caller may describe.',
+    'Lists all registered brokers, including fenced ones. Replica counts include only the topics that the caller may describe.',
   route: 'GET /brokers',
   permission: { cluster: 'Describe' },
   input: s.object({}),
@@ -24,7 +24,7 @@ export const listBrokers = operation({
         inSync: s.integer("The number of the broker's replicas that are in sync."),
         reachable: s.boolean(),
         features: s.nullable(s.record(s.integer(), 'The finalized feature levels. Null if the broker is unreachable.')),
-        draining: s.nullable(s.boolean('Null if unknown. False without DescribeConfigs on the cluster.'))
+        draining: s.nullable(s.boolean('Null if unknown. False if the caller lacks DescribeConfigs on the cluster.'))
       })
     )
   }),

@@ -14,7 +14,7 @@ export const lostRecordsSchema = s.object(
     incomplete: s.array(s.integer(), 'Running brokers that have some of the records. If empty, all records are lost.'),
     complete: s.array(s.integer(), 'Other brokers that have all records but are also down.')
   },
-  'A partition that has no leader, because only brokers that are down have all of its records.'
+  'A partition that has no leader, because every broker with a complete copy is down.'
 )
 
 export type LostRecords = s.Infer<typeof lostRecordsSchema>

@@ -10,7 +10,7 @@ const quorumMember = s.object({
   role: s.oneOf(['leader', 'follower', 'observer']),
   logEndOffset: s.integer(),
   lag: s.integer('The number of records by which the node trails the leader.'),
-  lastFetchMs: s.nullable(s.integer("A timestamp by the leader's clock. Null if the leader does not report it.")),
+  lastFetchMs: s.nullable(s.integer("A timestamp from the leader's clock. Null if the leader does not report it.")),
   lastCaughtUpMs: s.nullable(s.integer())
 })
 

@@ -67,7 +67,7 @@ export const previewRemoval = operation({
 export const acceptLoss = operation({
   name: 'brokers remove accept-loss',
   summary:
-    'Permanently discards the records that only a stopped broker has, by unclean leader election, and starts draining the broker.',
+    'Starts draining a stopped broker. Unclean leader elections permanently discard the records that exist only on that broker.',
   route: 'POST /brokers/{id}/accept-loss',
   permission: { cluster: ['Alter', 'AlterConfigs'], topic: 'Describe' },
   input: brokerInput,

@@ -17,7 +17,7 @@ const configOperations = { set: 0, unset: 1 } as const
 
 export const alterConfigs = operation({
   name: 'configs set',
-  summary: 'Sets and removes configs of a topic, a broker or a group. Either all changes apply or none.',
+  summary: 'Sets and removes configs of a topic, a broker or a group. The changes are applied atomically.',
   route: 'PATCH /configs/{kind}/{name}',
   permission: { topic: 'AlterConfigs', group: 'AlterConfigs', broker: 'AlterConfigs' },
   input: s.object({
@@ -30,7 +30,7 @@ export const alterConfigs = operation({
     ...resourceFields,
     set: s.record(s.string()),
     unset: s.array(s.string()),
-    warning: s.optional(s.string('A message from the broker, for example that a config has no effect.'))
+    warning: s.optional(s.string('A message from the broker, such as a warning that a config has no effect.'))
   }),
   async run(session, { kind, name, set = {}, unset = [], dryRun = false }) {
     if (kind === 'topic') await session.cluster.topic(name)

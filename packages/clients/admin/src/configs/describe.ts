@@ -4,7 +4,7 @@ import { configEntry, configsOfOne, resourceFields } from './resources.ts'
 
 export const describeConfigs = operation({
   name: 'configs describe',
-  summary: 'Returns the configs of a topic, a broker or a group, and where each is set.',
+  summary: 'Returns the configs of a topic, a broker or a group, with the source of each value.',
   route: 'GET /configs/{kind}/{name}',
   permission: { topic: 'DescribeConfigs', group: 'DescribeConfigs', broker: 'DescribeConfigs' },
   input: s.object({

@@ -23,7 +23,8 @@ const groupOf = <const Type extends string, Partition>(types: readonly Type[], p
 
 export const describeGroup = operation({
   name: 'groups describe',
-  summary: 'Describes the members, assignments and lag of a group. The lag in seconds also needs Read on the topic.',
+  summary:
+    'Describes the members, assignments and lag of a group. To see the lag in seconds, the caller also needs Read on the topic.',
   route: 'GET /groups/{group}',
   permission: { group: 'Describe', topic: 'Describe' },
   input: s.object({ group: s.string('The group id.') }),

@@ -24,9 +24,13 @@ export const resetOffsets = operation({
     group: s.string('The group id.'),
     target: offsetTarget,
     topics: s.optional(
-      s.array(s.name(), 'Topics or partitions, as in `orders` or `orders:0,1`. Default: all that have an offset.', {
-        min: 1
-      })
+      s.array(
+        s.name(),
+        'Topics or partitions, as in `orders` or `orders:0,1`. Default: all partitions for which the group has an offset.',
+        {
+          min: 1
+        }
+      )
     ),
     share: s.optional(s.boolean('If the group does not exist, create it as a share group.')),
     execute: s.optional(s.boolean('Commit the offsets. By default, nothing is changed.'))

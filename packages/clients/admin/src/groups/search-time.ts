@@ -5,7 +5,7 @@ export function requireTime(text: string): number {
   const value = parseTime(text)
   if (value === undefined)
     throw new InvalidInputError(
-      `${text} is not a valid time: expected ISO 8601, as in 2026-11-21T12:00:00Z or 2026-11-21T13:00+01:00 (UTC without a zone), or milliseconds since 1970`
+      `${text} is not a valid time: expected ISO 8601, as in 2026-11-21T12:00:00Z or 2026-11-21T13:00+01:00 (UTC if no zone is given), or milliseconds since 1970`
     )
   return value
 }

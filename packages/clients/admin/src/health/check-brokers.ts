@@ -52,7 +52,7 @@ function absenceOf(broker: BrokerFacts, isMetadataStale: boolean): Observation |
   const common = { ...about(id), sinceMs: fenced ? broker.fencedMs : undefined }
   if (failure === undefined) {
     const detail = 'it sends no heartbeats or has not caught up with the metadata, so it leads no partitions'
-    const todo = `if broker ${id} is running, check in its log whether it can reach the controllers`
+    const todo = `if broker ${id} is running, check its log to see whether it can reach the controllers`
     return fenced && { ...common, condition: 'broker-fenced', title: `broker ${id} is fenced`, detail, todo }
   }
   // Without a controller, a dead broker is never fenced.
@@ -140,7 +140,7 @@ export function checkSecurity({ brokers }: Facts): CheckResult | undefined {
     condition: 'open-node-port',
     title: `client listeners are secured, but other nodes connect to ${named('broker', ids)} in plaintext`,
     detail: 'anyone who can reach that port has full access',
-    todo: 'map the first of controller.listener.names to SSL in listener.security.protocol.map, or keep its ports in a private network',
+    todo: 'in listener.security.protocol.map, map the first listener in controller.listener.names to SSL, or keep its ports in a private network',
     subjects: ids.map(brokerSubject)
   }
   return ids.length === 0 ? undefined : { summary: '', observations: [open] }

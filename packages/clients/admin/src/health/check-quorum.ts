@@ -50,7 +50,7 @@ export function checkQuorum(facts: Facts): CheckResult {
       ...(spare > 0
         ? { condition: 'voter-silent', title: who }
         : { condition: 'quorum-at-risk', title: 'one more failure will stop the quorum', detail: who }),
-      todo: `check that each silent voter is running and can reach node ${quorum.leader}, before you stop another node`,
+      todo: `before you stop another node, check that each unresponsive voter is running and can reach node ${quorum.leader}`,
       sinceMs: Math.max(...silent.map(({ lastFetchMs }) => lastFetchMs ?? 0)) || undefined,
       subjects
     },
@@ -58,14 +58,15 @@ export function checkQuorum(facts: Facts): CheckResult {
       // A new leader treats a member's log as empty until the member responds.
       const behind = `is ${plural(lag, 'metadata entry', 'metadata entries')} behind`
       const title = `node ${id} ${logEndOffset <= 1 ? 'has not acknowledged any metadata to this leader' : behind}`
-      const todo = `wait if it is catching up; otherwise check in its log whether it can reach node ${quorum.leader}`
+      const todo = `wait if it is catching up; otherwise check its log to see whether it can reach node ${quorum.leader}`
       return { condition: 'quorum-member-lags', key: id, title, todo, subjects }
     }),
     voters.length % 2 === 0 && {
       condition: 'even-voters',
       title: `the quorum has ${voters.length} voters`,
       detail: `it tolerates no more failures than a quorum of ${voters.length - 1}`,
-      todo: voters.length === 2 ? 'add a third voter, so that one may fail' : 'add or remove a voter',
+      todo:
+        voters.length === 2 ? 'add a third voter, so that the quorum can survive one failure' : 'add or remove a voter',
       subjects
     }
   ]

@@ -9,7 +9,7 @@ import { healthSchema } from './result.ts'
 
 export const checkHealth = operation({
   name: 'doctor',
-  summary: 'Checks the health of the cluster and returns each finding with its next step.',
+  summary: 'Checks the health of the cluster. Returns the findings, each with a suggested next step.',
   route: 'GET /health',
   permission: { cluster: 'Describe', topic: ['Describe', 'DescribeConfigs'] },
   input: s.object({}),

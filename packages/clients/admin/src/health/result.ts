@@ -12,18 +12,18 @@ export type Subject = s.Infer<typeof subject>
 
 const finding = s.object({
   level: s.oneOf(['problem', 'remark'], 'Only a problem makes the cluster unhealthy.'),
-  what: s.string('The title, the affected partitions and the detail in one line.'),
+  what: s.string('A one-line summary made up of the title, the affected partitions and the detail.'),
   todo: s.string('The next step.'),
-  id: s.string('Stays the same while the finding lasts.'),
-  condition: s.string('A row of the table of health conditions.'),
+  id: s.string('Does not change for as long as the finding persists.'),
+  condition: s.string('The matching row in the table of health conditions.'),
   severity: s.oneOf(['critical', 'warning', 'info']),
   isPending: s.boolean('True if the condition is not known to have lasted for its minimum duration.'),
   title: s.string(),
   detail: s.optional(s.string()),
   sinceMs: s.optional(s.number('When the condition began, if that is known.')),
   runbook: s.nullable(s.string('The name of a page in docs/runbooks.')),
-  subjects: s.array(subject, 'The first affected resources.'),
-  moreSubjects: s.integer('The number of further affected resources.')
+  subjects: s.array(subject, 'The first few affected resources.'),
+  moreSubjects: s.integer('The number of affected resources that are not listed.')
 })
 
 export const checkSchema = s.object({
@@ -35,7 +35,7 @@ export const checkSchema = s.object({
 const broker = s.object({
   ...knownBrokerFields,
   reachable: s.boolean(),
-  clockAheadMs: s.nullable(s.number('The offset from the clock of the process that ran the check.')),
+  clockAheadMs: s.nullable(s.number('The clock skew relative to the process that ran the check.')),
   clockUncertainMs: s.nullable(s.number())
 })
 

@@ -16,10 +16,10 @@ export const balanceReportFields = {
     }),
     'The moves that the balancer plans next.'
   ),
-  notes: s.array(s.string(), 'The reasons why brokers remain unbalanced although no more moves are planned.'),
+  notes: s.array(s.string(), 'The reasons why the brokers are still unbalanced even though no more moves are planned.'),
   stuck: s.array(
     s.object({ ...s.partitionFields, broker: s.integer(), text: s.string() }),
-    'Replicas that must leave their broker but fit on no other broker.'
+    'Replicas that must leave their broker but cannot be placed on any other broker.'
   )
 }
 

@@ -6,7 +6,7 @@ import { movingPartitions } from './moves.ts'
 
 export const describeBalance = operation({
   name: 'balance',
-  summary: 'Returns the state of the balancer, the reassignments in progress and the moves that it plans next.',
+  summary: 'Returns the state of the balancer, its planned moves, and the reassignments that are in progress.',
   route: 'GET /balance',
   runsOn: 'controller',
   permission: { cluster: 'Describe' },

@@ -22,7 +22,7 @@ export const startReassignment = operation({
 
 export const cancelReassignment = operation({
   name: 'reassignments cancel',
-  summary: 'Cancels the reassignment of a partition, which keeps its original replicas.',
+  summary: 'Cancels the reassignment of a partition. The partition keeps its original replicas.',
   route: 'DELETE /reassignments/{topic}/{partition}',
   permission: { cluster: 'Alter', topic: 'Describe' },
   input: s.object(s.partitionInput),

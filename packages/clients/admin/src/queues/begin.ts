@@ -39,7 +39,7 @@ export async function beginAtEarliest(session: Session, queue: Queue): Promise<v
   const left = await partitionsWithoutStart(session, coordinator, queue)
   if (left.length > 0)
     remark(
-      `group ${group} has members, and may skip the records that are already in ${left[0]!.topic}; to deliver them, stop the members and run \`gregor groups reset-offsets\``
+      `group ${group} has members, and may skip the records that are already in ${left[0]!.topic}; to deliver those records, stop the members and run \`gregor groups reset-offsets\``
     )
 }
 

@@ -17,7 +17,10 @@ const letterFields = {
   reason: s.string(),
   letter: s.object(positionFields, 'The position of the dead letter itself, not of the original record.'),
   foundIn: s.nullable(
-    s.oneOf(['source', 'copy'], 'Whether `record` is the original record or the copy in the dead letter.')
+    s.oneOf(
+      ['source', 'copy'],
+      'Whether `record` was read from the original topic or from the copy in the dead letter.'
+    )
   ),
   record: s.nullable(
     s.object(
@@ -41,7 +44,10 @@ export const listDeadLetters = operation({
     group: s.name('The share group. The caller also needs Describe on the group GROUP.redrive.'),
     all: s.optional(s.boolean('Include dead letters that were already resent.')),
     count: s.optional(
-      s.integer('List at most this many, and at most about 8 MiB. Default: 100.', { min: 1, max: 1000 })
+      s.integer('The maximum number of dead letters to list. Default: 100. The list is also limited to about 8 MiB.', {
+        min: 1,
+        max: 1000
+      })
     )
   }),
   result: s.object({

@@ -8,10 +8,13 @@ const UPDATE_TIMEOUT_MS = 15_000
 
 export const enableQueues = operation({
   name: 'queue enable',
-  summary: 'Enables share groups and dead letters in an upgraded cluster. Fails if a node runs a version without them.',
+  summary:
+    'Enables share groups and dead letters in an upgraded cluster. Fails if any node runs a version that does not support them.',
   route: 'POST /queues/enable',
   permission: { cluster: 'Alter' },
-  input: s.object({ dryRun: s.optional(s.boolean('Only check whether all nodes support them.')) }),
+  input: s.object({
+    dryRun: s.optional(s.boolean('Only check whether all nodes support share groups and dead letters.'))
+  }),
   result: s.object({
     feature: s.string(),
     before: s.integer('The previous level of the feature.'),

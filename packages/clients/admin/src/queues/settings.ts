@@ -13,9 +13,14 @@ export const choiceFields = {
   backoffMode: s.optional(
     s.oneOf(['none', 'fixed', 'linear', 'exponential'], 'How the backoff grows. Default for a new queue: exponential.')
   ),
-  order: s.optional(s.oneOf(['none', 'key'], 'With `key`, a job waits until earlier jobs with the same key are done.')),
+  order: s.optional(
+    s.oneOf(['none', 'key'], 'If set to `key`, a job waits until earlier jobs with the same key are done.')
+  ),
   priority: s.optional(
-    s.array(s.name(), 'The topics to deliver from first, most urgent first. An empty list removes the priorities.')
+    s.array(
+      s.name(),
+      'The topics to deliver from first, ordered from most to least urgent. An empty list removes the priorities.'
+    )
   ),
   deadLetters: s.optional(
     s.string('The dead-letter topic, or an empty string to drop failed jobs. Default for a new queue: dlq.GROUP.')

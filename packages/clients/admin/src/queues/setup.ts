@@ -27,7 +27,7 @@ const input = s.object({
   partitions: s.optional(s.integer('The number of partitions of a new topic.', { min: 1, max: 1e6 })),
   replicationFactor: s.optional(s.integer('The number of replicas of a new topic.', { min: 1, max: 1000 })),
   ...choiceFields,
-  dryRun: s.optional(s.boolean('Only check the steps.'))
+  dryRun: s.optional(s.boolean('Only validate the steps, without changing anything.'))
 })
 
 type SetupOptions = s.Infer<typeof input>
@@ -42,7 +42,7 @@ const LETTER_OVERHEAD_BYTES = 16 << 10
 export const setUpQueue = operation({
   name: 'queue setup',
   summary:
-    'Creates the topics, share group and dead-letter topic of a queue, or changes the given settings of an existing queue.',
+    "Creates a queue's topics, share group and dead-letter topic. If the queue already exists, changes only the given settings.",
   route: 'POST /queues',
   permission: { group: ['Read', 'AlterConfigs'], topic: ['Create', 'Read', 'AlterConfigs'] },
   input,
@@ -52,7 +52,7 @@ export const setUpQueue = operation({
     executed: s.boolean(),
     steps: s.array(s.string(), 'A description of each change.'),
     changed: s.record(s.string(), 'The group configs that were changed.'),
-    settings: s.record(s.string(), 'All configs of the group that apply to queues.')
+    settings: s.record(s.string(), "All of the group's queue-related configs.")
   }),
   async run(session, options) {
     const { topics } = options

@@ -41,7 +41,7 @@ export const tierReportsSchema = s.object({
       topicId: s.string(),
       partition: s.integer(),
       leader: s.integer(),
-      atMs: s.number("The leader's clock. Compare the other timestamps with this one."),
+      atMs: s.number("The current time on the leader's clock. Compare the other timestamps with this one."),
       logStartOffset: s.integer(),
       localStartOffset: s.integer(),
       tierEndOffset: s.integer('The first offset that is not in the bucket.'),
@@ -54,7 +54,10 @@ export const tierReportsSchema = s.object({
         {
           ...backlog,
           hold: s.optional(
-            s.oneOf(['due', 'uncommitted', 'copy-lag', 'copy-disabled'], 'Why the next segment is not uploaded yet.')
+            s.oneOf(
+              ['due', 'uncommitted', 'copy-lag', 'copy-disabled'],
+              'Why the next segment has not been uploaded yet.'
+            )
           ),
           sinceMs: s.optional(s.number())
         },
@@ -63,7 +66,7 @@ export const tierReportsSchema = s.object({
       toDelete: s.object(backlog),
       retentionUsed: s.object(
         { total: s.optional(s.number()), local: s.optional(s.number()) },
-        'The size as a fraction of retention.bytes and of local.retention.bytes.'
+        'The size as a fraction of each limit: retention.bytes and local.retention.bytes.'
       ),
       uploadedMs: s.optional(s.number("The time of this leader's last upload.")),
       problems: s.array(

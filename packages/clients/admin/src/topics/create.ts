@@ -22,7 +22,7 @@ export const createTopic = operation({
     assignments: s.optional(
       s.array(
         s.object({ partition: s.id(), brokers: s.array(s.id()) }),
-        'The replicas of each partition, instead of the two counts.'
+        'The replicas of each partition. Use this instead of a partition count and a replication factor.'
       )
     ),
     config: s.optional(s.record(s.nullable(s.string()), 'Topic configs, by name.')),

@@ -5,7 +5,7 @@ import * as s from '../schema.ts'
 
 export const listTopics = operation({
   name: 'topics list',
-  summary: 'Lists the topics, with the number of under-replicated and offline partitions of each.',
+  summary: 'Lists the topics. Each entry includes the number of under-replicated and offline partitions.',
   route: 'GET /topics',
   permission: { topic: 'Describe' },
   input: s.object({ internal: s.optional(s.boolean('Include internal topics.')) }),

@@ -17,7 +17,7 @@ export const partitionStateFields = {
   isr: brokers(),
   elr: s.nullable(brokers('The eligible leader replicas (KIP-966). Null if the broker does not report them.')),
   lastKnownElr: s.nullable(brokers()),
-  offline: brokers('The replicas on brokers that are down or in offline log directories.')
+  offline: brokers('The replicas that are in offline log directories or on brokers that are down.')
 }
 
 export const topicStateFields = {

@@ -30,7 +30,9 @@ export const trimTopic = operation({
       [s.integer(undefined, { min: 0 }), s.oneOf(['latest'])],
       'The first offset to keep. "latest" deletes all current records.'
     ),
-    partition: s.optional(s.id('Trim only this partition. Required with an offset if the topic has several.'))
+    partition: s.optional(
+      s.id('Trim only this partition. Required if you specify an offset and the topic has several partitions.')
+    )
   }),
   result: s.object({
     topic: s.string(),

@@ -19,9 +19,12 @@ export const abortTransaction = operation({
   permission: { transactionalId: 'Write' },
   input: s.object({
     transactionalId: s.name('The transactional id.'),
-    startMs: s.integer('The start time from the list of transactions. It prevents the abort of a later transaction.', {
-      min: 0
-    })
+    startMs: s.integer(
+      'The start time shown in the list of transactions. This ensures that a later transaction is not aborted by mistake.',
+      {
+        min: 0
+      }
+    )
   }),
   result: s.object({ aborted: s.string('The transactional id.') }),
   async run({ cluster, audit }, { transactionalId: id, startMs }) {

@@ -8,17 +8,19 @@ import * as s from '../schema.ts'
 const transactionHold = s.object({
   ...s.partitionFields,
   offset: s.integer("The offset of the transaction's first record."),
-  waiting: s.integer('The number of offsets from there to the end of the log.')
+  waiting: s.integer("The number of offsets from the transaction's first record to the end of the log.")
 })
 
 export type TransactionHold = s.Infer<typeof transactionHold>
 
 export const openTransaction = s.object({
-  id: s.nullable(s.string('Null if no coordinator knows the transaction, which therefore never times out.')),
+  id: s.nullable(s.string('Null if no coordinator knows about the transaction. Such a transaction never times out.')),
   producerId: s.integer(),
   producerEpoch: s.integer(),
   state: s.string('Ongoing, PrepareCommit or PrepareAbort.'),
-  startMs: s.integer('The start time. For a transaction without a coordinator, the timestamp of its last record.'),
+  startMs: s.integer(
+    'The start time. If the transaction has no coordinator, this is the timestamp of its last record.'
+  ),
   ageMs: s.number(),
   timeoutMs: s.nullable(s.integer()),
   hanging: s.boolean(),

@@ -6,7 +6,7 @@ import { alterUser } from './alter.ts'
 
 export const addUser = operation({
   name: 'users add',
-  summary: 'Adds a SCRAM user, or changes the password of an existing user for one mechanism.',
+  summary: "Adds a SCRAM user, or changes an existing user's password for one mechanism.",
   route: 'PUT /users/{user}',
   permission: { cluster: 'Alter' },
   input: s.object({

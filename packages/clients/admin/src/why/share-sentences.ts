@@ -31,7 +31,7 @@ export function recordSentences(report: LeaderReport): RecordSentences {
         status: 'a worker has it',
         details: [
           memberId === ''
-            ? 'The previous leader delivered it. A worker may still be processing it, so it stays locked to preserve the order of its key.'
+            ? 'The previous leader delivered it. A worker may still be processing the record, so it stays locked to keep records with the same key in order.'
             : `${printable(`Member ${memberId} (${clientId} at ${host.replace(/^\//, '')})`)} has held it for ${duration(Math.max(0, atMs - record.sinceMs))}, since ${time(record.sinceMs)}.`,
           `This is attempt ${record.deliveryCount} of ${deliveryLimit}. The lock expires ${when(record.untilMs)}, unless the worker renews it.`,
           `If this attempt fails, ${isLast ? endText(report) : 'the record is delivered again'}.`

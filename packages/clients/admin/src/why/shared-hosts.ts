@@ -10,6 +10,6 @@ export function sharedHosts(replicas: readonly number[], brokers: readonly Known
     const canLeave = sharing.some(({ rack }) => free.some((other) => other.rack === rack))
     if (sharing.length < 2 || !canLeave) return []
     const ids = sharing.map(({ id }) => id).join(' and ')
-    return `brokers ${ids} run on one host, ${host}, so a single failure can take both replicas down: \`gregor balance\` shows when one will be moved`
+    return `brokers ${ids} run on one host, ${host}, so a single failure can take both replicas down: \`gregor balance\` shows when one of the replicas will be moved`
   })
 }

@@ -10,7 +10,7 @@ import { leaderReport } from './share-reports.ts'
 
 export const explainQueue = operation({
   name: 'why queue',
-  summary: 'Explains which records a share group is delivering, and what is holding it up.',
+  summary: 'Explains which records a share group is delivering, and what is blocking the group.',
   route: 'GET /why/queues/{group}',
   runsOn: 'leaders',
   permission: { group: 'Describe', topic: 'Describe' },
@@ -25,7 +25,9 @@ export const explainQueue = operation({
     partitions: s.array(s.object({ ...sharePartitionFields, report: s.nullable(leaderReport) })),
     findings: s.array(finding),
     missing: s.array(s.string(), "The reasons why leaders' reports may be missing."),
-    offsetReset: s.optional(s.string('share.auto.offset.reset, if the caller may read the configs of the group.'))
+    offsetReset: s.optional(
+      s.string("The value of share.auto.offset.reset, if the caller may read the group's configs.")
+    )
   }),
   async run(session, question) {
     const { group, topic, partition } = question

@@ -28,7 +28,7 @@ const positionFields = { ...s.partitionInput, offset: s.integer('The offset.', {
 export const explainRecord = operation({
   name: 'why record',
   summary:
-    'Explains the delivery state of one record in a share group. Finding its dead letter also needs Read on the dead-letter topic.',
+    "Explains the delivery state of one record in a share group. To see the record's dead letter, the caller also needs Read on the dead-letter topic.",
   route: 'GET /why/queues/{group}/records/{topic}/{partition}/{offset}',
   runsOn: 'leaders',
   permission: { group: 'Describe', topic: 'Describe' },
@@ -131,6 +131,6 @@ function doneSentences({ question, queue }: RecordFacts, startOffset: number): R
 function beginningText(offsetReset: string | undefined): string {
   if (offsetReset === 'earliest') return "The group's first worker will start with the oldest record."
   if (offsetReset === 'latest')
-    return "The group's first worker will skip this record, because share.auto.offset.reset is latest. `gregor queue setup` changes that."
+    return "The group's first worker will skip this record, because share.auto.offset.reset is latest. Run `gregor queue setup` to change this setting."
   return "The group's config share.auto.offset.reset determines where its first worker starts."
 }

@@ -43,6 +43,6 @@ function freeSpaceSentence(replicas: ReadonlyMap<number, ReplicaFacts>): string[
   const [least] = disks.toSorted((a, b) => a.freeBytes - b.freeBytes)
   if (least === undefined) return []
   return [
-    `Replicas keep these segments until they are uploaded. The fullest of their disks, on broker ${least.broker}, has ${sizeText(least.freeBytes)} free.`
+    `Replicas keep these segments until the upload is complete. The fullest of their disks, on broker ${least.broker}, has ${sizeText(least.freeBytes)} free.`
   ]
 }

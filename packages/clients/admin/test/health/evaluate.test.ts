@@ -340,7 +340,7 @@ describe('broker metrics', () => {
     ['the event loop of broker 1 is delayed by more than 0.25 s', past({ turns: () => 5, lateTurns: () => 1 })],
     ['the event loop of broker 1 is 95 % busy', past({ busy: () => 0.95 })],
     ['broker 1 uses 100 % of its memory limit', { memory: { residentBytes: GIB, limitBytes: GIB } }],
-    ['ISRs of partitions led by broker 1 shrank 60 times in 10 minutes', past({ isrShrinks: () => 0.1 })],
+    ['the ISRs of partitions led by broker 1 shrank 60 times in 10 minutes', past({ isrShrinks: () => 0.1 })],
     ['an out-of-sync replica became the leader of a partition', past({ uncleanElections: burst(1, 14) })],
     ['the controller changed 6 times in 15 minutes', past({ elections: burst(6, 3) })],
     ['broker 1 has dropped 3 dead letters', past({ droppedLetters: burst(3, 2) })]

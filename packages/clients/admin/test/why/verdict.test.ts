@@ -66,7 +66,7 @@ describe('the verdict on a partition', () => {
       return judgePartition({ ...facts({ isr: [1, 2, 3] }), brokers }).todo
     }
     expect(on(['a', 'b', 'b', 'c'])).toEqual([
-      'brokers 2 and 3 run on one host, b, so a single failure can take both replicas down: `gregor balance` shows when one will be moved'
+      'brokers 2 and 3 run on one host, b, so a single failure can take both replicas down: `gregor balance` shows when one of the replicas will be moved'
     ])
     expect(on(['a', 'b', 'b', 'a'])).toEqual([])
     expect(on(['a', 'b', 'b', 'c'], ['x', 'y', 'y', 'x'])).toEqual([])

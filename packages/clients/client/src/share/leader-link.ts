@@ -27,7 +27,7 @@ type Sendable = Waiting & Acknowledgement
 
 export const lockIsGone: Extract<Outcome, { status: 'lost' }> = {
   status: 'lost',
-  why: 'the record was already acknowledged, or its lock expired or was lost with the connection to the leader'
+  why: 'the record was already acknowledged, its lock expired, or the lock was lost when the connection to the leader closed'
 }
 
 /** These errors mean that the member does not hold the lock on this broker. */

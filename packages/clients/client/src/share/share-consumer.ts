@@ -112,7 +112,7 @@ export class ShareConsumer {
 
   /** Acquires up to `recordsMax` records. Calls must not overlap. Throws only for errors that are not retriable. */
   async take(options: TakeOptions): Promise<Delivery[]> {
-    invariant(this.#taking === undefined, 'a share consumer does not support concurrent calls of take')
+    invariant(this.#taking === undefined, 'a share consumer does not support concurrent calls to take()')
     const signals = [this.#session.stopping, ...(options.signal === undefined ? [] : [options.signal])]
     for (const signal of signals) signal.addEventListener('abort', this.#alarm.ring)
     const taking = this.#take(options, () => this.#isClosed || signals.some(({ aborted }) => aborted))

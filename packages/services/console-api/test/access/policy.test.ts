@@ -24,7 +24,7 @@ test('an access check returns the deciding rule and the addresses that get the o
   expect(verdictOf(rules, acl())).toEqual({
     allowed: true,
     sentence: 'User:alice has the permission Write on topic orders.',
-    reason: 'The ACL that decides: Allow User:alice: Write on topics that begin with ord.',
+    reason: 'The deciding ACL: Allow User:alice: Write on topics that begin with ord.',
     exceptFrom: ['10.0.0.9']
   })
   expect(verdictOf(rules, acl({ host: '10.0.0.9' }))).toMatchObject({ allowed: false, exceptFrom: [] })

@@ -45,7 +45,7 @@ export async function drain(session: TerminalSession, id: number, options: Drain
 function dryRunReport(status: DrainStatus): Report {
   const { broker, replicas, stuck } = status
   if (replicas === 0) return { json: status, text: `Broker ${broker} has no replicas to move.` }
-  const space = `Other brokers have space for the ${count(replicas, 'replica')} (${sizeText(status.bytes)}) of broker ${broker}.`
+  const space = `Other brokers have space for the ${count(replicas, 'replica')} (${sizeText(status.bytes)}) on broker ${broker}.`
   const text = [`${space} Nothing was changed.`, ...stuckText(stuck)].join('\n')
   return { json: status, text, healthy: stuck.length === 0 }
 }

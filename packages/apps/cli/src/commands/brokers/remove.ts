@@ -33,14 +33,14 @@ const listed = (lost: LostRecords): string => `- ${lossText(lost)}`
 function previewText({ broker: id, up, lost }: ResultOf<typeof previewRemoval>): string {
   if (up)
     return `Broker ${id} is running. \`gregor brokers drain ${id}\` moves all its replicas without losing records.`
-  if (lost.length === 0) return `Nothing would be lost without broker ${id}. Nothing was changed.`
+  if (lost.length === 0) return `Nothing would be lost by removing broker ${id}. Nothing was changed.`
   const head = `Without broker ${id}, ${count(lost.length, 'partition')} would lose records. Nothing was changed.`
   return [head, ...lost.map(listed)].join('\n')
 }
 
 function removedText({ removed: id, voters }: ResultOf<typeof removeBroker>): string {
   if (voters === undefined) return `Broker ${id} was removed.`
-  const text = `Broker ${id} was removed, also from the metadata quorum: the voters are now ${voters.join(', ')}.`
+  const text = `Broker ${id} was removed from the cluster and the metadata quorum. The voters are now ${voters.join(', ')}.`
   if (voters.length >= 3) return text
   return `${text}\nWith fewer than three voters, the cluster cannot survive the loss of one. Start another node with process.roles=broker,controller; it will become a voter automatically.`
 }

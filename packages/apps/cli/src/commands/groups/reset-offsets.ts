@@ -30,7 +30,7 @@ export async function reset(session: Session, group: string, options: ResetOptio
     ? `Group ${group} will resume from the new offsets.`
     : 'Nothing was changed: add --execute to commit the offsets.'
   const warning = isShare
-    ? '\nA share group delivers every record from the new offsets on, even those that were already acknowledged.'
+    ? '\nA share group delivers every record starting at the new offsets, including records that were already acknowledged.'
     : ''
   return { json, text: `${table(['topic', 'partition', 'from', 'to'], rows)}\n${note}${warning}` }
 }

@@ -47,7 +47,7 @@ export async function dumpSegment(dumped: DumpedFile, options: { readonly record
     `${count(batches.length, 'batch', 'batches')} with ${count(records, 'record')} in ${dumped.sizeBytes} bytes`,
     bad === 0
       ? 'every CRC is correct'
-      : `${count(bad, 'CRC')} WRONG: the segment is damaged, and Gregor stops using such a replica`
+      : `${count(bad, 'CRC')} WRONG: the segment is damaged, and Gregor stops using a replica with a damaged segment`
   ]
   if (broken)
     verdicts.push(

@@ -9,7 +9,7 @@ export async function dumpSnapshot(file: DumpedFile): Promise<Report> {
   const producers = decodeProducerSnapshot(await readAll(file))
   if (producers === undefined)
     throw new CommandError(
-      `${file.path} is not a valid producer snapshot: it is incomplete, damaged, or of another version`
+      `${file.path} is not a valid producer snapshot: it is incomplete or damaged, or has a different format version`
     )
   const rows = producers.map(({ producerId, producerEpoch, batches, lastTimestampMs, transactionStartOffset }) => {
     const { lastSequence, lastOffset } = batches.at(-1) ?? {}

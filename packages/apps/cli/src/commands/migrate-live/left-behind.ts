@@ -52,6 +52,6 @@ export function leftBehind(
     'Transactions: committed records are copied as non-transactional records, and some are duplicated if MirrorMaker crashes.',
     ...listed('These topic configs, which you can set after the migration:', configs),
     ...listed('Topic names that end in "heartbeats": the copies are called', renamed),
-    ...listed('The progress of share groups, which should finish their work in Kafka:', queues)
+    ...listed('The progress of share groups. Let these groups finish their work in Kafka:', queues)
   ]
 }

@@ -22,7 +22,7 @@ export async function listDead(session: Session, group: string, options: DeadOpt
   )
   if (!allHaveCopies)
     lines.push(
-      'Some dead letters have no copy of their job, which is lost once retention deletes the original record. `gregor queue setup` enables copies.'
+      'Some dead letters have no copy of their job. Those jobs are lost once retention deletes the original records. Run `gregor queue setup` to enable copies.'
     )
   return { json, text: lines.join('\n') }
 }

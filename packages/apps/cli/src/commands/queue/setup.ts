@@ -28,7 +28,7 @@ export async function setup(session: Session, topics: readonly string[], options
   }
   const json = await setUpQueue.run(session, input).catch(withFlags)
   const { steps, settings, executed } = json
-  const note = executed ? [] : ['', 'Nothing was changed. Run the command without --dry-run to apply this.']
+  const note = executed ? [] : ['', 'Nothing was changed. Run the command without --dry-run to apply these settings.']
   return { json, text: [...steps, ...(steps.length > 0 ? [''] : []), settingsText(json, settings), ...note].join('\n') }
 }
 

@@ -160,7 +160,8 @@ export class Worker {
       if (ended.aborted) return
       const outcome = await this.#parts.consumer.acknowledge(delivery.lock, 'renew')
       if (outcome.status === 'done') ({ lockMs } = outcome)
-      else remark(`${attemptText(delivery)}: its lock was not renewed, so another worker may get it: ${outcome.why}`)
+      else
+        remark(`${attemptText(delivery)}: its lock was not renewed, so another worker may get the job: ${outcome.why}`)
       if (outcome.status === 'lost') return
     }
   }

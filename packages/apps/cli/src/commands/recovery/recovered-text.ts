@@ -20,7 +20,7 @@ export const remarkLines = ({ name, remarks }: RecoveredTopic): string[] =>
   remarks.map((remark) => printable(`${name}: ${remark}`))
 
 export const missingTail =
-  'any records from the next offset on: they were not uploaded, and new records will reuse their offsets'
+  'any records at or after the next offset: they were not uploaded, and new records will reuse their offsets'
 export const missingOffsets =
   'the offsets of groups: set them with `gregor groups reset-offsets` before consumers start'
 

@@ -29,7 +29,7 @@ async function explainWait({ pause, remark }: Session, options: RestoreOptions, 
   const watches =
     options.dryRun || options.force
       ? ''
-      : ' It waits up to 70 seconds to check whether the former cluster is still writing to it.'
+      : ' It waits up to 70 seconds to check whether the former cluster is still writing to the bucket.'
   remark(`A broker is reading the bucket.${watches}`)
 }
 

@@ -190,7 +190,7 @@ describe('gregor brokers drain', () => {
   test('supports --dry-run and --json, and reports an error from the controller', async () => {
     const fake = new FakeCluster()
     expect((await fake.drain({ dryRun: true })).text).toBe(
-      'Other brokers have space for the 2 replicas (2.0 KiB) of broker 3. Nothing was changed.'
+      'Other brokers have space for the 2 replicas (2.0 KiB) on broker 3. Nothing was changed.'
     )
     expect(fake.draining).toBe(false)
     expect(await fake.drain({ json: true })).toMatchObject({
