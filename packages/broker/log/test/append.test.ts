@@ -26,7 +26,7 @@ function codeOf(result: ReturnType<PartitionLog['appendAsLeader']>): number {
 }
 
 describe('a leader', () => {
-  test('stamps offsets and its epoch into the batch', async () => {
+  test('writes the offsets and its epoch into the batch', async () => {
     const log = await newLog()
     append(log, ['a', 'b'], { inEpoch: 3 })
     const records = batchOf(['c'])
@@ -104,14 +104,14 @@ describe('a leader', () => {
     ['a flipped bit', {}, flipped(batchOf(['abcdef']), 66), 'CORRUPT_MESSAGE'],
     ['half a batch', {}, batchOf(['abcdef']).subarray(0, 65), 'INVALID_RECORD'],
     ['two batches', {}, Buffer.concat([batchOf(['a']), batchOf(['b'])]), 'INVALID_RECORD']
-  ] as const)('rejects %s from a client, and appends nothing', async (_, config, records, code) => {
+  ] as const)('rejects %s from a client without appending anything', async (_, config, records, code) => {
     const log = await newLog(config)
     expect(codeOf(log.appendAsLeader(records, client))).toBe(ErrorCode[code])
     expect(log.logEndOffset).toBe(0)
     expect(log.activeProducers()).toEqual([])
   })
 
-  test('appends several coordinator batches atomically, and none if one is invalid', async () => {
+  test('appends either all coordinator batches or, if one is invalid, none of them', async () => {
     const log = await newLog()
     const records = Buffer.concat([batchOf(['a', 'b']), batchOf(['c'])])
     expect(log.appendAsLeader(records, coordinator)).toMatchObject({
@@ -144,7 +144,7 @@ describe('a leader', () => {
     expect(log.activeProducers()).toMatchObject([{ producerId: 8, currentTransactionStartOffset: -1 }])
   })
 
-  test('rejects appends while the unwritten bytes exceed the limit', async () => {
+  test('rejects appends while too many bytes are waiting to be written', async () => {
     const logs = await openLogs(memoryFileSystem(), { unwrittenBytesMax: 1000 })
     const log = await logs.open(orders, smallLog)
     append(log, ['x'.repeat(1000)])
@@ -261,7 +261,7 @@ describe('timestamp lookup', () => {
     expect(await log.maxTimestampOffset(at(4))).toEqual({ offset: 1, timestampMs: 900, epoch: 2 })
   })
 
-  test('ignores larger timestamps below the log start offset, and at or above the upper limit', async () => {
+  test('ignores records below the log start offset or beyond the requested range, even if their timestamps are larger', async () => {
     const log = await newLog({ 'segment.bytes': 300 })
     for (const timestamp of [100, 900, 200, 500, 400, 950]) append(log, ['x'], { timestamp })
     await flushed(log)

@@ -12,7 +12,7 @@ import {
 import { at, epoch } from './support/logs.ts'
 
 describe('checkpoint files', () => {
-  test('store offsets as lines of topic, partition and offset', () => {
+  test('store one topic, partition and offset per line', () => {
     const text = '0\n3\norders 0 15\nmy-topic.v2_x 12 9007199254740991\n#checksum 0 2439192103\n'
     const offsets = new Map([
       ['orders-0', at(15)],
@@ -22,7 +22,7 @@ describe('checkpoint files', () => {
     expect(parseOffsetCheckpoint(text)).toEqual(offsets)
   })
 
-  test('are accepted without a checksum, as written by Kafka or an earlier version', () => {
+  test('are accepted without a checksum, because Kafka and earlier versions write none', () => {
     expect(parseOffsetCheckpoint('0\n1\norders 0 15\n')).toEqual(new Map([['orders-0', at(15)]]))
   })
 
@@ -41,7 +41,7 @@ describe('checkpoint files', () => {
     }
   })
 
-  test('store leader epochs as lines of epoch and start offset', () => {
+  test('store one leader epoch and its start offset per line', () => {
     const entries = [
       { epoch: epoch(0), startOffset: at(0) },
       { epoch: epoch(7), startOffset: at(120) }
@@ -70,7 +70,7 @@ test('partition.metadata holds the topic id', () => {
   expect(parsePartitionMetadata('version: 1\ntopic_id: MkU3OEVBNTcwNTJENDM2Qg')).toBeUndefined()
 })
 
-test('the clean-shutdown marker holds the broker epoch, and may be empty in old directories', () => {
+test('the clean-shutdown marker holds the broker epoch, but may be empty in old directories', () => {
   expect(formatCleanShutdown(42)).toBe('{"version":0,"brokerEpoch":42}')
   expect(parseCleanShutdown('{"version":0,"brokerEpoch":42}')).toBe(42)
   expect(parseCleanShutdown('')).toBe(-1)

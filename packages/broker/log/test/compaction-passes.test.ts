@@ -7,7 +7,7 @@ import { ManualTime } from '../../../../test/support/manual-time.ts'
 const KEY_BYTES = 16
 const keys = Array.from({ length: 300 }, (_, index) => `key${index}`)
 
-test('log.cleaner.dedupe.buffer.size: if the keys do not fit, back-to-back passes compact the entire log', async () => {
+test('log.cleaner.dedupe.buffer.size: if the keys do not fit, the log is compacted in several consecutive passes', async () => {
   const disk = memoryFileSystem()
   const time = new ManualTime()
   const config = { ...compacted, 'segment.bytes': 2000 }
@@ -28,7 +28,7 @@ function cleanedBy(disk: MemoryFileSystem): Set<string> {
   return files
 }
 
-test('segments with nothing to remove are read but not rewritten', async () => {
+test('a segment is read but not rewritten if it has nothing to remove', async () => {
   const disk = memoryFileSystem()
   const time = new ManualTime()
   const log = await openCompacted(disk, time, { config: { ...compacted, 'min.cleanable.dirty.ratio': 0 } })
@@ -48,7 +48,7 @@ test('segments with nothing to remove are read but not rewritten', async () => {
   expect(offsets).toEqual([...Array(20).keys()].filter((offset) => offset !== 7 && offset !== 12).concat(22, 23))
 })
 
-test('batches before the first change in a segment are copied unchanged', async () => {
+test('batches are copied unchanged up to the first change in a segment', async () => {
   const disk = memoryFileSystem()
   const time = new ManualTime()
   const log = await openCompacted(disk, time, { config: { ...compacted, 'segment.bytes': 2_000_000 } })

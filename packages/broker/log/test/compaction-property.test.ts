@@ -174,7 +174,7 @@ class Life {
 const byProducer = (left: { readonly producerId: number }, right: { readonly producerId: number }): number =>
   left.producerId - right.producerId
 
-test('compaction never removes a record that a consumer needs when reading from the start', async () => {
+test('a consumer that reads from the start never misses a record that it needs because of compaction', async () => {
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
     try {
       await new Life(seed).run(25)

@@ -32,7 +32,7 @@ async function replicated(log: PartitionLog): Promise<void> {
 }
 
 describe('compaction', () => {
-  test('min.compaction.lag.ms: a record is not compacted until it reaches that age', async () => {
+  test('min.compaction.lag.ms: a record is not compacted until it reaches this age', async () => {
     const config = { ...compacted, 'min.compaction.lag.ms': HOUR_MS }
     const log = await openCompacted(disk, time, { config })
     fill(log, ['a=1', 'a=2'])
@@ -101,7 +101,7 @@ describe('compaction', () => {
     expect(await left(log)).toEqual(['b=1', 'c=1', 'z=1', 'a=2', 'z=2'])
   })
 
-  test('delete.retention.ms: a tombstone is retained that long after older values of its key are removed', async () => {
+  test('delete.retention.ms: a tombstone is kept for this long after the older values of its key are removed', async () => {
     const config = { ...compacted, 'delete.retention.ms': HOUR_MS, 'min.cleanable.dirty.ratio': 0 }
     let log = await openCompacted(disk, time, { config })
     const again = async (): Promise<string[]> => {
@@ -127,7 +127,7 @@ describe('compaction', () => {
     expect(await left(log)).toContain('b=1')
   })
 
-  test('log.cleaner.enable: false turns compaction off', async () => {
+  test('log.cleaner.enable: nothing is compacted if this config is false', async () => {
     const log = await openCompacted(disk, time, { 'log.cleaner.enable': false })
     fill(log, ['a=1', 'a=2'])
     await seal(log)
@@ -135,7 +135,7 @@ describe('compaction', () => {
     expect((await left(log)).slice(0, 2)).toEqual(['a=1', 'a=2'])
   })
 
-  test('log.cleaner.backoff.ms: logs with pending work are checked at that interval', async () => {
+  test('log.cleaner.backoff.ms: logs with pending work are checked at this interval', async () => {
     const log = await openCompacted(disk, time, { 'log.cleaner.backoff.ms': 10 * CHECK_MS })
     fill(log, ['a=1', 'a=2'])
     await seal(log)

@@ -70,7 +70,7 @@ describe('compaction', () => {
     expect(after).not.toContain('5:b=1')
   })
 
-  test('merges the resulting small segments', async () => {
+  test('merges segments that have become small', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
@@ -146,7 +146,7 @@ describe('compaction', () => {
     expect(reopened.activeProducers()).toMatchObject([{ producerId: 4, producerEpoch: 0, lastSequence: 1 }])
   })
 
-  test('removes aborted records, and lets only committed records supersede a key', async () => {
+  test('removes aborted records, which never supersede an earlier value of their key', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
@@ -260,7 +260,7 @@ describe('compaction', () => {
     expect(log.sizeBytes).toBeLessThanOrEqual(3000)
   })
 
-  test('keeps the newest value of every key at its offset when interrupted at any point', async () => {
+  test('keeps the newest value of every key at its offset, no matter when it is interrupted', async () => {
     for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
       try {
         await runSeed(seed)

@@ -113,7 +113,7 @@ describe('the tail of a log after a crash', () => {
     await expectTrueAnswers(log, content)
   })
 
-  test('is not truncated if valid data follows the damage: the log fails to open instead', async () => {
+  test('is not truncated if valid data follows the damage, and the log fails to open instead', async () => {
     const { disk } = await stoppedLog('killed')
     const path = (await filesOf(disk, '.log')).at(-1)!
     const whole = await disk.readFile(path)
@@ -205,7 +205,7 @@ describe('segments', () => {
     await expect(reopen(disk)).rejects.toThrow(CorruptLogError)
   })
 
-  test('are appended to if they are empty and at the end of the log', async () => {
+  test('an empty segment at the end of the log receives the next append', async () => {
     const { disk, content } = await stoppedLog('killed')
     await disk.replaceFile(`${directory}/${String(79).padStart(20, '0')}.log`, '')
     const log = await reopen(disk)
@@ -234,7 +234,7 @@ describe('the clean-shutdown marker', () => {
     expect((await openLogs(disk.crash())).cleanShutdown).toBe(false)
   })
 
-  test('is required to skip the check from the recovery point', async () => {
+  test('if the marker is missing, the log is checked from the recovery point', async () => {
     const { disk, content } = await stoppedLog('clean')
     await disk.remove(marker)
     await change(disk, (await filesOf(disk, '.log')).at(-1)!, (whole) => Buffer.concat([whole, Buffer.alloc(100)]))
@@ -245,11 +245,14 @@ describe('the clean-shutdown marker', () => {
     ['for another epoch', '{"version":0,"brokerEpoch":2}', 2],
     ['without an epoch', '', -1],
     ['that is damaged', 'x', -1]
-  ])('determines the broker epoch for registration, or -1 (marker %s)', async (_, text, wanted) => {
-    const { disk } = await stoppedLog('clean')
-    await disk.replaceFile(marker, text)
-    expect((await openLogs(disk)).cleanShutdownEpoch).toBe(wanted)
-  })
+  ])(
+    'supplies the broker epoch for registration, which is -1 if the marker is unusable (marker %s)',
+    async (_, text, wanted) => {
+      const { disk } = await stoppedLog('clean')
+      await disk.replaceFile(marker, text)
+      expect((await openLogs(disk)).cleanShutdownEpoch).toBe(wanted)
+    }
+  )
 })
 
 describe('auxiliary files', () => {
@@ -277,7 +280,7 @@ describe('auxiliary files', () => {
     ['for a missing log', () => Buffer.from('0\n1\ngone 0 5\n')],
     ['beyond the end', () => Buffer.from('0\n1\norders 0 500\n')],
     ['missing', () => undefined]
-  ])('a high watermark file that is %s yields a high watermark within the log', async (_, edit) => {
+  ])('if the high watermark file is %s, the high watermark still lies within the log', async (_, edit) => {
     const { disk, content } = await stoppedLog('clean')
     await change(disk, '/data/replication-offset-checkpoint', edit)
     const log = await reopen(disk)
@@ -329,7 +332,7 @@ describe('regressions found by power cut tests', () => {
     })
   })
 
-  test('a lost time index does not hide the max timestamp below a recovery mark', async () => {
+  test('the max timestamp below a recovery mark is still found if the time index is lost', async () => {
     const disk = memoryFileSystem()
     const big = { ...config, 'segment.bytes': 1 << 20 }
     const log = await (await openLogs(disk, { recoveryMarkBytes: 1000 })).open(orders, big)
@@ -345,7 +348,7 @@ describe('regressions found by power cut tests', () => {
     expect((await recovered.offsetForTimestamp(1_700_000_900_000 as never, at(60)))?.offset).toBe(7)
   })
 
-  test('the indexes of a compacted segment, and indexes rebuilt at startup, are written atomically', async () => {
+  test('indexes are written atomically during compaction and when they are rebuilt at startup', async () => {
     const disk = memoryFileSystem()
     const { disk: stopped } = await stoppedLog('clean')
     for (const path of [...(await filesOf(stopped, '.index')), ...(await filesOf(stopped, '.timeindex'))])
@@ -409,7 +412,7 @@ describe('recovery', () => {
     expect(logs.shortages).toEqual([])
   })
 
-  test('writes nothing if a log ends at its recovery point, as most logs do', async () => {
+  test('writes nothing in the common case where a log ends at its recovery point', async () => {
     const time = new ManualTime()
     const disk = memoryFileSystem()
     const logs = await openLogs(disk, { time, 'log.flush.offset.checkpoint.interval.ms': 1000 })

@@ -28,7 +28,7 @@ const endOf = (model: Model): number => {
 
 describe('a crash', () => {
   for (const tear of ['none', 'tail', 'sectors'] as const) {
-    test(`preserves every flushed record, and only a prefix of the rest (unsynced loss: ${tear})`, async () => {
+    test(`loses no flushed records, and the unflushed records that survive form a prefix (unsynced loss: ${tear})`, async () => {
       for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
         try {
           await runSeed(seed, tear)

@@ -43,7 +43,7 @@ async function openLog(
 }
 
 describe('group commit', () => {
-  test('writes and syncs the appends of one event-loop iteration together', async () => {
+  test('writes and syncs all appends from one event-loop iteration as a single group', async () => {
     const { disk, done } = gatedDisk()
     const log = await openLog(disk)
     for (let index = 0; index < 10; index++) append(log, [`${index}`])
@@ -52,7 +52,7 @@ describe('group commit', () => {
     expect(done).toEqual(['write', 'sync'])
   })
 
-  test('puts appends made during a sync into the next group, and reports progress after each group', async () => {
+  test('defers appends that arrive during a sync to the next group', async () => {
     const { disk, done, shut, open } = gatedDisk()
     const log = await openLog(disk)
     const told: number[] = []
@@ -79,7 +79,7 @@ describe('group commit', () => {
     expect(done).toEqual(['write'])
   })
 
-  test('waits for the sync if the topic config requires it, and syncs earlier records when that config is enabled', async () => {
+  test('waits for the sync if the topic config requires it, and enabling that config syncs earlier records', async () => {
     const { disk, done } = gatedDisk()
     const logs = await openLogs(disk)
     const log = await logs.open(orders, { ...smallLog, 'flush.before.ack': false })
@@ -91,7 +91,7 @@ describe('group commit', () => {
     expect(done).toEqual(['write', 'sync'])
   })
 
-  test('makes a full segment durable before it writes the next', async () => {
+  test('makes a full segment durable before it writes to the next segment', async () => {
     const { disk, done } = gatedDisk()
     const logs = await openLogs(disk)
     const log = await logs.open(orders, { ...smallLog, 'segment.bytes': 200 })

@@ -29,7 +29,7 @@ test('a follower persists a gap marker before it accepts its first gap, and reco
   expect(await valuesOf(await (await openLogs(disk.crash())).open(orders, smallLog))).toEqual(['4:v4'])
 })
 
-test('gaps replicated while the topic was compacted survive a crash after its policy changes to delete', async () => {
+test('replicated gaps survive a crash even after the cleanup policy changes from compact to delete', async () => {
   const disk = memoryFileSystem()
   const log = await (await openLogs(disk)).open(orders, compacted)
   expect(log.appendAsFollower(batchAt(4)).ok).toBe(true)
@@ -74,7 +74,7 @@ test('a leader warns about an unexplained gap, and lets followers replicate it',
   expect(warnings).toContainEqual(expect.stringContaining('offsets are missing'))
 })
 
-test('a leader does not pass a wrong base offset to followers as a gap', async () => {
+test('a leader does not present a wrong base offset to its followers as a gap', async () => {
   const { log } = await reopenedWith((file) => {
     setBaseOffset(file, 0, 1)
     return file

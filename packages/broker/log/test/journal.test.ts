@@ -48,7 +48,7 @@ const turns = async (count = 50): Promise<void> => {
 const isJournal = (path: string): boolean => path.endsWith('.journal')
 
 describe('many logs flushed together', () => {
-  test('become durable with one sync, and write their own files later without syncing', async () => {
+  test('become durable with one journal sync, and their own files are written later without a sync', async () => {
     const done: string[] = []
     const disk = memoryFileSystem({
       before: ({ kind, path }) => {
@@ -82,7 +82,7 @@ describe('many logs flushed together', () => {
     expect((await survivor.list('/data')).filter(isJournal)).toEqual([])
   })
 
-  test('log.journal.partitions.min: the journal is bypassed if fewer logs than the minimum are flushing', async () => {
+  test('log.journal.partitions.min: the journal is bypassed if fewer logs than this are flushed together', async () => {
     const syncs: string[] = []
     const disk = memoryFileSystem({ before: ({ kind, path }) => void (kind === 'sync' && syncs.push(path)) })
     const { crowd } = await openCrowd(disk)
@@ -92,7 +92,7 @@ describe('many logs flushed together', () => {
     expect(syncs.filter(isJournal)).toEqual([])
   })
 
-  test('write large flushes directly to their own files, to avoid writing them twice', async () => {
+  test('large flushes bypass the journal, so that their data is not written twice', async () => {
     const writes: string[] = []
     const disk = memoryFileSystem({ before: ({ kind, path }) => void (kind === 'write' && writes.push(path)) })
     const { crowd } = await openCrowd(disk)
@@ -149,7 +149,7 @@ describe('journal files', () => {
     for (const log of again.crowd) expect(log.logEndOffset).toBe(31)
   })
 
-  test('are reused after release without their old contents being replayed', async () => {
+  test('can be reused, and their old contents are never replayed', async () => {
     const disk = memoryFileSystem()
     const { crowd } = await openCrowd(disk, { 'log.journal.file.bytes': 2000 })
     let rounds = 0
@@ -172,7 +172,7 @@ describe('journal files', () => {
     return others.some((sequence) => sequence < first)
   }
 
-  test('are kept while one log cannot be synced, and the other logs then flush to their own files', async () => {
+  test('are kept while one log cannot be synced, in which case the other logs flush to their own files', async () => {
     let broken = false
     const disk = memoryFileSystem({
       before: ({ kind, path }) => {
@@ -200,9 +200,9 @@ describe('journal files', () => {
   })
 })
 
-describe('a journal failure', () => {
+describe('when the journal fails', () => {
   test.each(['write', 'sync'] as const)(
-    'during a %s does not fail logs that had no data in the journal',
+    'a failed %s does not affect logs that had no data in the journal',
     async (failing) => {
       let broken = false
       const disk = memoryFileSystem({
@@ -273,7 +273,7 @@ describe('a damaged journal', () => {
     await disk.replaceFile(path, content)
   }
 
-  test('is reported, and causes the logs that lost data to be marked as damaged', async () => {
+  test('is reported, and the logs that lost data are marked as damaged', async () => {
     const { disk, path } = await cutOff()
     const content = await disk.readFile(path)
     const first = readBlock(content, 0)!
@@ -296,7 +296,7 @@ describe('a damaged journal', () => {
     await expect(logs.open(orders, smallLog)).rejects.toThrow(/is damaged/)
   })
 
-  test('loses no acknowledged data if it is torn at any byte of its last block', async () => {
+  test('loses no acknowledged data, no matter where its last block is torn', async () => {
     const { disk, path } = await cutOff()
     const content = await disk.readFile(path)
     const lastBegins = readBlock(content, readBlock(content, 0)!.end)!.end

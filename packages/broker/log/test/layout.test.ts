@@ -23,11 +23,11 @@ describe('directory names', () => {
   )
 
   test.each(['orders', 'orders-', 'orders-x', '.lock', 'orders-0.abc-delete', 'orders-0.abc-stray'])(
-    'such as %s are not parsed as partitions',
+    '%s is not parsed as a partition directory',
     (name) => expect(parsePartitionDirectory(name)).toBeUndefined()
   )
 
-  test('get a suffix and fit the file name limit when the partition is deleted', () => {
+  test('get a suffix when the partition is deleted, but stay within the file name limit', () => {
     const name = deletedDirectory(partitionDirectory('x'.repeat(249), 123), 'MkU3OEVBNTcwNTJENDM2Qg')
     expect(name.length).toBeLessThanOrEqual(255)
     expect(isDeletedDirectory(name)).toBe(true)

@@ -30,7 +30,7 @@ describe('the epoch cache', () => {
     ])
   })
 
-  test('drops entries that contradict a new entry, so that epochs and offsets only increase', () => {
+  test('drops entries that conflict with a new entry, so that epochs and offsets keep increasing', () => {
     const cache = cacheOf([1, 0], [3, 10], [5, 20])
     cache.assign(epoch(4), at(5))
     expect(entriesOf(cache)).toEqual([

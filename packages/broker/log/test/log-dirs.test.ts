@@ -153,7 +153,7 @@ describe('a log dir that fails', () => {
     ])
   })
 
-  test('is not confused with a full dir, whose logs just wait for space', async () => {
+  test('a full dir is not treated as failed, and its logs wait for space', async () => {
     const { disk, fail, repair } = mounts()
     const time = new ManualTime()
     const logs = await threeLogs(disk, { time })
@@ -241,7 +241,7 @@ describe('startup with a missing log dir', () => {
     expect(await valuesOf(await logs.open(partition(0), smallLog))).toEqual(['0:first'])
   })
 
-  test('recreates a log that may be in the missing dir only if nothing relies on the old log', async () => {
+  test('recreates a log that might be in the missing dir, but only if nothing relies on the old log', async () => {
     const { logs } = await restarted(await stopped())
     await expect(logs.open(partition(1), smallLog)).rejects.toThrow(
       'the log dir /b is offline: the log of orders-1 may be in it'
@@ -263,7 +263,7 @@ describe('startup with a missing log dir', () => {
     await expect(openLogs(full.disk, { directories })).rejects.toThrow('ENOSPC')
   })
 
-  test('makes a later startup distrust the old copies in that dir while another dir is missing', async () => {
+  test('a later startup does not trust the old copies in that dir while another dir is missing', async () => {
     const disk = await stopped()
     const first = await restarted(disk, { metadataDirectory: '/c' })
     const fresh = await first.logs.open(partition(1), smallLog, { isNew: true })
@@ -281,7 +281,7 @@ describe('startup with a missing log dir', () => {
   })
 })
 
-describe('a log dir that comes back', () => {
+describe('when a missing log dir comes back', () => {
   const topicOf = (name: string) => name.startsWith('orders-0')
 
   /** Creates orders-0 with the `old` values (by epoch) in /b, and a newer copy with other values in /a. */
@@ -312,7 +312,7 @@ describe('a log dir that comes back', () => {
   const strayAndNone = [[expect.stringMatching(/^orders-0\..*-stray$/)], ['orders-0']]
   const noneAndStray = [['orders-0'], [expect.stringMatching(/^orders-0\..*-stray$/)]]
 
-  test('keeps the longer copy if both end in the same epoch', async () => {
+  test('the longer copy of a log is kept if both copies end in the same epoch', async () => {
     const { values, lines, places } = await twoCopies(
       [
         ['a', 1],
@@ -329,7 +329,7 @@ describe('a log dir that comes back', () => {
     expect(lines).toEqual([expect.stringMatching(/^warn two log dirs have a copy of this log.*"kept":"\/b"/)])
   })
 
-  test('has its copy set aside if the new copy has a later leader epoch', async () => {
+  test('the old copy is set aside if the new copy has a later leader epoch', async () => {
     const { values, places } = await twoCopies(
       [
         ['a', 1],
@@ -345,7 +345,7 @@ describe('a log dir that comes back', () => {
     expect(places).toEqual(noneAndStray)
   })
 
-  test('keeps its copy if the new copy is only a prefix of it', async () => {
+  test('the old copy is kept if the new copy is only a prefix of it', async () => {
     const { values } = await twoCopies(
       [
         ['a', 1],
@@ -356,7 +356,7 @@ describe('a log dir that comes back', () => {
     expect(values).toEqual(['a', 'b'])
   })
 
-  test('has its copy set aside if the copies diverge, even if the old copy ends with a later leader epoch', async () => {
+  test('the old copy is set aside if the copies diverge, even if it ends with a later leader epoch', async () => {
     const { values } = await twoCopies(
       [
         ['a', 1],
@@ -370,7 +370,7 @@ describe('a log dir that comes back', () => {
     expect(values).toEqual(['a', 'acknowledged'])
   })
 
-  test('is trusted again once no log has two copies', async () => {
+  test('the dir is trusted again once no log has two copies', async () => {
     const { disk } = await twoCopies([['a', 1]], [['b', 3]])
     // The history does not record log dirs that contain no logs.
     expect((await disk.readFile('/a/log-dirs-history')).toString()).toBe('')
@@ -385,30 +385,33 @@ describe('a log dir that comes back', () => {
     ['an empty disk', []],
     // Another broker on this host started first.
     ['a disk that only another broker uses', ['/b/brokers/2']]
-  ])('as %s does not get empty replacements for logs that the cluster still relies on', async (_, found) => {
-    const disk = memoryFileSystem()
-    await (await threeLogs(disk)).close()
-    await disk.removeDirectory('/b')
-    for (const directory of found) await disk.makeDirectory(directory)
-    const lines: string[] = []
-    const logs = await openLogs(disk, { directories, logger: recording(lines) })
-    expect(lines).toEqual([
-      expect.stringMatching(/^warn a previously used log dir is gone.*it was empty at this or an earlier startup/)
-    ])
-    await expect(logs.open(partition(1), smallLog)).rejects.toThrow(LogDirOfflineError)
-    expect(await valuesOf(await logs.open(partition(2), smallLog))).toEqual(['0:first'])
-    await logs.close()
-    // The loss is still remembered after the new disk has data.
-    const again = await openLogs(disk, { directories })
-    await expect(again.open(partition(1), smallLog)).rejects.toThrow('the log of orders-1 may be in it')
-    expect(await again.open(partition(1), smallLog, { isNew: true })).toMatchObject({ logEndOffset: 0 })
-    await again.close()
-    expect(await (await openLogs(disk, { directories })).open(partition(1), smallLog)).toMatchObject({
-      logEndOffset: 0
-    })
-  })
+  ])(
+    'if the dir is %s, no empty logs are created in place of logs that the cluster still relies on',
+    async (_, found) => {
+      const disk = memoryFileSystem()
+      await (await threeLogs(disk)).close()
+      await disk.removeDirectory('/b')
+      for (const directory of found) await disk.makeDirectory(directory)
+      const lines: string[] = []
+      const logs = await openLogs(disk, { directories, logger: recording(lines) })
+      expect(lines).toEqual([
+        expect.stringMatching(/^warn a previously used log dir is gone.*it was empty at this or an earlier startup/)
+      ])
+      await expect(logs.open(partition(1), smallLog)).rejects.toThrow(LogDirOfflineError)
+      expect(await valuesOf(await logs.open(partition(2), smallLog))).toEqual(['0:first'])
+      await logs.close()
+      // The loss is still remembered after the new disk has data.
+      const again = await openLogs(disk, { directories })
+      await expect(again.open(partition(1), smallLog)).rejects.toThrow('the log of orders-1 may be in it')
+      expect(await again.open(partition(1), smallLog, { isNew: true })).toMatchObject({ logEndOffset: 0 })
+      await again.close()
+      expect(await (await openLogs(disk, { directories })).open(partition(1), smallLog)).toMatchObject({
+        logEndOffset: 0
+      })
+    }
+  )
 
-  test('is treated as possibly outdated if it was left out of log.dirs', async () => {
+  test('the dir is treated as possibly outdated if it was left out of log.dirs', async () => {
     const disk = memoryFileSystem()
     await (await threeLogs(disk)).close()
     const fewer = await openLogs(disk, { directories: ['/a', '/c'] })
@@ -421,7 +424,7 @@ describe('a log dir that comes back', () => {
     expect((await disk.list('/b')).some((name) => name.endsWith('-stray'))).toBe(true)
   })
 
-  test('sets aside a log of an earlier topic with the same name as a stray', async () => {
+  test('a log becomes a stray if it belongs to an earlier topic with the same name', async () => {
     const { disk } = await twoCopies([['a', 1]], [['b', 3]])
     const logs = await openLogs(disk, { directories: ['/a', '/b'] })
     const recreated = { ...orders, topicId: TopicId('AAAAAAAAAAAAAAAAAAAAAQ') }

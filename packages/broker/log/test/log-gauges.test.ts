@@ -3,7 +3,7 @@ import { noMetrics, PartitionIndex, type Metrics } from '@gregor/base'
 import { memoryFileSystem } from '../src/index.ts'
 import { append, openLogs, orders, smallLog } from './support/logs.ts'
 
-test('metrics.partitions.max: only that many logs get their own series, and the remaining logs are counted', async () => {
+test('metrics.partitions.max: only this many logs get their own series, and the rest are only counted', async () => {
   const values = new Map<string, number>()
   const collectors: (() => void)[] = []
   const key = (name: string, labels: object = {}): string => [name, ...Object.values(labels)].join(' ')

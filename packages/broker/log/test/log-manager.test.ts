@@ -9,7 +9,7 @@ const savedIn = async (disk: MemoryFileSystem, name: string) =>
   parseOffsetCheckpoint((await disk.readFile(`/data/${name}`)).toString())
 
 describe('a log', () => {
-  test('returns appended records in order, first from memory and then from its files after a restart', async () => {
+  test('returns appended records in order, both from memory and, after a restart, from its files', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     const log = await logs.open(orders, smallLog)
@@ -34,7 +34,7 @@ describe('a log', () => {
     await again.close()
   })
 
-  test('whose directory was removed starts empty, logs an error and survives the next crash', async () => {
+  test('starts empty and reports an error if its directory was removed, and then survives the next crash', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     append(await logs.open(orders, smallLog), ['a', 'b', 'c'])
@@ -124,7 +124,7 @@ describe('the log manager', () => {
     expect(looks).toBeLessThan(20 * ids.length)
   })
 
-  test('creates only a directory for an empty log, and leaves nothing behind after deleting it', async () => {
+  test('creates no files for an empty log, and leaves nothing behind when that log is deleted', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     await new Promise(setImmediate)
@@ -152,7 +152,7 @@ describe('the log manager', () => {
     expect((await disk.list('/data')).filter((name) => name.startsWith('orders'))).toEqual(['orders-1', 'orders-2'])
   })
 
-  test('opens a log only once, however often it is requested', async () => {
+  test('opens a log only once, even if it is requested repeatedly', async () => {
     const logs = await openLogs(memoryFileSystem())
     expect(logs.get(orders.topicId, orders.partition)).toBeUndefined()
     const [one, two] = await Promise.all([logs.open(orders, smallLog), logs.open(orders, smallLog)])
@@ -189,7 +189,7 @@ describe('the log manager', () => {
     expect(disk.openFiles).toBe(0)
   })
 
-  test('renames a deleted log immediately, drops its checkpoints, and removes its files after a delay', async () => {
+  test('renames a deleted log immediately and removes its files after a delay', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const logs = await openLogs(disk, { time })
@@ -212,7 +212,7 @@ describe('the log manager', () => {
     expect((await disk.list('/data')).filter((name) => name.startsWith('orders'))).toEqual(['orders-0'])
   })
 
-  test('deletes logs that were found but never opened, as well as leftovers of an earlier deletion', async () => {
+  test('deletes logs that were never opened, and cleans up after an earlier deletion', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     append(await logs.open(orders, smallLog), ['x'])
@@ -232,7 +232,7 @@ describe('the log manager', () => {
     ])
   })
 
-  test('sets aside the directory of an earlier topic with the same name, keeping its records', async () => {
+  test('sets aside a directory with its records intact if it belongs to an earlier topic with the same name', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     append(await logs.open(orders, smallLog), ['old'])

@@ -85,7 +85,7 @@ class Dirs {
 }
 
 describe('a log that moves to another log dir', () => {
-  test('is served throughout the move, and leaves nothing behind', async () => {
+  test('stays available throughout the move and leaves nothing behind', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 100)
     log.setHighWatermark(at(90))
@@ -126,7 +126,7 @@ describe('a log that moves to another log dir', () => {
     await again.logs.close()
   })
 
-  test('replica.alter.log.dirs.io.max.bytes.per.second: limits the copy rate, and can change during the move', async () => {
+  test('replica.alter.log.dirs.io.max.bytes.per.second: the copy rate is limited, even if the limit changes during the move', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 100)
     dirs.logs.configureDirs({ cordoned: [], moveBytesPerSecond: 10_000 })
@@ -162,7 +162,7 @@ describe('a log that moves to another log dir', () => {
     await dirs.logs.close()
   })
 
-  test('may be truncated and grow again during the move', async () => {
+  test('can be truncated and appended to during the move', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 60)
     dirs.logs.configureDirs({ cordoned: [], moveBytesPerSecond: 100_000 })
@@ -182,7 +182,7 @@ describe('a log that moves to another log dir', () => {
     await again.logs.close()
   })
 
-  test('blocks flushes only after almost all of the copy is synced', async () => {
+  test('does not block flushes until almost all of the copy is synced', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 0)
     log.setConfig({ ...config, 'segment.bytes': 1 << 30 })
@@ -267,7 +267,7 @@ test('a log dir that was emptied can be removed', async () => {
 })
 
 describe('a request to move a replica', () => {
-  test('cancels the move in progress if it names the current log dir, and redirects the move if it names a third dir', async () => {
+  test('cancels an ongoing move if it names the current log dir, or redirects the move if it names a third dir', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 50)
     dirs.logs.configureDirs({ cordoned: [], moveBytesPerSecond: 1000 })
@@ -285,7 +285,7 @@ describe('a request to move a replica', () => {
     await dirs.logs.close()
   })
 
-  test('is rejected for an unknown log dir, and for a name that is too long for the suffix', async () => {
+  test('is rejected if the log dir is unknown or the name is too long to take the suffix', async () => {
     const dirs = await Dirs.open()
     await dirs.log(0, 1)
     expect(await dirs.move(0, '/d')).toBe(ErrorCode.LOG_DIR_NOT_FOUND)
@@ -308,7 +308,7 @@ describe('a request to move a replica', () => {
     await dirs.logs.close()
   })
 
-  test('cordoned.log.dirs: cordoned dirs get no new replicas, and keep their existing ones', async () => {
+  test('cordoned.log.dirs: a cordoned dir keeps its replicas but gets no new ones', async () => {
     const dirs = await Dirs.open()
     dirs.logs.configureDirs({ ...unlimited, cordoned: ['/a', '/b'] })
     expect(await Promise.all([0, 1].map(async (index) => (await dirs.log(index, 1)).dir))).toEqual(['/c', '/c'])
@@ -325,7 +325,7 @@ describe('a request to move a replica', () => {
   })
 })
 
-describe('a disk involved in a move', () => {
+describe('during a move', () => {
   /** Makes operations on matching paths fail. */
   function failing(disk: MemoryFileSystem) {
     let fails: { readonly code: string; readonly when: (operation: FileOperation) => boolean } | undefined
@@ -337,7 +337,7 @@ describe('a disk involved in a move', () => {
     }
   }
 
-  test('can fail while receiving the copy without affecting the original log', async () => {
+  test('a failure of the destination disk does not affect the original log', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 50)
     failing(dirs.disk)('EIO', ({ kind, path }) => kind === 'sync' && path.startsWith('/b/orders'))
@@ -353,7 +353,7 @@ describe('a disk involved in a move', () => {
     await dirs.logs.close()
   })
 
-  test('can fail while releasing the original log without destroying the copy', async () => {
+  test('the copy survives if the source disk fails while the original log is being released', async () => {
     const dirs = await Dirs.open(undefined, { metadataDirectory: '/c' })
     const log = await dirs.log(0, 50)
     failing(dirs.disk)('EIO', ({ kind, path }) => kind === 'rename' && path.startsWith('/a/orders'))
@@ -366,7 +366,7 @@ describe('a disk involved in a move', () => {
     await dirs.logs.close()
   })
 
-  test('does not block its own logs or other moves if it has no space for the copy', async () => {
+  test('a destination disk that has no space for the copy does not block its own logs or other moves', async () => {
     const dirs = await Dirs.open()
     const logs = [await dirs.log(0, 50), await dirs.log(1, 50), await dirs.log(2, 50)]
     const fail = failing(dirs.disk)
@@ -386,7 +386,7 @@ describe('a disk involved in a move', () => {
     await dirs.logs.close()
   })
 
-  test('can have its logs moved away while it is full', async () => {
+  test('logs can be moved off a full disk', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 50)
     failing(dirs.disk)('ENOSPC', ({ kind, path }) => kind === 'write' && path.startsWith('/a/'))

@@ -47,7 +47,7 @@ describe.each([
     }
   })
 
-  test('returns one oversized batch only if requested', async () => {
+  test('returns an oversized batch only if the caller allows it', async () => {
     const log = await filledLog(options)
     const limits = { maxBytes: 20, upTo: log.logEndOffset }
     expect((await log.read(at(0), { ...limits, minOneBatch: false })).records).toHaveLength(0)
@@ -64,7 +64,7 @@ describe.each([
     expect(nothing).toEqual({ records: Buffer.alloc(0), nextOffset: 3 })
   })
 
-  test('is rejected with the valid offset range if it is outside the log', async () => {
+  test('is rejected if it is outside the log, and the error includes the valid offset range', async () => {
     const log = await filledLog(options)
     log.setHighWatermark(at(10))
     await log.setLogStartOffset(at(5))
@@ -79,7 +79,7 @@ describe.each([
 })
 
 describe('the tail cache', () => {
-  test('serves new batches synchronously, while old batches are read from files', async () => {
+  test('serves new batches synchronously, but old batches are read from files', async () => {
     const log = await filledLog({ cacheBytesMaxPerLog: 4096 })
     const limits = { maxBytes: 100_000, upTo: log.logEndOffset, minOneBatch: true }
     for (let index = 0; index < 200; index++) append(log, [`more ${index}`])
@@ -93,7 +93,7 @@ describe('the tail cache', () => {
     expect((await readAll(log)).length).toBe(log.sizeBytes)
   })
 
-  test('is bounded across all logs, and evicts idle logs first', async () => {
+  test('has one size limit for all logs and evicts idle logs first', async () => {
     const logs = await openLogs(memoryFileSystem(), { cacheBytesMax: 20_000, cacheBytesMaxPerLog: 8000 })
     const opened: PartitionLog[] = []
     for (let partition = 0; partition < 8; partition++) {
@@ -110,7 +110,7 @@ describe('the tail cache', () => {
   })
 })
 
-test('bytes between offsets are estimated without reading', async () => {
+test('the number of bytes between two offsets is estimated without a read', async () => {
   const log = await filledLog()
   expect(log.bytesBetween(at(0), log.logEndOffset)).toBe(log.sizeBytes)
   expect(log.bytesBetween(at(5), at(5))).toBe(0)

@@ -94,7 +94,7 @@ describe('after a crash', () => {
     }
   })
 
-  test('a flipped bit followed by valid batches prevents the log from opening, and the error says what to do', async () => {
+  test('the log fails to open if valid batches follow a flipped bit, and the error says what to do', async () => {
     const { disk } = await stoppedLog('killed')
     await change(disk, await lastSegment(disk), (content) => {
       content[70]! ^= 1
@@ -103,7 +103,7 @@ describe('after a crash', () => {
     await expect(reopen(disk)).rejects.toThrow(/orders-0.*damaged.*position 0 of .*\.log.*move the directory away/)
   })
 
-  test('a flipped bit never truncates the log if valid batches follow it (simulator seed 3723)', async () => {
+  test('the log is never truncated if valid batches follow a flipped bit (simulator seed 3723)', async () => {
     const { disk } = await stoppedLog('killed')
     const path = await lastSegment(disk)
     const whole = Buffer.from(await disk.readFile(path))
@@ -118,7 +118,7 @@ describe('after a crash', () => {
     }
   })
 
-  test('a flipped bit in the last batch never truncates the log, unless it is in the leader epoch (seed 1508)', async () => {
+  test('a flipped bit in the last batch causes no truncation unless it is in the leader epoch field (seed 1508)', async () => {
     const { disk } = await stoppedLog('killed', 28)
     const path = await lastSegment(disk)
     const whole = Buffer.from(await disk.readFile(path))
@@ -177,7 +177,7 @@ describe('after a crash', () => {
     expect([...read]).toEqual([await lastSegment(disk)])
   })
 
-  test('a segment is checked starting at its last recovery mark', async () => {
+  test('a segment is checked only from its last recovery mark onward', async () => {
     const disk = memoryFileSystem()
     const big = { ...config, 'segment.bytes': 1 << 20 }
     const log = await (await openLogs(disk, { recoveryMarkBytes: 2000 })).open(orders, big)
@@ -202,7 +202,7 @@ describe('after a crash', () => {
     await expect((await openLogs(killed.kill())).open(orders, big)).rejects.toThrow(CorruptLogError)
   })
 
-  test('a torn batch whose records look like batches is still treated as torn', async () => {
+  test('a torn batch is still treated as torn if its records look like batches', async () => {
     const disk = memoryFileSystem()
     const log = await (await openLogs(disk)).open(orders, config)
     append(log, ['a'])
@@ -214,7 +214,7 @@ describe('after a crash', () => {
     expect(await valuesOf(await (await openLogs(killed)).open(orders, config))).toEqual(['0:a'])
   })
 
-  test('the producer state is rebuilt from an older snapshot and the batches if the newest snapshot is damaged', async () => {
+  test('if the newest producer snapshot is damaged, the state is rebuilt from an older snapshot and the batches', async () => {
     const { disk } = await stoppedLog('killed')
     await change(disk, (await filesOf(disk, '.snapshot')).at(-1)!, (content) => {
       content[12]! ^= 1
@@ -223,7 +223,7 @@ describe('after a crash', () => {
   })
 
   test.each(['missing', 'damaged', 'from a future that was undone'])(
-    'epochs are read from the batches if their file is %s',
+    'epochs are read from the batches if the epoch file is %s',
     async (state) => {
       const { disk } = await stoppedLog('killed')
       const path = `${directory}/leader-epoch-checkpoint`
@@ -255,7 +255,7 @@ describe('after a crash', () => {
     expect(await filesOf(disk, '.log')).toHaveLength(0)
   })
 
-  test('files left by interrupted work are removed', async () => {
+  test('leftover files from interrupted operations are removed', async () => {
     const { disk, content } = await stoppedLog('killed')
     for (const name of [
       '00000000000000000000.log.deleted',

@@ -52,7 +52,7 @@ describe('retention', () => {
   const segmentsOf = async (disk: ReturnType<typeof memoryFileSystem>, suffix = '.log'): Promise<number> =>
     (await disk.list('/data/orders-0')).filter((name) => name.endsWith(suffix)).length
 
-  test('file.delete.delay.ms: retention runs automatically, renames files, and removes them after the delay', async () => {
+  test('file.delete.delay.ms: retention renames expired files and removes them after this delay', async () => {
     const { disk, time, log } = await agingLog({ 'retention.ms': 500, 'file.delete.delay.ms': 5000 })
     log.setHighWatermark(at(4))
     time.advance(1000)

@@ -65,7 +65,7 @@ async function flip(disk: MemoryFileSystem, path: string, position: number, bit 
 const roundMs = 20_000
 
 describe('the scrubber', () => {
-  test('finds a flipped bit in a closed segment, reports its position, fails the log and keeps it from reopening', async () => {
+  test('fails a log that has a flipped bit in a closed segment, and reports the position of the bit', async () => {
     const { disk, time, logs, log, counts } = await world()
     let told = 0
     log.onProgress(() => void told++)
@@ -82,7 +82,7 @@ describe('the scrubber', () => {
     await expect(again.open(orders, config)).rejects.toThrow(/damaged\.txt says: .* wrong checksum/)
   })
 
-  test('leaves an intact log alone, and pauses after a full round', async () => {
+  test('leaves an intact log unchanged and pauses after a full pass', async () => {
     const { time, log, counts } = await world()
     await pass(time, roundMs)
     expect(log.failure).toBeUndefined()
@@ -136,7 +136,7 @@ describe('the scrubber', () => {
     }
   })
 
-  test('does not start its long pause before any log is open (simulator seed 102249)', async () => {
+  test('does not start its long pause until a log is open (simulator seed 102249)', async () => {
     const disk = (await world()).disk.kill()
     const time = new ManualTime()
     const scrub = { 'log.scrub.bytes.per.second': rate, scrubDelayMs: 1000, scrubPauseMs: restMs }
@@ -277,7 +277,7 @@ describe('a damaged log', () => {
     expect(await logs.setAsideDamaged(orders.topicId, orders.partition)).toMatch(/-damaged$/)
   })
 
-  test('is detected by a read that checks CRCs, and by a read that finds no batch at the expected position', async () => {
+  test('is detected when a read checks CRCs or finds no batch at the expected position', async () => {
     const read = { maxBytes: 100, upTo: at(30), minOneBatch: true }
     for (const [position, checkCrc] of [
       [70, true],
@@ -305,7 +305,7 @@ describe('a damaged log', () => {
     expect(await disk.readFile(first)).toEqual(content)
   })
 
-  test('is not reported when only an index is invalid', async () => {
+  test('a log is not reported as damaged if only an index is invalid', async () => {
     const { disk, logs } = await world()
     await logs.close()
     const index = first.replace('.log', '.index')

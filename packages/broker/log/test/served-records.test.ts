@@ -103,7 +103,7 @@ async function catchUp({ log: leader }: Replica, follower: Replica): Promise<voi
 
 // The last three seeds cover a gap at the end of a truncated segment, and gaps between the slabs of the tail cache.
 test.each([1, 2, 3, 4, 5, 104, 125, 148])(
-  'leader and follower serve exactly what their files hold, and the follower always catches up (seed %i)',
+  'leader and follower serve exactly the records in their files, and the follower always catches up (seed %i)',
   async (seed) => {
     const random = seededRandom(seed)
     let config: LogConfig = { ...compacted, 'min.cleanable.dirty.ratio': 0.01, 'delete.retention.ms': 2 * CHECK_MS }

@@ -70,7 +70,7 @@ async function workload(logs: LogManager, time: ManualTime): Promise<string[]> {
 describe('a temporary resource shortage', () => {
   const codes: readonly TransientErrorCode[] = ['EMFILE', 'ENFILE', 'ENOSPC', 'EDQUOT', 'ENOMEM', 'EAGAIN', 'EINTR']
 
-  test.each(codes)('fails no file operation, because each one is retried (%s)', async (code) => {
+  test.each(codes)('causes no file operation to fail, because each one is retried (%s)', async (code) => {
     const time = new ManualTime()
     const disk = memoryFileSystem()
     const options: Partial<LogManagerOptions> & { time: ManualTime } = {
@@ -99,7 +99,7 @@ describe('a temporary resource shortage', () => {
     expect(await valuesOf(await again.open(orders, smallLog), at(20))).toEqual(expected)
   })
 
-  test('is reported once with advice for the operator, and is cleared when it ends', async () => {
+  test('is reported to the operator once, and the report is cleared when the shortage ends', async () => {
     const time = new ManualTime()
     const disk = memoryFileSystem()
     const warnings: string[] = []
@@ -152,7 +152,7 @@ describe('a sync that fails on a full disk', () => {
     ['even though the journal has it', { 'log.journal.partitions.min': 1, cacheBytesMaxPerLog: 0 }, {}]
   ]
 
-  test.each(ways)('may have dropped data, so the data is rewritten %s', async (_, options, config) => {
+  test.each(ways)('might have dropped data, so the data is rewritten %s', async (_, options, config) => {
     const time = new ManualTime()
     const disk = memoryFileSystem()
     const logs = await openLogs(disk, { time, ...options })
@@ -213,7 +213,7 @@ describe('a full disk', () => {
     }
   }
 
-  test('rejects records with an explanation while earlier records are waiting', async () => {
+  test('causes new records to be rejected with an explanation while earlier records are waiting to be written', async () => {
     const { time, logs, log } = await twoLogs()
     expect(logs.isShort).toBe(false)
     const told: string[] = []
@@ -239,7 +239,7 @@ describe('a full disk', () => {
   })
 
   test.each(journals)(
-    'regains space when a log is deleted, even if that log has writes waiting (journal: %i)',
+    'regains space when a log is deleted, even if that log has pending writes (journal: %i)',
     async (logsMin) => {
       const { time, logs, log, other } = await twoLogs({ 'log.journal.partitions.min': logsMin })
       append(log, ['waits'])

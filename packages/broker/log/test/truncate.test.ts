@@ -35,7 +35,7 @@ describe('a truncation', () => {
     }
   )
 
-  test('lets the log grow again with correct indexes', async () => {
+  test('keeps the indexes correct when the log grows again', async () => {
     const disk = memoryFileSystem()
     const log = await filledLog(disk)
     await log.truncateTo(at(13))
@@ -53,7 +53,7 @@ describe('a truncation', () => {
     expect(await valuesOf(log)).toEqual(upTo(5))
   })
 
-  test('drops leader epochs without records even if it removes no records', async () => {
+  test('drops empty leader epochs even if it removes no records', async () => {
     const log = await filledLog(memoryFileSystem(), 4)
     log.startEpoch(epoch(7))
     expect(log.endOffsetForEpoch(epoch(7))).toEqual({ epoch: 7, endOffset: 4 })
@@ -71,7 +71,7 @@ describe('a truncation', () => {
     expect(log.logEndOffset).toBe(3)
   })
 
-  test('rejects appends until it is done', async () => {
+  test('causes appends to be rejected until it is done', async () => {
     const log = await filledLog(memoryFileSystem())
     const truncated = log.truncateTo(at(5))
     const refused = log.appendAsLeader(batchOf(['x']), { leaderEpoch: epoch(9), origin: 'client' })

@@ -10,7 +10,7 @@ import {
 import { MetadataStore } from '../src/image/metadata-store.ts'
 
 describe('node features', () => {
-  test.each(features)('$name: this version announces its levels', (feature) => {
+  test.each(features)('$name: this version announces the levels that it supports', (feature) => {
     const { minLevel, maxLevel } = feature
     expect(levelsOf(supportedFeatures, feature)).toEqual({ minLevel, maxLevel })
   })
@@ -28,7 +28,7 @@ test.each([
   [gregorVersion, gregorVersion.maxLevel, undefined],
   [gregorVersion, gregorVersion.maxLevel + 1, `gregor.version ${gregorVersion.maxLevel + 1}`],
   [{ name: 'later.version', minLevel: 0, maxLevel: 1, firstLevel: 0 }, 1, 'later.version 1']
-])('reports whether %j at level %i is unsupported (%j)', (feature, level, unsupported) => {
+])('the check for %j at level %i reports whether it is unsupported (%j)', (feature, level, unsupported) => {
   const image = new MetadataStore()
   expect(unsupportedFeature(image)).toBeUndefined()
   image.replay(1, [featureRecord(feature, level)])

@@ -47,7 +47,7 @@ describe('placement', () => {
     )
   })
 
-  test('balances leaders to within one partition', () => {
+  test('keeps the leader counts of any two brokers within one of each other', () => {
     fc.assert(
       fc.property(cases, (one) => {
         const counts = new Map(one.brokers.map(({ id }) => [id, 0]))
@@ -105,7 +105,7 @@ describe('placement', () => {
     )
   })
 
-  test('continues the pattern when partitions are added to a topic', () => {
+  test('continues the same assignment pattern when partitions are added to a topic', () => {
     fc.assert(
       fc.property(cases, fc.nat(20), (one, cut) => {
         const all = place(one)

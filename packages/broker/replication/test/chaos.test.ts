@@ -28,8 +28,8 @@ function clusterOf(seed: number): SimClusterOptions {
   }
 }
 
-describe('random scheduling and random faults', () => {
-  test.each(seeds)('lose no acknowledged record and leave all replicas equal (seed %i)', async (seed) => {
+describe('under random scheduling and random faults', () => {
+  test.each(seeds)('no acknowledged record is lost, and all replicas end up identical (seed %i)', async (seed) => {
     const chaos = await Chaos.run(seed, Number(CHAOS_STEPS), clusterOf(seed))
     expect(chaos.acknowledged).toBeGreaterThanOrEqual(0)
   })

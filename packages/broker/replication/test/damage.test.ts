@@ -51,7 +51,7 @@ async function expectRepaired(cluster: SimCluster, id: number): Promise<void> {
 }
 
 describe('a damaged replica', () => {
-  test('is copied from the leader again if its log cannot be opened, and keeps the old log as a backup', async () => {
+  test('is copied from the leader again if its log cannot be opened, and the old log is kept as a backup', async () => {
     const lines: string[] = []
     const cluster = await filled({ logger: recordingLogger(lines) })
     await cluster.kill(3)
@@ -69,7 +69,7 @@ describe('a damaged replica', () => {
     expect(told).toContain(`"folder":"/data/${aside}"`)
   })
 
-  test('is replaced as leader as soon as the scrubber finds the damage, without data loss', async () => {
+  test('loses its leadership as soon as the scrubber finds the damage, and no data is lost', async () => {
     const cluster = await filled()
     await flip(cluster.node(1).disk)
     await cluster.advance(scrubMs)
@@ -81,7 +81,7 @@ describe('a damaged replica', () => {
     expect(next.outcome).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 5 })
   })
 
-  test('leaves the ISR in a new leader epoch if it is a follower, so that it cannot rejoin based on its old progress', async () => {
+  test('a damaged follower leaves the ISR in a new leader epoch, so that its old progress cannot bring it back', async () => {
     const cluster = await filled()
     const { leaderEpoch } = cluster.image
     await flip(cluster.node(2).disk)
@@ -98,7 +98,7 @@ describe('a damaged replica', () => {
     await expectRepaired(cluster, 2)
   })
 
-  test('keeps its log until it is withdrawn, regardless of who leads', async () => {
+  test('keeps its log until it is withdrawn, no matter which broker is the leader', async () => {
     const cluster = await filled()
     await flip(cluster.node(2).disk)
     cluster.controllerSilent = true
@@ -124,7 +124,7 @@ describe('a damaged replica', () => {
     expect(await valuesOf(cluster.log(3))).toEqual(await valuesOf(cluster.log(2)))
   })
 
-  test('never leads, and hands over to an intact replica if it is elected before it has reported the damage', async () => {
+  test('gives up the leadership to an intact replica if it is elected before it has reported the damage', async () => {
     const cluster = await filled()
     for (const id of [3, 2, 1]) await cluster.kill(id)
     expect(cluster.image).toMatchObject({ leader: -1 })
@@ -144,7 +144,7 @@ describe('a damaged replica', () => {
     expect((await valuesOf(cluster.log(last!))).length).toBe(5)
   })
 
-  test('stays offline, logs the reason and discards no data if no other replica can replace it', async () => {
+  test('stays offline and keeps its data if no other replica can replace it, and the reason is logged', async () => {
     const lines: string[] = []
     const cluster = await filled({ replicas: [1], minIsr: 1, logger: recordingLogger(lines) })
     await flip(cluster.node(1).disk)

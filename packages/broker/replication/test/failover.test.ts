@@ -95,7 +95,7 @@ describe('a former leader that comes back', () => {
     expect(cluster.log(1).highWatermark).toBe(3)
   })
 
-  test('B1, R11: does not resume a leadership of its previous process', async () => {
+  test('B1, R11: does not resume a leadership that it held before the restart', async () => {
     const cluster = await SimCluster.start({ minIsr: 1 })
     cluster.append(1, ['a'])
     await cluster.settle()
@@ -110,7 +110,7 @@ describe('a former leader that comes back', () => {
     expect(cluster.append(1, ['b']).outcome?.leaderHint).toEqual({ leaderId: 2, leaderEpoch: 1 })
   })
 
-  test('R11: refuses to lead in an epoch for which its log already has records, even if the metadata says so', async () => {
+  test('R11: refuses to lead in an epoch for which its log already has records, even if the metadata names it as leader', async () => {
     const cluster = await SimCluster.start({ replicas: [1] })
     cluster.append(1, ['a'])
     await cluster.settle()
@@ -154,7 +154,7 @@ test('B18: a replica that comes back with an empty disk copies the log again and
   expect(await allEqual(cluster)).toEqual(['0:a', '1:b'])
 })
 
-test('P14: an isolated former leader acknowledges nothing, since its followers have moved to the new leader', async () => {
+test('P14: an isolated former leader acknowledges nothing, because its followers have switched to the new leader', async () => {
   const cluster = await SimCluster.start({ minIsr: 2 })
   cluster.controller.fence(BrokerId(1))
   const forOne = cluster.controller.log.length

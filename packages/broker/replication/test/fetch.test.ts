@@ -72,7 +72,7 @@ describe('fetch memory', () => {
     expect(room.read).toEqual([fetched.outcome!.records.length])
   })
 
-  test('is given up after a timeout, and the response then has no records', async () => {
+  test('a fetch stops waiting for memory after a timeout and returns no records', async () => {
     const cluster = await withRecords(values)
     const room = new TestRoom(0)
     const fetched = cluster.fetch(1, 8, { room })
@@ -90,7 +90,7 @@ describe('fetch memory', () => {
     expect([room.asked, room.read]).toEqual([[], []])
   })
 
-  test('is requested again if a batch in a file needs more than the first request', async () => {
+  test('is requested again if a batch on disk is larger than the amount first requested', async () => {
     const cluster = await SimCluster.start({ replicas: [1] })
     cluster.setSettings(topic, { 'max.message.bytes': 2 ** 31 - 1 })
     await cluster.settle()
@@ -159,7 +159,7 @@ describe('a waiting fetch', () => {
     expect(valuesIn(fetched.outcome!.records)).toHaveLength(2)
   })
 
-  test('completes empty when it times out', async () => {
+  test('returns an empty response when it times out', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     const fetched = cluster.fetch(1, 0, { maxWaitMs: 500 })
     await cluster.advance(490)
@@ -217,7 +217,7 @@ describe('a fetch', () => {
     expect(cluster.fetch(1, 1).outcome).toMatchObject({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset: 2 })
   })
 
-  test('does not get OFFSET_OUT_OF_RANGE beyond the log end while a former ISR member may have become leader', async () => {
+  test('beyond the log end does not get OFFSET_OUT_OF_RANGE while a former ISR member might have become leader', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     await cluster.kill(2)
     await cluster.kill(3)
@@ -225,7 +225,7 @@ describe('a fetch', () => {
     expect(cluster.fetch(1, 1).outcome?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
   })
 
-  test('gets OFFSET_OUT_OF_RANGE beyond the log end only if the leader is sure that it has not been replaced', async () => {
+  test('beyond the log end gets OFFSET_OUT_OF_RANGE only if the leader is sure that it has not been replaced', async () => {
     const cluster = await withRecords(['a'])
     expect(cluster.fetch(1, 2).outcome?.errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)
     cluster.link(3, 1).end('broken')
@@ -263,7 +263,7 @@ describe('a fetch', () => {
     expect(lengths).toEqual([1, 1, 0])
   })
 
-  test('reads uncached records from files, and returns them in order with cached records', async () => {
+  test('returns cached records and records from files in the correct order', async () => {
     const values = Array.from({ length: 100 }, (_, index) => `${index}`.padEnd(200, '.'))
     const cluster = await withRecords(values)
     const fetched = cluster.fetch(1, 0)
@@ -305,7 +305,7 @@ describe('leader epochs of clients (KIP-320)', () => {
     expect(fetch(3)).toBe(ErrorCode.UNKNOWN_LEADER_EPOCH)
   })
 
-  test('KIP-595: a client that read truncated records gets the diverging epoch', async () => {
+  test('KIP-595: a client gets the diverging epoch if the records that it read were later truncated', async () => {
     const cluster = await inEpochTwo()
     const fetched = cluster.fetch(1, 7, { lastFetchedEpoch: LeaderEpoch(0) })
     expect(fetched.outcome).toMatchObject({ errorCode: ErrorCode.NONE, divergingEpoch: { epoch: 0, endOffset: 2 } })
@@ -326,7 +326,7 @@ describe('leader epochs of clients (KIP-320)', () => {
     expect(end(-1)).toEqual({ errorCode: ErrorCode.NONE, leaderEpoch: -1, endOffset: -1 })
   })
 
-  test('OffsetForLeaderEpoch: an epoch without records ends where the next one starts, and implies no truncation', async () => {
+  test('OffsetForLeaderEpoch: an empty epoch ends where the next one starts, so it causes no truncation', async () => {
     const cluster = await withRecords([])
     cluster.controller.moveLeader(topicId, 0, BrokerId(2))
     await cluster.settle()

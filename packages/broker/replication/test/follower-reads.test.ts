@@ -35,7 +35,7 @@ describe("a leader's preferred read replica", () => {
   const preferred = (cluster: SimCluster, from: number, ...ids: number[]): number | undefined =>
     cluster.fetch(1, from, { ...near(...ids), maxWaitMs: 60_000 }).outcome?.preferredReplica
 
-  test('is a follower near the consumer, and is returned immediately in a response without records', async () => {
+  test('is a follower near the consumer, and the leader returns it immediately instead of records', async () => {
     const cluster = await withRecords(['a', 'b'])
     const fetched = cluster.fetch(1, 0, near(3))
     expect(fetched.outcome).toMatchObject({ errorCode: ErrorCode.NONE, preferredReplica: 3, highWatermark: 2 })
@@ -43,7 +43,7 @@ describe("a leader's preferred read replica", () => {
     expect(preferred(cluster, 2, 3)).toBe(3)
   })
 
-  test('is not set if no follower is near or the consumer does not fetch from followers', async () => {
+  test('is not set if no follower is nearby or if the consumer does not fetch from followers', async () => {
     const cluster = await withRecords(['a'])
     for (const who of [anywhere, near(1), near(9), {}]) {
       const { outcome } = cluster.fetch(1, 0, who)
@@ -79,7 +79,7 @@ describe("a leader's preferred read replica", () => {
     await cluster.settle()
   })
 
-  test('is never a follower that would redirect the consumer because it has an earlier version or different settings', async () => {
+  test('is never a follower whose version or settings would make it redirect the consumer', async () => {
     const cluster = await withRecords(['a'], { earlierVersions: [3] })
     expect(cluster.fetch(1, 0, near(3)).outcome?.preferredReplica).toBeUndefined()
     const plain = await withRecords(['a'], { config: { 'replica.selector.class': undefined } })
@@ -119,7 +119,7 @@ describe('a follower', () => {
     expect(valuesIn(waiting.outcome!.records)).toEqual(['1:b'])
   })
 
-  test('T3: serves read_committed fetches with aborted transactions, like the leader', async () => {
+  test('T3: includes aborted transactions in read_committed responses, as the leader does', async () => {
     const cluster = await start()
     const batch = { producerId: 7, producerEpoch: 0, baseSequence: 0, transactional: true }
     cluster.append(1, ['aborted'], { batch })
@@ -143,7 +143,7 @@ describe('a follower', () => {
     }
   })
 
-  test('only serves consumers that may fetch from followers', async () => {
+  test('serves only consumers that are allowed to fetch from followers', async () => {
     const cluster = await withRecords(['a'])
     expect(cluster.fetch(3, 0).outcome).toMatchObject({ ...refusal, leaderHint: { leaderId: 1 } })
   })
@@ -167,7 +167,7 @@ describe('a follower', () => {
   })
 })
 
-describe('a fetch waiting on a follower', () => {
+describe('a fetch that waits on a follower', () => {
   test('gets a record as soon as it is committed', async () => {
     const cluster = await withRecords(['a'])
     const waiting = cluster.fetch(3, 1, { ...anywhere, maxWaitMs: 60_000 })
@@ -230,7 +230,7 @@ describe('a follower that is asked for data that only the leader has', () => {
     expect(newer).toMatchObject({ ...refusal, divergingEpoch: undefined })
   })
 
-  test('redirects to the leader for newer records while it is cut off, but still serves what it has', async () => {
+  test('while it is cut off, serves the records that it has and redirects to the leader for newer ones', async () => {
     const cluster = await withRecords(['a'])
     expect(cluster.fetch(3, 1, anywhere).outcome?.errorCode).toBe(ErrorCode.NONE)
     cluster.cut.add('3>1')
@@ -243,7 +243,7 @@ describe('a follower that is asked for data that only the leader has', () => {
     expect(cluster.fetch(3, 1, anywhere).outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('redirects to the leader for newer records while the follower is out of sync, for example when fenced', async () => {
+  test('redirects to the leader for newer records while it is out of sync, for example because it is fenced', async () => {
     const cluster = await withRecords(['a'])
     cluster.controller.fence(BrokerId(3))
     await cluster.settle()

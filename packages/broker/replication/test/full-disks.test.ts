@@ -31,7 +31,7 @@ async function send(cluster: SimCluster, value: string): Promise<void> {
 }
 
 describe('a leader that is low on disk space', () => {
-  test('rejects a record and immediately hands over to another in-sync replica, keeping the full ISR', async () => {
+  test('rejects a record and immediately transfers its leadership, without shrinking the ISR', async () => {
     const cluster = await filled()
     await shorten(cluster, 1)
     const refused = cluster.append(1, ['second'])
@@ -81,7 +81,7 @@ describe('a follower whose disk is full', () => {
 })
 
 describe('a leader whose disk is full', () => {
-  test('hands over its partition along with the records waiting for the disk, and becomes a follower once it has space', async () => {
+  test('transfers its leadership together with the unwritten records, and becomes a follower once it has space', async () => {
     const cluster = await filled()
     cluster.fillDisk(1)
     const waiting = cluster.append(1, ['second'])

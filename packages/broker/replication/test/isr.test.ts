@@ -11,7 +11,7 @@ async function dropByLag(cluster: SimCluster, id: number): Promise<void> {
 }
 
 describe('the ISR', () => {
-  test('replica.lag.time.max.ms: drops a follower that has lagged for that long, and later readmits it', async () => {
+  test('replica.lag.time.max.ms: a follower is removed after it has lagged for this long, and can rejoin later', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     await dropByLag(cluster, 3)
     expect(cluster.image.isr).toEqual([1, 2])
@@ -23,7 +23,7 @@ describe('the ISR', () => {
     expect(cluster.image.isr).toEqual([1, 2, 3])
   })
 
-  test('keeps all members while nothing is written, without any controller requests', async () => {
+  test('keeps all its members and needs no controller requests while nothing is written', async () => {
     const cluster = await SimCluster.start()
     cluster.append(1, ['a'])
     await cluster.advance(120_000)
@@ -184,7 +184,7 @@ test('a rejected change is dropped, and is requested again once it can succeed',
   expect(cluster.image.isr).toEqual([1, 2, 3])
 })
 
-test('B21: a replica that restarts after catching up does not join based on the progress of its previous incarnation', async () => {
+test('B21: a restarted replica cannot use the progress of its previous incarnation to join the ISR', async () => {
   const cluster = await SimCluster.start({ minIsr: 1 })
   await dropByLag(cluster, 3)
   cluster.controllerSilent = true

@@ -59,7 +59,7 @@ describe('a batch that is larger than a message', () => {
     expect(place - before).toBeLessThan(5)
   })
 
-  test('resumes where it stopped after the connection was blocked for a while', async () => {
+  test('resumes from where it stopped if the connection is temporarily blocked', async () => {
     const cluster = await SimCluster.start({ replicas: [1, 2], config })
     const { leader, follower } = cluster.link(2, 1)
     leader.setWritable(false)
@@ -134,7 +134,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('back' as const) }) }
 )
 
-test("follower logs equal the leader's log for any batch sizes and shapes", async () => {
+test("the followers' logs match the leader's log for batches of any size and shape", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 30 }), async (steps) => {
       const cluster = await SimCluster.start({ partitions: 4, replicas: [1, 2, 3], config })

@@ -13,7 +13,7 @@ function recordingLogger(lines: string[]): Logger {
 }
 
 describe('topics', () => {
-  test('lose their logs, streams and pending requests when they are deleted', async () => {
+  test('deleting a topic removes its logs, streams and pending requests', async () => {
     const cluster = await SimCluster.start()
     cluster.append(1, ['a'])
     await cluster.settle()
@@ -31,7 +31,7 @@ describe('topics', () => {
     expect(cluster.liveLinks()).toHaveLength(0)
   })
 
-  test('have their logs deleted in batches if they have hundreds of partitions', async () => {
+  test('the logs of a topic with hundreds of partitions are deleted in batches', async () => {
     const cluster = await SimCluster.start({ replicas: [1] })
     const many = TopicId('AAAAAAAAAAAAAAAAAAAAAQ')
     cluster.controller.createTopic(
@@ -85,7 +85,7 @@ describe('topics', () => {
     expect(await valuesOf(cluster.node(3).log(again, p0)!)).toEqual(['0:new'])
   })
 
-  test('B8, B9: logs on disk that are not in the metadata are kept, with a warning', async () => {
+  test('B8, B9: a log on disk that is missing from the metadata is kept and causes a warning', async () => {
     const lines: string[] = []
     const cluster = await SimCluster.start({ logger: recordingLogger(lines) })
     cluster.append(1, ['a'])
@@ -120,7 +120,7 @@ describe('topics', () => {
   })
 })
 
-test('a broker reports when it serves all partitions that it was assigned to lead', async () => {
+test('a broker reports when it is serving all the partitions that it should lead', async () => {
   const cluster = await SimCluster.start({ replicas: [1] })
   const { manager, settledAt } = cluster.node(1)
   const again = TopicId('AAAAAAAAAAAAAAAAAAAAAQ')
@@ -139,7 +139,7 @@ test('a broker reports when it serves all partitions that it was assigned to lea
 })
 
 describe('config changes', () => {
-  test('complete pending writes if they lower min.insync.replicas', async () => {
+  test('lowering min.insync.replicas completes pending writes', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.stickDisk(2)
     const appended = cluster.append(1, ['a'])
@@ -162,7 +162,7 @@ describe('config changes', () => {
 })
 
 describe('a disk failure', () => {
-  test('on a leader is logged, and moves leadership to another broker', async () => {
+  test('on a leader is logged, and another broker takes over as leader', async () => {
     const lines: string[] = []
     const cluster = await SimCluster.start({ minIsr: 2, logger: recordingLogger(lines) })
     cluster.failDisk(1)
@@ -179,7 +179,7 @@ describe('a disk failure', () => {
     expect(cluster.image.isr).toEqual([2, 3])
   })
 
-  test('on a follower removes that follower from the ISR, while the other replicas continue', async () => {
+  test('on a follower removes only that follower from the ISR', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.failDisk(3)
     const appended = cluster.append(1, ['a'])
@@ -195,7 +195,7 @@ describe('a disk failure', () => {
 })
 
 describe('shutting down', () => {
-  test('completes pending requests, closes the streams, and serves nothing more', async () => {
+  test('completes pending requests, closes the streams and rejects further requests', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.stickDisk(2)
     const waiting = cluster.append(1, ['a'])

@@ -104,7 +104,7 @@ describe('a broker that starts without one of its log dirs', () => {
     expect(await partitionsIn(cluster, 3, '/a')).toEqual(partitions)
   })
 
-  test('never leads with an empty log in place of acknowledged records, even if no other replica is available', async () => {
+  test('never becomes leader with an empty log if records were acknowledged, even if no other replica is available', async () => {
     const cluster = await filled()
     for (const id of [3, 2, 1]) await cluster.kill(id)
     const inB = await partitionsIn(cluster, 1, '/b')
@@ -159,7 +159,7 @@ describe('a broker that starts without one of its log dirs', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('chooses between two copies when the log dir is back, so that all replicas agree again', async () => {
+  test('chooses one of the two copies when the log dir comes back, so that all replicas agree again', async () => {
     const lines: string[] = []
     const cluster = await filled({ logger: recordingLogger(lines) })
     const inB = await partitionsIn(cluster, 3, '/b')

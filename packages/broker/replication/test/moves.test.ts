@@ -83,7 +83,7 @@ test('a broker that was down while its partition moved away removes the log when
   expect(await directories(cluster, 4)).toEqual(['orders-0'])
 })
 
-test('a returning broker keeps a moved log while the partition has no leader, since it may be the only copy', async () => {
+test('a returning broker keeps the log of a moved partition that has no leader, because it might be the only copy', async () => {
   const cluster = await SimCluster.start({ brokers: 4, replicas: [1, 2, 3] })
   cluster.append(1, ['a'])
   await cluster.settle()

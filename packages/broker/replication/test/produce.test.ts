@@ -34,7 +34,7 @@ describe('acks=all', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('times out when an in-sync replica does not confirm', async () => {
+  test('times out if an in-sync replica does not acknowledge the record', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.stickDisk(3)
     const appended = cluster.append(1, ['a'], { timeoutMs: 1500 })
@@ -80,7 +80,7 @@ describe('acks=all', () => {
     expect([first.outcome?.errorCode, second.outcome?.errorCode]).toEqual([ErrorCode.NONE, ErrorCode.NONE])
   })
 
-  test('min.insync.replicas: a change applies from the next write', async () => {
+  test('min.insync.replicas: a change takes effect with the next write', async () => {
     const cluster = await SimCluster.start({ minIsr: 1 })
     await cluster.kill(3)
     const write = async () => {
@@ -100,7 +100,7 @@ describe('acks=all', () => {
     expect(cluster.log(1).logEndOffset).toBe(2)
   })
 
-  test('P4: is also rejected while ISR members are down and no controller is available to remove them', async () => {
+  test('P4: a write is also rejected while ISR members are down and no controller is available to remove them', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.crash(2)
     cluster.crash(3)
@@ -134,7 +134,7 @@ describe('acks=all', () => {
     expect(appended.outcome?.errorMessage).toContain('in-sync replicas are [1], min.insync.replicas is 2')
   })
 
-  test('a record appended before the ISR shrank is committed once the replicas are back', async () => {
+  test('a record that was appended before the ISR shrank is committed once the replicas return', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     await cluster.kill(3)
     cluster.stickDisk(2)
@@ -224,7 +224,7 @@ test('acks=0 waits for nothing', async () => {
   await cluster.settle()
 })
 
-test('flush.before.ack: if false, writes do not wait for any disk', async () => {
+test('flush.before.ack: writes do not wait for any disk if this config is false', async () => {
   const cluster = await SimCluster.start({ minIsr: 3, flushBeforeAck: false })
   for (const id of [1, 2, 3]) cluster.stickDisk(id)
   const all = cluster.append(1, ['a'])
@@ -254,7 +254,7 @@ describe('a broker that cannot accept records', () => {
     })
   })
 
-  test('reports an unknown topic, and an unknown partition of a known topic', async () => {
+  test('reports an error for an unknown topic or an unknown partition', async () => {
     const cluster = await SimCluster.start()
     const unknown = cluster.append(1, ['a'], { topicId: TopicId('AAAAAAAAAAAAAAAAAAAAAQ') })
     expect(unknown.outcome?.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_ID)
@@ -262,7 +262,7 @@ describe('a broker that cannot accept records', () => {
     expect(beyond.outcome?.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
   })
 
-  test('a damaged batch is rejected with the reason, and the other batches in the request are accepted', async () => {
+  test('only the damaged batch in a request is rejected, and the error gives the reason', async () => {
     const cluster = await SimCluster.start({ partitions: 2 })
     const damaged = batchOf(['x'])
     damaged[damaged.length - 1]! ^= 1

@@ -49,7 +49,7 @@ describe('pushes', () => {
     expect(cluster.log(2).flushedOffset).toBe(100)
   })
 
-  test('replica.fetch.max.bytes: each push carries about that many bytes of a partition', async () => {
+  test('replica.fetch.max.bytes: each push carries about this many bytes per partition', async () => {
     const config = { 'replica.fetch.response.max.bytes': 1_000_000, 'replica.fetch.max.bytes': 3000, pushesAheadMax: 2 }
     const cluster = await SimCluster.start({ replicas: [1, 2], config })
     cluster.stickDisk(2)
@@ -151,7 +151,7 @@ describe('pushes', () => {
     expect(cluster.log(2, 0).flushedOffset).toBe(100)
   })
 
-  test('carry the high watermark, which is sent on its own after a short delay if there is no push', async () => {
+  test('carry the high watermark, but if there is no push, it is sent separately after a short delay', async () => {
     const cluster = await SimCluster.start()
     cluster.append(1, ['a'])
     await cluster.settle()
@@ -186,7 +186,7 @@ describe('pushes', () => {
 })
 
 describe('a stream', () => {
-  test('carries only heartbeats while it is idle, with no polling', async () => {
+  test('carries only heartbeats while it is idle, and the follower does not poll', async () => {
     const cluster = await SimCluster.start({ partitions: 100 })
     await cluster.advance(5000)
     const before = cluster.delivered
@@ -197,7 +197,7 @@ describe('a stream', () => {
     expect(cluster.delivered - before).toBeGreaterThanOrEqual(4 * 0.9 * beats)
   })
 
-  test('is reported by both sides and reopened immediately if it breaks', async () => {
+  test('if a stream breaks, both sides report it and it is reopened immediately', async () => {
     const cluster = await SimCluster.start()
     cluster.link(2, 1).end('broken')
     expect(cluster.peersDown).toEqual(['2>1', '1>2'])
@@ -312,7 +312,7 @@ describe('when leader and follower learn of a new leadership in any order', () =
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('records that a waiting follower flushes in the meantime still count as replicated', async () => {
+  test('records still count as replicated if a follower flushes them while it waits', async () => {
     const cluster = await SimCluster.start({ minIsr: 3 })
     cluster.stickDisk(3)
     cluster.append(1, ['a'])
@@ -329,7 +329,7 @@ describe('when leader and follower learn of a new leadership in any order', () =
     expect(cluster.log(2).highWatermark).toBe(1)
   })
 
-  test('a follower that is behind is fenced, and returns once it has the new metadata', async () => {
+  test('a follower that is behind is fenced until it has the new metadata', async () => {
     const cluster = await SimCluster.start()
     cluster.controller.moveLeader(topicId, 0, BrokerId(2))
     cluster.controller.moveLeader(topicId, 0, BrokerId(1))

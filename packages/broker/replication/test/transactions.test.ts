@@ -41,7 +41,7 @@ const list = (cluster: SimCluster, id: number, timestamp: number, readCommitted:
     .manager.listOffset({ topicId, partition: p0, timestamp, currentLeaderEpoch: NO_EPOCH }, { readCommitted })
 
 describe('a read_committed consumer', () => {
-  test('gets no records from the first open transaction onward, while other consumers get all', async () => {
+  test('gets only the records before the first open transaction, while other consumers get all records', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.append(1, ['a'])
     write(cluster, 1, { producer: 7, value: 'b' })
@@ -72,7 +72,7 @@ describe('a read_committed consumer', () => {
     expect(cluster.fetch(1, 4, committed).outcome).toMatchObject({ aborted: [] })
   })
 
-  test('waits until the marker is replicated, not until it is appended', async () => {
+  test('waits until the marker is replicated, not just appended', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     write(cluster, 1, { producer: 7, value: 'a' })
     await cluster.settle()

@@ -25,7 +25,7 @@ describe('the liveness timeout of a peer', () => {
     expect(detector.slowness(peer, 61_000)).toBe(1)
   })
 
-  test('grows for all peers if this process keeps running late, but not after a single pause', () => {
+  test('grows for all peers if this process stalls repeatedly, but not after a single pause', () => {
     const detector = new FailureDetector()
     detector.delayed(2_000)
     for (let timers = 0; timers < 100; timers++) detector.delayed(1)
@@ -35,14 +35,14 @@ describe('the liveness timeout of a peer', () => {
     expect(detector.slowness(other, 0)).toBeGreaterThan(4)
   })
 
-  test('grows after a false alarm, when the peer responds again on a new stream', () => {
+  test('grows after a false alarm, that is, if the peer responds again on a new stream', () => {
     const detector = new FailureDetector()
     detector.gaveUp(peer, 1_000)
     detector.heard(peer, { gapMs: 5, nowMs: 2_500 })
     expect(detector.slowness(peer, 2_500)).toBe(2)
   })
 
-  test('at most doubles with each gap, however many channels report it', () => {
+  test('at most doubles with each gap, no matter how many channels report the gap', () => {
     const detector = new FailureDetector()
     const slowness = [10_000, 13_000, 16_000, 19_000].map((nowMs) => {
       for (const lateMs of [0, 150, 900]) detector.heard(peer, { gapMs: 2_000 + lateMs, nowMs: nowMs + lateMs })
@@ -57,7 +57,7 @@ describe('the liveness timeout of a peer', () => {
     expect(detector.slowness(peer, 40_000)).toBe(2)
   })
 
-  test('at most doubles if this process was stopped once', () => {
+  test('at most doubles after a single pause of this process', () => {
     const detector = new FailureDetector()
     detector.delayed(9_000)
     expect(detector.slowness(peer, 0)).toBe(2)

@@ -108,7 +108,7 @@ test('records are decoded as a view of the received message', () => {
   expect(records.toString()).toBe('batch')
 })
 
-test('the last of two oneof members wins', () => {
+test('if two members of a oneof are set, the last one wins', () => {
   const both = Buffer.concat([replication.Push.encode({ resetTo: 5 }), replication.Push.encode({ errorCode: 6 })])
   expect(replication.Push.decode(both)).toMatchObject({ resetTo: undefined, errorCode: 6 })
 })

@@ -5,11 +5,11 @@ const self = { nodeId: 1, incarnationId: 'mine', clusterId: () => 'cluster-a' }
 const greeting = { clusterId: 'cluster-a', fromNodeId: 2, incarnationId: 'theirs', toNodeId: 1 }
 
 describe('the handshake', () => {
-  test('is accepted from a node of this cluster that addresses this node', () => {
+  test('is accepted if the caller belongs to this cluster and expects this node', () => {
     expect(checkGreeting(greeting, self)).toEqual({ ok: true, value: { nodeId: 2, incarnationId: 'theirs' } })
   })
 
-  test('is accepted from a node that only knows the address', () => {
+  test('is accepted if the caller knows only the address of this node', () => {
     const headers = new Map([
       ['gregor-from-node-id', '2'],
       ['gregor-to-node-id', '-1'],
@@ -19,12 +19,12 @@ describe('the handshake', () => {
     expect(checkGreeting(parsed, self).ok).toBe(true)
   })
 
-  test('is rejected from a second process with the same node id', () => {
+  test('is rejected if the caller is a second process with the same node id', () => {
     const refused = checkGreeting({ ...greeting, fromNodeId: 1 }, self)
     expect(refused).toEqual({ ok: false, error: 'two processes use node id 1: give each its own node.id' })
   })
 
-  test('is accepted from the node itself, since a node may dial itself', () => {
+  test('is accepted if a node connects to itself', () => {
     expect(checkGreeting({ ...greeting, fromNodeId: 1, incarnationId: 'mine' }, self).ok).toBe(true)
   })
 

@@ -15,7 +15,7 @@ function fakePeers(): Peers & { readonly events: string[] } {
 
 const at = (port: number): PeerAddress => ({ nodeId: 1, host: 'one', port })
 
-test('keeps one connection per node until the node moves to another address', () => {
+test('the pool keeps one connection per node until the address of the node changes', () => {
   const peers = fakePeers()
   const pool = new PeerPool(peers)
   const first = pool.connect(at(1))

@@ -76,7 +76,7 @@ describe('Raft messages on the wire', () => {
     expect(view.buffer).toBe(bytesReceived.buffer)
   })
 
-  test('a message of an unknown kind throws instead of being ignored', () => {
+  test('a message of an unknown kind causes an error instead of being ignored', () => {
     // RaftBatch { messages: [{ from: 1, 99: 1 }] }
     const future = Buffer.from([0x0a, 0x05, 0x08, 0x01, 0x98, 0x06, 0x01])
     expect(() => decodeRaftBatch(future)).toThrow(
@@ -84,7 +84,7 @@ describe('Raft messages on the wire', () => {
     )
   })
 
-  test('garbage input throws', () => {
+  test('garbage input causes an error', () => {
     expect(() => decodeRaftBatch(Buffer.from([0x0a, 0x7f]))).toThrow(RangeError)
   })
 })

@@ -29,7 +29,7 @@ describe('ClusterPrefix', () => {
     expect((await listAll(own, 't/')).map(({ key }) => key)).toEqual(['t/1', 't/2'])
   })
 
-  test('is granted to exactly one of two clusters that claim it concurrently, and all nodes of that cluster can use it', async () => {
+  test('if two clusters claim a prefix concurrently, exactly one gets it, and all of its nodes can use it', async () => {
     const { nodeOf } = world()
     const claims = await Promise.allSettled(['A', 'B', 'A'].map((id) => nodeOf(id).claim()))
     expect(claims).toMatchObject([
@@ -63,7 +63,7 @@ describe('ClusterPrefix', () => {
     expect(await node.claim()).toBe('A')
   })
 
-  test('transfers the objects to a cluster that takes over, and rejects the previous owner within a minute', async () => {
+  test('lets another cluster take over the objects, and rejects the previous owner within a minute', async () => {
     const { bucket, clock, nodeOf } = world()
     const [lost, heir] = [nodeOf('A'), nodeOf('B')]
     await lost.bucket.put('k', body)

@@ -55,7 +55,7 @@ describe('reads from the bucket', () => {
     })
   })
 
-  test('identify an aborted transaction from a single object, even if its marker is in another object', async () => {
+  test('need only one object to identify an aborted transaction, even if its marker is in another object', async () => {
     const leader = await TieredLeader.start()
     const producer = { producerId: 7, producerEpoch: 0 }
     await leader.write(1)
@@ -101,7 +101,7 @@ describe('reads from the bucket', () => {
   })
 
   test.each([false, true])(
-    'chunks stay intact when their buffer is reused (some disk writes fail: %j)',
+    'chunks stay intact when their buffer is reused (with disk write failures: %j)',
     async (refuses) => {
       let writes = 0
       const cacheDisk = wrapFileSystem(memoryFileSystem(), ({ kind }, work) =>
@@ -125,7 +125,7 @@ describe('reads from the bucket', () => {
     expect(leader.metric('gregor_tier_cache_bytes')).toBeLessThanOrEqual(8 * MIB)
   })
 
-  test('a chunk that is being read when the cache limit is lowered is evicted afterwards', async () => {
+  test('if the cache limit is lowered while a chunk is being read, the chunk is evicted after the read', async () => {
     let reading = Promise.resolve()
     const cacheDisk = wrapFileSystem(memoryFileSystem(), ({ kind }, work) =>
       kind === 'read' ? reading.then(work) : work()
@@ -141,7 +141,7 @@ describe('reads from the bucket', () => {
     expect(leader.metric('gregor_tier_cache_bytes')).toBeLessThanOrEqual(8 * MIB)
   })
 
-  test.each([1, 8 * MIB])('readers cross chunk boundaries with a cache of %i bytes', async (bytes) => {
+  test.each([1, 8 * MIB])('readers can cross chunk boundaries if the cache holds %i bytes', async (bytes) => {
     const leader = await largeObject({ settings: { 'remote.log.index.file.cache.total.size.bytes': bytes } })
     const offsets = [at(3), at(11), at(19)]
     await Promise.all(offsets.map(async (offset) => leader.cold.prepare(offset)))
@@ -151,7 +151,7 @@ describe('reads from the bucket', () => {
     }
   })
 
-  test('a batch larger than a chunk is ready only when fully cached, so that reading it does not block a fetch', async () => {
+  test('a batch that spans chunks is not ready until it is fully cached, so reading it never blocks a fetch', async () => {
     const leader = await TieredLeader.start({ config: { 'segment.bytes': 11 * MIB, 'max.message.bytes': 6 * MIB } })
     await leader.write(3, { bytes: 5 * MIB })
     await leader.round()
@@ -161,7 +161,7 @@ describe('reads from the bucket', () => {
     }
   })
 
-  test('an unresponsive bucket gets few requests, because repeated fetches share one load', async () => {
+  test('repeated fetches share one download, so an unresponsive bucket gets few requests', async () => {
     const leader = await TieredLeader.start()
     await leader.write(100)
     await leader.round()
@@ -190,7 +190,7 @@ describe('reads from the bucket', () => {
     expect([leader.cold.prepare(at(10)), leader.report.problems]).toEqual([undefined, []])
   })
 
-  test('an unavailable bucket is retried once per second, however many consumers are waiting', async () => {
+  test('an unavailable bucket is retried once per second, no matter how many consumers are waiting', async () => {
     const leader = await largeObject()
     leader.before = () => Promise.reject(new BucketError('unavailable', 'away'))
     for (let fetch = 0; fetch < 10; fetch++) {

@@ -31,14 +31,14 @@ test('the backlog is updated while an upload hangs', async () => {
 test.each([
   ['copy-disabled', { 'remote.log.copy.disable': true }],
   ['copy-lag', { 'remote.copy.lag.ms': 3_600_000, 'remote.copy.lag.bytes': 1_000_000 }]
-])('segments that are held back by a config (%s) do not count as upload lag', async (hold, config) => {
+])('segments do not count as upload lag if a config (%s) holds them back', async (hold, config) => {
   const leader = await TieredLeader.start({ config })
   await leader.write(3)
   for (let round = 0; round < 2; round++) await leader.round()
   expect([leader.report.toUpload.hold, leader.metric(behind)]).toEqual([hold, 0])
 })
 
-test('the size is reported as a percentage of each retention limit, and records stored in both tiers count only once', async () => {
+test('the size is reported as a percentage of each retention limit, without counting any record twice', async () => {
   const leader = await TieredLeader.start({ config: { 'retention.bytes': 2000, 'local.retention.bytes': 1000 } })
   await leader.write(4)
   await leader.round()

@@ -10,7 +10,7 @@ const BYTES = 150
 
 describe('retention across both tiers', () => {
   test.each([1, 3 * BYTES, -1])(
-    'counts a segment once towards the size limit, even if it is also local (%i bytes)',
+    'counts a segment only once toward the size limit, even if it is in both tiers (%i bytes)',
     async (localBytes) => {
       const leader = await TieredLeader.start({ config: { 'local.retention.bytes': localBytes } })
       await leader.write(10)
@@ -22,7 +22,7 @@ describe('retention across both tiers', () => {
     }
   )
 
-  test('expires each object by the time of its newest record, until the log is empty', async () => {
+  test('expires each object based on the timestamp of its newest record, until the log is empty', async () => {
     const leader = await TieredLeader.start({ config: { 'retention.ms': 100_000 } })
     const starts = []
     for (let round = 0; round < 7; round++) {
@@ -61,7 +61,7 @@ describe('retention across both tiers', () => {
     expect(leader.objects).toEqual(['2-2'])
   })
 
-  test('kafka#15817: records uploaded by two leaders are read once, and both copies are deleted even if one arrives late', async () => {
+  test('kafka#15817: if two leaders upload the same records, the records are read once and both copies are eventually deleted', async () => {
     const [deposed, leader] = [
       await TieredLeader.start({ config: { 'segment.bytes': 2 * BYTES } }),
       await TieredLeader.start()
@@ -121,7 +121,7 @@ describe('after an unclean election', () => {
   }
 
   test.each([0, 1])(
-    'an object is used only up to where it diverges from the log (last epoch %i)',
+    'an object is used only up to the point where it diverges from the log (last epoch %i)',
     async (firstEpoch) => {
       const second = await twoHistories(firstEpoch)
       await second.round()

@@ -37,7 +37,7 @@ describe('uploads', () => {
     expect([leader.count('list'), leader.count('put')]).toEqual([1, 3])
   })
 
-  test('a segment waits until its records are committed and its transactions have ended', async () => {
+  test('a segment is not uploaded until its records are committed and its transactions have ended', async () => {
     const leader = await TieredLeader.start()
     const producer = { producerId: 7, producerEpoch: 0 }
     await leader.write(1)
@@ -115,7 +115,7 @@ describe('uploads', () => {
     expect([leader.objects, Math.max(...sizes)]).toEqual([['0-0'], 2000])
   })
 
-  test('a new leader with different segment boundaries uploads only the batches missing from the bucket', async () => {
+  test('a new leader uploads only the batches that the bucket lacks, even if its segment boundaries differ', async () => {
     const first = await TieredLeader.start()
     await first.write(3)
     await first.round()
@@ -161,7 +161,7 @@ describe('a failing bucket', () => {
     expect(leader.objects).toEqual(['0-0'])
   })
 
-  test('kafka#16959: an upload is counted once if its response is lost, and is not counted if it never reaches the bucket', async () => {
+  test('kafka#16959: an upload counts exactly once if it reached the bucket, even if its response was lost', async () => {
     const leader = await TieredLeader.start({ config: { 'retention.bytes': 450 } })
     await leader.write(3)
     const { intercept } = leader.bucket
@@ -178,7 +178,7 @@ describe('a failing bucket', () => {
     expect([leader.objects, leader.log.logStartOffset, leader.log.localStartOffset]).toEqual([['0-0'], 0, 1])
   })
 
-  test('uploads stop if uploaded objects are missing from the bucket, and the log start offset does not move', async () => {
+  test('if uploaded objects are missing from the bucket, uploads stop and the log start offset does not move', async () => {
     const leader = await TieredLeader.start()
     await leader.write(3)
     await leader.round()

@@ -18,7 +18,7 @@ const schema = s.object({
   )
 })
 
-test('returns a valid input, without optional fields that are null', () => {
+test('validation accepts a valid input and drops optional fields that are null', () => {
   const input = {
     name: 'a',
     before: 'latest',

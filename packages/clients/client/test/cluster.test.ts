@@ -68,7 +68,7 @@ describe('Cluster', () => {
     expect(dialled).toEqual(['a:1', 'a:1'])
   })
 
-  test('reports every failed address and the advice if no broker is reachable', async () => {
+  test('lists every failed address and suggests a fix if no broker is reachable', async () => {
     const cluster = new Cluster({
       bootstrap,
       dial: fakeNet().dial,

@@ -165,7 +165,7 @@ describe('a new broker', () => {
 })
 
 describe('gregor.drain: a draining broker', () => {
-  test('loses its leaderships and replicas immediately, even if balancing is disabled, and gets no new ones', async () => {
+  test('immediately starts to give up its leaderships and replicas, even if balancing is disabled', async () => {
     await start({ 'gregor.balance.enable': 'false' })
     expect(await drain(3)).toMatchObject({ errorCode: ErrorCode.NONE })
     await untilStill()
@@ -200,7 +200,7 @@ describe('gregor.drain: a draining broker', () => {
     expect(await configure([2, 3], 'gregor.drain', 'true')).toMatchObject([refused, refused])
   })
 
-  test('is not drained if its replicas cannot be placed elsewhere, and the error gives advice', async () => {
+  test('is not drained if its replicas cannot be placed elsewhere, and the error suggests what to do', async () => {
     await start()
     await cluster.createTopic(1, 'on-all')
     const { errorCode, errorMessage } = await drain(3)
@@ -244,7 +244,7 @@ test("the report lists a lost broker's replicas if they cannot be placed elsewhe
   expect(stuck[0]!.text).toMatch(/^on-all-0 .* has 3 replicas, but only 2 other brokers accept replicas$/)
 })
 
-test('a manually moved partition stays where it is, and nothing else moves during the manual move', async () => {
+test('the balancer waits for a manual move to finish and does not undo it', async () => {
   await start()
   await cluster.time.pass(90_000)
   await untilStill()
@@ -259,7 +259,7 @@ test('a manually moved partition stays where it is, and nothing else moves durin
   for (const { partition } of moved) expect(partitions()[partition]!.replicas).toEqual(replicas)
 })
 
-test('a move is canceled if its target broker dies, and the replica goes elsewhere', async () => {
+test('if the target broker of a move dies, the move is canceled and the replica is placed elsewhere', async () => {
   await start()
   await cluster.add(4)
   await cluster.add(5)
@@ -273,7 +273,7 @@ test('a move is canceled if its target broker dies, and the replica goes elsewhe
   expect([leaver, 4].map(replicasOn)).toEqual([0, 0])
 })
 
-test('cancels a move whose target died before the controller failover', async () => {
+test('a new controller cancels a move whose target broker died before the failover', async () => {
   await beginToFill()
   await cluster.kill(4)
   await cluster.time.pass(20_000)
@@ -282,7 +282,7 @@ test('cancels a move whose target died before the controller failover', async ()
   expect([moving(), replicasOn(4)]).toEqual([0, 0])
 })
 
-test('the next controller recognizes a manual move, and does not cancel it', async () => {
+test('a new controller recognizes a manual move and does not cancel it', async () => {
   await start()
   await cluster.add(4)
   await cluster.untilReady()

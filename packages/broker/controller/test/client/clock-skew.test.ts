@@ -19,13 +19,13 @@ test.each([3_000, -3_000])('reports a clock that is off by %d ms', (aheadMs) => 
   expect(beat(new ClockSkew(), { aheadMs })).toEqual({ aheadMs, uncertainMs: 1 })
 })
 
-test('does not report a smaller skew, or one that a slow response could explain', () => {
+test('does not report a small skew, or a skew that a slow response could explain', () => {
   const skew = new ClockSkew()
   expect(beat(skew, { aheadMs: 1_500 })).toBeUndefined()
   expect(beat(skew, { aheadMs: 3_000, tookMs: 4_000 })).toBeUndefined()
 })
 
-test('reports a skew again after ten minutes, or immediately if the clock was correct in between', () => {
+test('reports a skew again after ten minutes, or immediately if the skew disappeared and came back', () => {
   const skew = new ClockSkew()
   const at = (minutes: number, aheadMs: number) => beat(skew, { atMs: minutes * minute, aheadMs }) !== undefined
   expect([at(0, 5_000), at(1, 5_000), at(11, 5_000), at(12, 0), at(13, 5_000)]).toEqual([

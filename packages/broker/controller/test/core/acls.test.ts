@@ -44,7 +44,7 @@ function filled(): CoreHarness {
 }
 
 describe('CreateAcls', () => {
-  test('adds each ACL once, however often it is created', () => {
+  test('stores an ACL only once, even if it is created repeatedly', () => {
     const controller = new CoreHarness()
     const results = create(controller, creation, creation, { ...creation, operation: 4 })
     expect(results.map(({ errorCode }) => errorCode)).toEqual([0, 0, 0])
@@ -65,7 +65,7 @@ describe('CreateAcls', () => {
       'The only valid name for the CLUSTER resource is kafka-cluster'
     ],
     ['a principal without a type', { principal: 'alice' }, 'no colon is present']
-  ])('rejects an ACL with %s, and adds the other ACLs', (_, given, problem) => {
+  ])('rejects an ACL with %s but adds the other ACLs', (_, given, problem) => {
     const controller = new CoreHarness()
     const [bad, good] = create(controller, { ...creation, ...given }, creation)
     expect(bad!.errorCode).toBe(ErrorCode.INVALID_REQUEST)
@@ -84,7 +84,7 @@ describe('DeleteAcls', () => {
     ['all ACLs that apply to a name', { resourceTypeFilter: 2, resourceNameFilter: 'orders', patternTypeFilter: 2 }, 3],
     ['ACLs by principal', { principalFilter: 'User:bob' }, 1],
     ['ACLs by operation', { operation: 8 }, 1],
-    ['nothing for an unused host', { hostFilter: '10.0.0.1' }, 0]
+    ['nothing if no ACL has the given host', { hostFilter: '10.0.0.1' }, 0]
   ])('removes %s', (_, filter, count) => {
     const controller = filled()
     const [result] = remove(controller, { ...everything, ...filter })
@@ -126,7 +126,7 @@ describe('the host of an ACL', () => {
     expect([...controller.image.acls.values()]).toMatchObject([{ host: '*' }])
   })
 
-  test('prevents brokers of earlier versions from registering if it is an address range', () => {
+  test('brokers of earlier versions cannot register while an ACL has an address range', () => {
     const controller = new CoreHarness()
     const featureUpdates = [
       { feature: 'gregor.acl.version', maxVersionLevel: 0, allowDowngrade: false, upgradeType: 2 }

@@ -24,7 +24,7 @@ function outcome(controller: CoreHarness, change: Partial<IsrChange>, broker = 1
 }
 
 describe('an ISR change requested by the leader', () => {
-  test('shrinks or expands the ISR, each time in a new partition epoch', () => {
+  test('shrinks or expands the ISR and bumps the partition epoch each time', () => {
     const controller = cluster()
     expect(controller.wishIsr('t', [1, 2])).toBe(ErrorCode.NONE)
     expect(controller.state('t')).toBe('leader 1 epoch 0 isr 1,2')
@@ -33,7 +33,7 @@ describe('an ISR change requested by the leader', () => {
     expect(controller.partition('t').partitionEpoch).toBe(2)
   })
 
-  test('elects another leader if the leader omits itself after a disk failure, and makes the old leader ineligible', () => {
+  test('moves the leadership if the leader removes itself after a disk failure, and makes the old leader ineligible', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]], { 'min.insync.replicas': '2' })
@@ -93,7 +93,7 @@ describe('withdrawing a damaged replica', () => {
   const withdraw = (controller: CoreHarness, broker: number, change: Partial<IsrChange> = {}): number =>
     outcome(controller, { isr: [], withdraw: true, ...change }, broker)
 
-  test('removes a follower from the ISR in a new leader epoch, so that stale progress cannot readmit it', () => {
+  test('removes a follower from the ISR and bumps the leader epoch, so that its stale progress cannot bring it back', () => {
     const controller = cluster()
     const { leaderEpoch } = controller.partition('t')
     expect(withdraw(controller, 3)).toBe(ErrorCode.NONE)
@@ -116,7 +116,7 @@ describe('withdrawing a damaged replica', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')
   })
 
-  test('leaves the partition waiting for the other eligible replicas if they are offline', () => {
+  test('makes the partition wait if the other eligible replicas are offline', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]], { 'min.insync.replicas': '2' })
@@ -138,7 +138,7 @@ describe('withdrawing a damaged replica', () => {
     expect(controller.state('t')).toBe('leader 1 epoch 0 isr 1')
   })
 
-  test('elects another replica in place of the last complete one if unclean elections are allowed', () => {
+  test('replaces the last complete replica as leader if unclean elections are allowed', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]], { 'unclean.leader.election.enable': 'true' })
@@ -163,7 +163,7 @@ describe('a leader that is low on disk space', () => {
     return outcome(controller, { isr: members, handOver: true })
   }
 
-  test('hands over to an in-sync replica that has space, and stays in the ISR if it can still replicate', () => {
+  test('transfers its leadership to an in-sync replica that has space, and stays in the ISR if it can still replicate', () => {
     const controller = cluster()
     controller.beat(2, { lacksRoom: true })
     expect(handOver(controller, [1, 2, 3])).toBe(ErrorCode.NONE)

@@ -36,7 +36,7 @@ function overrides(controller: CoreHarness, type: number = TOPIC, name = 't'): R
 }
 
 describe('IncrementalAlterConfigs', () => {
-  test('sets values, appends to and subtracts from lists, and deletes values', () => {
+  test('supports the SET, APPEND, SUBTRACT and DELETE operations', () => {
     const controller = cluster()
     expect(alter(controller, { key: 'retention.ms', value: '1000' })).toBe(0)
     expect(alter(controller, { key: 'cleanup.policy', op: op.append, value: 'compact' })).toBe(0)

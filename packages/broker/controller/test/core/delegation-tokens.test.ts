@@ -93,7 +93,7 @@ describe('delegation tokens', () => {
     expect(tokens.renew(hmac)).toEqual({ errorCode: ErrorCode.DELEGATION_TOKEN_EXPIRED, expiryTimestampMs: 0 })
   })
 
-  test('delegation.token.expiry.check.interval.ms: expired tokens are removed at that interval', () => {
+  test('delegation.token.expiry.check.interval.ms: expired tokens are removed at this interval', () => {
     const tokens = new Tokens({ 'delegation.token.expiry.check.interval.ms': String(hourMs) })
     const { core, image } = tokens.controller
     tokens.controller.ask(core.tick())

@@ -25,7 +25,7 @@ describe('when a broker dies', () => {
     expect(controller.partition('t').partitionEpoch).toBe(1)
   })
 
-  test('replicas that leave an ISR smaller than min.insync.replicas stay eligible, and can lead once the ISR is empty', () => {
+  test('a replica stays eligible to lead if its removal leaves the ISR below min.insync.replicas', () => {
     const controller = threeBrokers()
     controller.fence(3)
     controller.fence(2)
@@ -63,7 +63,7 @@ describe('when a broker dies', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')
   })
 
-  test('no broker is fenced for heartbeats missed while the controller itself was paused', () => {
+  test('no broker is fenced because of heartbeats that the controller missed while it was paused', () => {
     const controller = threeBrokers()
     controller.pass(500)
     controller.nowMs += 60_000
@@ -104,7 +104,7 @@ describe('when a broker returns', () => {
     expect(next.due(state, 7000)).toMatchObject([{ leader: 1 }])
   })
 
-  test('auto.leader.rebalance.enable: false leaves the leaderships where they are', () => {
+  test('auto.leader.rebalance.enable: leaderships do not move back if this config is false', () => {
     const controller = new CoreHarness({ 'auto.leader.rebalance.enable': 'false' })
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]])
@@ -145,7 +145,7 @@ describe('when a broker returns', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 2 isr 2')
   })
 
-  test('an unclean shutdown makes the broker ineligible to lead, but only for topics that acknowledge before flushing', () => {
+  test('after an unclean shutdown, the broker is ineligible to lead only those topics that acknowledge before flushing', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('flushed', [[1, 2]], { 'min.insync.replicas': '2' })
@@ -173,7 +173,7 @@ describe('when a broker returns', () => {
 })
 
 describe('during a controlled shutdown', () => {
-  test("the broker's leaderships move before it may stop", () => {
+  test('the broker is allowed to stop only after its leaderships have moved', () => {
     const controller = threeBrokers()
     expect(controller.beat(1, { wantShutdown: true })).toMatchObject({ mayShutDown: false })
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')

@@ -38,7 +38,7 @@ describe('a feature level that a request needs', () => {
     expect(controller.index).toBe(index)
   })
 
-  test('is blocked by a broker of an earlier version, even one that is down', () => {
+  test('cannot be enabled while any broker runs an earlier version, even if that broker is down', () => {
     const controller = new CoreHarness()
     controller.up(1)
     controller.register(2, firstRelease)
@@ -47,7 +47,7 @@ describe('a feature level that a request needs', () => {
     expect(raise(controller)).toBeUndefined()
   })
 
-  test('is blocked by controller-only nodes that do not support it', () => {
+  test('cannot be enabled while a controller-only node does not support it', () => {
     const controller = new CoreHarness()
     controller.up(1)
     controller.ask(() => ({ records: [voter(1), voter(5)], response: undefined }))
@@ -61,8 +61,8 @@ describe('a feature level that a request needs', () => {
   })
 })
 
-describe('a broker that registers', () => {
-  test('must support the finalized levels', () => {
+describe('when a broker registers', () => {
+  test('the broker must support the finalized feature levels', () => {
     const controller = new CoreHarness()
     controller.up(1)
     raise(controller)
@@ -77,7 +77,7 @@ describe('a broker that registers', () => {
     expect(controller.image.brokers.has(BrokerId(2))).toBe(false)
   })
 
-  test('has its features recorded by a new controller if the old controller did not record them', () => {
+  test("a new controller records the broker's features if the old controller did not", () => {
     const controller = new CoreHarness()
     controller.register(1, { incarnationId: 'same', ...firstRelease })
     controller.beat(1)

@@ -30,7 +30,7 @@ test.each(['true', 'false'])(
   }
 )
 
-test('a partition whose brokers all start without their volumes waits for a volume that was in sync', () => {
+test('if all brokers of a partition start without their volumes, the partition waits for a volume that was in sync', () => {
   const harness = new CoreHarness()
   harness.up(1, 2, 3)
   harness.createTopic('orders', [[1, 2, 3]], { 'min.insync.replicas': '2' })

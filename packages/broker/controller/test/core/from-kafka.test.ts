@@ -90,7 +90,7 @@ describe('a broker of a cluster migrated from Apache Kafka', () => {
   test.each([
     ['were not', undefined],
     ['are not the ones it last used', runOf(7)]
-  ])('is rejected for the wrong directories, with a message that says they %s', (words, kafkaRun) => {
+  ])('is rejected if it has the wrong directories, and the message says that they %s', (words, kafkaRun) => {
     const harness = takenOver([2])
     expect(harness.register(2, { kafkaRun })).toMatchObject({ refusal: { message: expect.stringContaining(words) } })
     expect(harness.state('t')).toBe('leader -1 epoch 6 isr  elr 2 last 2')
@@ -103,7 +103,7 @@ describe('a broker of a cluster migrated from Apache Kafka', () => {
   })
 })
 
-describe("the copy of Kafka's metadata from which a quorum starts", () => {
+describe("the copy of Kafka's metadata that initializes the quorum", () => {
   const voters = [1, 2, 3].map((id) => ({
     nodeId: BrokerId(id),
     directoryId: `dir-${id}`,
@@ -154,7 +154,7 @@ describe("the copy of Kafka's metadata from which a quorum starts", () => {
     ).toMatchObject({ type: 'wait' })
   })
 
-  test('is not needed in a new cluster, or by a voter that gets the metadata from the leader', () => {
+  test('is not needed in a new cluster or on a voter that fetches the metadata from the leader', () => {
     expect(choose([])).toEqual({ type: 'none' })
     expect(choose([[5, 70]], { members: voters })).toEqual({ type: 'none' })
   })

@@ -44,7 +44,7 @@ describe('manual partition placement', () => {
     expect(pinned(controller)).toEqual([3])
   })
 
-  test('pins partitions that an operator moves, but not partitions that the balancer places or moves', () => {
+  test('pins a partition only if an operator moved it, not if the balancer placed or moved it', () => {
     const controller = start([])
     expect(pinned(controller)).toEqual([])
     for (const [index, byHand] of [true, false].entries()) {

@@ -35,7 +35,7 @@ describe('several brokers on a host', () => {
   })
 
   test.each([incrementalAlterConfigs, alterConfigs])(
-    'gregor.drain: %p is rejected with advice if replicas would share a host',
+    'gregor.drain: %p is rejected with a suggested fix if replicas would share a host',
     (alter) => {
       const controller = cluster('a', 'b', 'c', 'c')
       create(controller, 't', 1, 3)

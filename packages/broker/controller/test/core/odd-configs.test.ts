@@ -141,7 +141,7 @@ describe('unusual topic config values', () => {
 
 describe('config operations', () => {
   const policy = 'cleanup.policy'
-  test('append to and subtract from lists, ignoring duplicates and missing elements', () => {
+  test('APPEND ignores duplicates, and SUBTRACT ignores missing elements', () => {
     const cluster = new Cluster()
     const after = [
       cluster.change(TOPIC, 't', { key: policy, op: APPEND, value: 'compact' }),
@@ -154,7 +154,7 @@ describe('config operations', () => {
     expect(after).toEqual(['delete,compact', 'delete,compact', 'compact', 'compact', INVALID_CONFIG, undefined])
   })
 
-  test('fail as a whole if a key is repeated or an unknown key is set, but may delete an unknown key', () => {
+  test('the whole request fails if it repeats a key or sets an unknown key, but deleting an unknown key is allowed', () => {
     const cluster = new Cluster()
     const set = { key: 'retention.ms', value: '1' }
     expect([
@@ -176,7 +176,7 @@ describe('config operations', () => {
     ]).toEqual(['retention.ms 99 segment.ms 5', 'retention.ms 100', INVALID_REQUEST, INVALID_CONFIG, ''])
   })
 
-  test('distinguish invalid topic names from topics that do not exist', () => {
+  test('an invalid topic name and a topic that does not exist cause different errors', () => {
     const cluster = new Cluster()
     const change = { key: 'retention.ms', value: '1' }
     expect(['nope', '', 'a b'].map((name) => cluster.change(TOPIC, name, change))).toEqual([

@@ -85,7 +85,7 @@ describe('quotas', () => {
     ['a fractional byte rate', alice, [set('producer_byte_rate', 1.5)], /cannot be a fractional value/],
     ['a value that is too large', [['ip', null]], [set('connection_creation_rate', 2 ** 31)], /too large for a INT/],
     ['a duplicate key', alice, [set('producer_byte_rate', 1), remove('producer_byte_rate')], /Duplicate quota key/]
-  ])('are rejected for %s, together with all other changes to that entity', (_, names, ops, message) => {
+  ])('all changes to an entity are rejected if one of them has %s', (_, names, ops, message) => {
     const quotas = new Quotas()
     const bob: Names = [['user', 'bob']]
     const responses = quotas.alter([
@@ -140,7 +140,7 @@ describe('controller_mutation_rate', () => {
 
   const over = ErrorCode.THROTTLING_QUOTA_EXCEEDED
 
-  test('allows a burst of eleven seconds of quota plus one more change, and then throttles the client', () => {
+  test("allows a burst of eleven seconds' worth of mutations plus one, and then throttles the client", () => {
     const controller = new Controller()
     // The burst allows 22 partitions, and the 8 additional ones cost 4 seconds.
     expect(controller.create(7, topicOf('a', 20), topicOf('b', 10), topicOf('c', 1))).toEqual([[0, 0, over], 4000])

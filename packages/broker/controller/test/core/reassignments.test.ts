@@ -44,7 +44,7 @@ function state(controller: CoreHarness): string {
 }
 
 describe('a reassignment', () => {
-  test('keeps old and new replicas until the new ones are in sync, then removes the old ones in a new leader epoch', () => {
+  test('removes the old replicas in a new leader epoch once the new replicas are in sync', () => {
     const controller = cluster()
     expect(move(controller, [4, 2, 3])).toEqual(done)
     expect(state(controller)).toBe('replicas 4,2,3,1 from 1,2,3 to 4,2,3; leader 1 epoch 0 isr 1,2,3')
@@ -70,7 +70,7 @@ describe('a reassignment', () => {
     expect(controller.index).toBe(index)
   })
 
-  test('completes as soon as all remaining replicas are in sync if it lowers the replication factor', () => {
+  test('that lowers the replication factor completes as soon as all remaining replicas are in sync', () => {
     const controller = cluster()
     controller.wishIsr('t', [1, 2])
     move(controller, [1, 3])
@@ -91,7 +91,7 @@ describe('a reassignment', () => {
     expect(state(controller)).toBe('replicas 4,2,3; leader 4 epoch 1 isr 4,2')
   })
 
-  test('stops waiting for more in-sync replicas and completes when min.insync.replicas is lowered', () => {
+  test('completes without waiting for more in-sync replicas once min.insync.replicas is lowered', () => {
     const controller = cluster([1, 2, 3], { 'min.insync.replicas': '2' })
     controller.wishIsr('t', [1])
     move(controller, [4, 2, 3])
@@ -114,7 +114,7 @@ describe('a reassignment', () => {
 })
 
 describe('changing the target of a reassignment', () => {
-  test('completes immediately if the target is the original replicas, as in a kafka-reassign-partitions rollback', () => {
+  test('back to the original replicas completes it immediately, as in a kafka-reassign-partitions rollback', () => {
     const controller = cluster()
     move(controller, [1, 2, 4])
     controller.wishIsr('t', [1, 2, 3])
@@ -122,14 +122,14 @@ describe('changing the target of a reassignment', () => {
     expect(state(controller)).toBe('replicas 1,2,3; leader 1 epoch 1 isr 1,2,3')
   })
 
-  test('immediately removes added replicas that are not in the new target', () => {
+  test('immediately removes any newly added replica that is not in the new target', () => {
     const controller = cluster()
     move(controller, [4, 2, 3])
     move(controller, [5, 2, 3])
     expect(state(controller)).toBe('replicas 5,2,3,1 from 1,2,3 to 5,2,3; leader 1 epoch 1 isr 1,2,3')
   })
 
-  test('cancels the reassignment if the target is null, and restores the original replica order', () => {
+  test('to null cancels the reassignment and restores the original replica order', () => {
     const controller = cluster()
     move(controller, [4, 3, 1])
     expect(move(controller, null)).toEqual(done)
@@ -137,7 +137,7 @@ describe('changing the target of a reassignment', () => {
     expect(move(controller, null).code).toBe(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS)
   })
 
-  test('elects a complete eligible replica if a cancellation leaves no in-sync replica', () => {
+  test('a complete eligible replica is elected if a cancellation leaves no in-sync replica', () => {
     const controller = cluster([1, 2], { 'min.insync.replicas': '2' })
     move(controller, [4, 5])
     controller.wishIsr('t', [1, 4])
@@ -148,7 +148,7 @@ describe('changing the target of a reassignment', () => {
     expect(state(controller)).toBe('replicas 1,2; leader 1 epoch 2 isr 1')
   })
 
-  test('rejects a cancellation if the only complete replica is a newly added one', () => {
+  test('a cancellation is rejected if the only complete replica is a newly added one', () => {
     const controller = cluster([1])
     move(controller, [4, 5])
     controller.wishIsr('t', [1, 4])
@@ -233,7 +233,7 @@ describe('an invalid reassignment request', () => {
       }
     ]
   ]
-  test.each(refused)('is rejected with a reason and advice: %s', (_, replicas, response) => {
+  test.each(refused)('is rejected with a reason and a suggested fix: %s', (_, replicas, response) => {
     const controller = cluster()
     controller.fence(5)
     const { index } = controller
@@ -247,7 +247,7 @@ describe('an invalid reassignment request', () => {
     expect(move(controller, [1, 2, 4], { factor: false })).toEqual(done)
   })
 
-  test('fails only for the second entry if it lists a partition twice', () => {
+  test('if a partition is listed twice, only the second entry fails', () => {
     const controller = cluster()
     const partitions = [
       [4, 2, 3],

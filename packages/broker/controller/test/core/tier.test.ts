@@ -81,7 +81,7 @@ describe('the configs of a tiered topic', () => {
     expect(() => cluster().createTopic('__consumer_offsets', [[1]], tiered)).toThrow('internal topic')
   })
 
-  test('include the broker defaults, so a default that would make them invalid is rejected', () => {
+  test('a broker default is rejected if it would make the topic configs invalid', () => {
     expect(() => withTopic({ 'log.cleanup.policy': 'compact' })).toThrow('needs cleanup.policy=delete')
     const { controller } = withTopic()
     const compact = { 'log.cleanup.policy': 'compact' }
@@ -91,7 +91,7 @@ describe('the configs of a tiered topic', () => {
     expect(alter(controller, 't', { 'cleanup.policy': null })).toMatch('needs cleanup.policy=delete')
   })
 
-  test('remote.log.delete.on.disable: must be set to disable tiering, and tiering can be re-enabled once the objects are gone', () => {
+  test('remote.log.delete.on.disable: tiering can be disabled only if this config is set', () => {
     const { controller, state, step } = withTopic()
     for (const value of ['false', null]) {
       expect(alter(controller, 't', { 'remote.storage.enable': value })).toMatch(
@@ -133,7 +133,7 @@ describe('gregor.version 3', () => {
   })
 })
 
-test('the controller remembers that tiering was disabled for as long as a partition has no leader', () => {
+test('while a partition has no leader, the controller remembers that tiering was disabled', () => {
   const { controller, state, step } = withTopic()
   controller.fence(1)
   controller.fence(2)
@@ -155,7 +155,7 @@ describe('a deleted tiered topic', () => {
     return { ...made, restore: () => controller.ask(changeTier({ kind: 'restore', ...change }))?.message }
   }
 
-  test('gregor.tier.undelete.ms: its objects are deleted only after this time, after which the topic cannot be undeleted', () => {
+  test('gregor.tier.undelete.ms: the objects are kept for this long, and after that the topic cannot be undeleted', () => {
     const { controller, state, step, restore } = deleted()
     controller.nowMs += dayMs - 1
     expect([step('empty'), state()]).toEqual([expect.stringMatching('must be kept'), 'kept'])
@@ -167,7 +167,7 @@ describe('a deleted tiered topic', () => {
     expect(restore()).toMatch('has changed in the meantime')
   })
 
-  test('can be undeleted, and then keeps its id and objects but gets higher epochs', () => {
+  test('keeps its id and objects but gets higher epochs when it is undeleted', () => {
     const { controller, topicId, step, restore, remove } = deleted()
     controller.nowMs += dayMs
     expect([restore(), restore()]).toEqual([undefined, undefined])

@@ -26,7 +26,7 @@ function cluster(entries: Readonly<Record<string, string>> = {}): CoreHarness {
 }
 
 describe('CreateTopics', () => {
-  test('places replicas on different brokers, and spreads leaders', () => {
+  test('spreads replicas and leaders across brokers', () => {
     const controller = cluster()
     const [result] = create(controller, { numPartitions: 6, replicationFactor: 3 })
     expect(result).toMatchObject({ errorCode: 0, numPartitions: 6, replicationFactor: 3 })
@@ -58,7 +58,7 @@ describe('CreateTopics', () => {
     expect(partitions.filter(({ replicas }) => replicas.includes(BrokerId(4)))).toHaveLength(12)
   })
 
-  test('cordoned.log.dirs: a fully cordoned broker only gets explicitly assigned replicas', () => {
+  test('cordoned.log.dirs: a fully cordoned broker gets replicas only through an explicit assignment', () => {
     const controller = cluster()
     controller.beat(2, { cordoned: true })
     create(controller, { numPartitions: 6, replicationFactor: 2 })
@@ -92,7 +92,7 @@ describe('CreateTopics', () => {
     expect(found('segment.bytes')).toMatchObject({ value: '1073741824', configSource: 5 })
   })
 
-  test('assigns replicas to a broker that is down, but leaves them out of the ISR', () => {
+  test('assigns replicas to an offline broker but leaves them out of the ISR', () => {
     const controller = cluster()
     controller.fence(2)
     expect(create(controller, { replicationFactor: 3 })[0]!.errorCode).toBe(0)
@@ -136,7 +136,7 @@ describe('CreateTopics', () => {
     expect(controller.image.topics.size).toBe(1)
   })
 
-  test('detects name collisions within a request, as it does with existing topics', () => {
+  test('detects name collisions between topics in the same request', () => {
     const controller = cluster()
     const results = create(controller, { name: 'a.b' }, { name: 'a_b' }, { name: 'a-b' }, { name: 'a.b.c' })
     expect(results.map(({ errorCode }) => errorCode)).toEqual([0, ErrorCode.INVALID_TOPIC_EXCEPTION, 0, 0])
@@ -160,7 +160,7 @@ describe('CreateTopics', () => {
     expect(controller.image.topicByName('constructor')?.name).toBe('constructor')
   })
 
-  test('uses the request id to recognize the topics that an earlier attempt of the request created', () => {
+  test('recognizes a retry by its request id and finds the topics that the earlier attempt created', () => {
     const controller = cluster()
     const request = { topics: [plain], timeoutMs: 1000, validateOnly: false }
     const first = 'AAAAAAAAQACAAAAAAAAAAQ'
@@ -194,7 +194,7 @@ describe('CreateTopics', () => {
     expect(controller.image.topics.size).toBe(1000)
   })
 
-  test('creates the other topics if one is invalid, and reports a duplicate name only once', () => {
+  test('still creates the valid topics if one topic is invalid', () => {
     const results = create(cluster(), { name: 'a' }, { name: 'b', numPartitions: -5 }, { name: 'c' }, { name: 'c' })
     expect(results.map(({ name, errorCode }) => `${name} ${errorCode}`)).toEqual(['a 0', 'b 37', 'c 42'])
   })
@@ -274,7 +274,7 @@ describe('ElectLeaders', () => {
     return replicaElectionResults[0]!.partitionResult.map(({ errorCode }) => errorCode)
   }
 
-  test('moves leadership back immediately in a preferred election', () => {
+  test('a preferred election immediately moves the leadership back', () => {
     const controller = cluster()
     controller.createTopic('t', [[1, 2]])
     controller.fence(1)
@@ -286,7 +286,7 @@ describe('ElectLeaders', () => {
     expect(elect(controller, 0)).toEqual([ErrorCode.ELECTION_NOT_NEEDED, 3])
   })
 
-  test('elects a leader in an unclean election, at the cost of losing records', () => {
+  test('an unclean election chooses a leader even though records are lost', () => {
     const controller = cluster()
     controller.createTopic('t', [[1, 2]])
     controller.fence(2)

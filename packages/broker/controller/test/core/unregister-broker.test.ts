@@ -30,7 +30,7 @@ describe('UnregisterBroker', () => {
     })
   })
 
-  test('gregor.drain: is cleared when the broker is unregistered, so that a new broker with the same id gets replicas', () => {
+  test('gregor.drain: unregistering a broker clears this config, so a new broker with the same id gets replicas', () => {
     const controller = cluster([[1, 2]])
     const drained = { resourceType: ConfigResourceType.broker, resourceName: '3' }
     const configs = [{ name: 'gregor.drain', configOperation: 0, value: 'true' }]
@@ -41,7 +41,7 @@ describe('UnregisterBroker', () => {
     expect(isDraining(controller.image, BrokerId(3))).toBe(false)
   })
 
-  test('keeps a broker that still has replicas, and explains how to move them', () => {
+  test('refuses to remove a broker that still has replicas, and explains how to move them', () => {
     const controller = cluster([
       [1, 2],
       [2, 3],

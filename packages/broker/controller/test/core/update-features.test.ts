@@ -67,7 +67,7 @@ describe('UpdateFeatures', () => {
     ['that is unknown', 'shoe', 1, upgrade, 'does not support this feature'],
     ['above its maximum level', 'metadata.version', 99, upgrade, 'only supports versions 30-30'],
     ['below level 0', 'group.version', -1, upgrade, 'cannot be less than 0'],
-    ['lowered by an upgrade', 'transaction.version', 1, upgrade, 'without setting the upgrade type'],
+    ['that an upgrade would lower', 'transaction.version', 1, upgrade, 'without setting the upgrade type'],
     ['whose level is fixed', 'group.version', 0, downgrade, 'keeps it at 1'],
     ['with an unknown upgrade type', 'transaction.version', 1, 7, 'does not support the given upgrade type']
   ])('rejects a feature %s', (_, feature, level, upgradeType, problem) => {
@@ -111,7 +111,7 @@ describe('UpdateFeatures', () => {
     expect(controller.register(3, earlier).type).toBe('registered')
   })
 
-  test('does not raise a feature above what a node supports, and names that node', () => {
+  test('refuses to raise a feature to a level that some node does not support, and names that node', () => {
     const controller = new CoreHarness()
     controller.up(1)
     controller.register(2, { features: '' })

@@ -60,7 +60,7 @@ describe('users', () => {
     expect(scramSecret(image)).toEqual(secret)
   })
 
-  test('keep their account id after a password change, and get a new id if they are added again', () => {
+  test('keep their account id when their password changes, but not when they are removed and added again', () => {
     const users = new Users()
     const idAfter = (iterations: number) => {
       users.alter([upsertion('alice', { iterations })])
@@ -101,7 +101,7 @@ describe('users', () => {
     ['too few iterations', upsertion('u', { iterations: 4095 }), ErrorCode.UNACCEPTABLE_CREDENTIAL],
     ['too many iterations', upsertion('u', { iterations: 16_385 }), ErrorCode.UNACCEPTABLE_CREDENTIAL],
     ['an unknown mechanism', upsertion('u', { mechanism: 3 }), ErrorCode.UNSUPPORTED_SASL_MECHANISM]
-  ])('are rejected for %s, together with all other changes to that user', (_, wrong, code) => {
+  ])('all changes to a user are rejected if one of them has %s', (_, wrong, code) => {
     const users = new Users()
     const right = upsertion(wrong.name, { mechanism: 1 })
     expect(users.alter([right, wrong, upsertion('alice')])).toEqual({ [wrong.name]: code, alice: 0 })

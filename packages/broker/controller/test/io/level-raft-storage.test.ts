@@ -135,7 +135,7 @@ describe('the metadata log on disk', () => {
     expect(found).toBe('term 2 commit 2 snapshot undefined entries 2:1 3:2')
   })
 
-  test('replaces everything with a snapshot from the leader, and appends later entries after it', async () => {
+  test('is replaced entirely by a snapshot from the leader, and later entries are appended after the snapshot', async () => {
     const found = await after(async (storage) => {
       await storage.write({ ...nothing, entries: [entry(2), entry(3)], hardState: state(1, 2) })
       await storage.write({ ...nothing, snapshot: snapshot(9, 2), entries: [entry(10, 2)], hardState: state(2, 9) })
@@ -143,7 +143,7 @@ describe('the metadata log on disk', () => {
     expect(found).toBe('term 2 commit 9 snapshot 9 entries 10:2')
   })
 
-  test('keeps entries before a local snapshot for lagging members', async () => {
+  test('keeps the entries that precede a local snapshot, so that lagging members can catch up', async () => {
     const entries = [2, 3, 4, 5].map((index) => entry(index))
     const found = await after(async (storage) => {
       await storage.write({ ...nothing, entries, hardState: state(1, 5) })
@@ -193,19 +193,19 @@ describe('an unusable metadata log', () => {
     return (error as Error).message
   }
 
-  test('fails startup with an explanation and stays unchanged if it belongs to another node', async () => {
+  test('causes a clear startup error and is left unchanged if it belongs to another node', async () => {
     await filled()
     expect(await problem({ nodeId: 2 })).toMatch(/belongs to node 1, but node.id is 2/)
   })
 
-  test('fails startup with an explanation and stays unchanged if it belongs to another directory', async () => {
+  test('causes a clear startup error and is left unchanged if it belongs to another directory', async () => {
     await filled()
     expect(await problem({ directoryId: 'folder-2' })).toMatch(
       /belongs to directory folder-1, but .* folder-2: restore/
     )
   })
 
-  test('fails startup with an explanation and stays unchanged if it has the format of another version', async () => {
+  test("causes a clear startup error and is left unchanged if it is in another version's format", async () => {
     await filled()
     await spoil((db) => db.put('format', Buffer.from(JSON.stringify({ version: 3, nodeId: 1 }))))
     expect(await problem({ sealed: false })).toMatch(
@@ -213,7 +213,7 @@ describe('an unusable metadata log', () => {
     )
   })
 
-  test('fails startup with an explanation and stays unchanged if another process is using it', async () => {
+  test('causes a clear startup error and is left unchanged if another process is using it', async () => {
     const first = open()
     await first.load()
     const second = open()
@@ -304,7 +304,7 @@ describe('a lost metadata log', () => {
   })
 })
 
-describe('a metadata log written by a version without seals', () => {
+describe('a metadata log from a version that did not write seals', () => {
   test('is accepted and then sealed', async () => {
     await filled()
     await spoil(async (db) => {

@@ -36,7 +36,7 @@ function sliced(count: number): Operation<string> {
   return next
 }
 
-test('slices of a long request are pipelined: each slice waits only for the commit of a much earlier slice', async () => {
+test('the slices of a long request are pipelined, so a slice does not wait for the previous one to commit', async () => {
   const { config } = parseBrokerConfig(new Map([['node.id', '1']]))
   const time = new SettlingTime()
   const raft = new HeldRaft()

@@ -58,7 +58,7 @@ describe('a broker that was reported as unreachable', () => {
     expect(scene.result).toBe('silent')
   })
 
-  test('gets more time if it is known to be slow, even if that only becomes apparent during the probe', async () => {
+  test('gets more time to respond if it is known to be slow or turns out to be slow during the probe', async () => {
     const scene = new Scene(Infinity)
     const { detector, time } = scene
     scene.ask()

@@ -40,7 +40,7 @@ test('a request for hundreds of topics does not delay a request for a single top
   expect(image.topics.size).toBe(TOPICS + 1)
 })
 
-test('when the next controller finishes a request, topics created before the failover are reported as successful', async () => {
+test('if a new controller finishes a request, it reports success for the topics created before the failover', async () => {
   const { via, answer } = await halfDone()
   const { image } = cluster.node(via)
   const before = new Map([...image.topics.values()].map(({ name, id }) => [name, id]))

@@ -108,11 +108,11 @@ const seedCount = Number(process.env['QUORUM_SEEDS'] ?? 20)
 
 describe('a quorum whose voters change while nodes die, lose disks and are cut off', () => {
   test.each(Array.from({ length: seedCount }, (_, index) => index + 1))(
-    'seed %d: loses nothing that was acknowledged, and every node rejoins',
+    'seed %d: no acknowledged change is lost, and every node rejoins',
     check
   )
 
   test('a voter regains its vote if the leader dies while removing it', () => check(153))
 
-  test('a learner requests to join again if the leader died before recording it', () => check(364))
+  test('a learner repeats its join request if the leader died before recording it', () => check(364))
 })

@@ -97,7 +97,7 @@ describe('on the first start', () => {
     expect(cluster.time.monotonicMs() - atMs).toBeLessThan(300)
   })
 
-  test('the nodes wait for all three voters, because two empty nodes might just have lost their disks', async () => {
+  test('the quorum waits for all three voters, because two empty nodes might have lost their disks', async () => {
     cluster = new TestCluster()
     await cluster.start(1, 2)
     await cluster.time.pass(30_000)
@@ -121,7 +121,7 @@ describe('on the first start', () => {
 })
 
 describe('a voter with a wiped disk (B6)', () => {
-  test('rejoins while the others keep serving, and does not vote until it has caught up', async () => {
+  test('rejoins without interrupting the other voters, and votes only after it has caught up', async () => {
     await started()
     await cluster.createTopic(1, 'before')
     const wiped = aFollower()
@@ -194,7 +194,7 @@ describe('a voter with a wiped disk (B6)', () => {
     await untilVoters([1, 2, 3])
   })
 
-  test('is known by its latest directory if it is wiped again', async () => {
+  test('is identified by its latest directory id if its disk is wiped again', async () => {
     await started()
     const wiped = aFollower()
     for (const pauseMs of [3, 30, 300]) {
@@ -297,7 +297,7 @@ describe('when voters are added and removed at run time', () => {
     expect((await described()).observers.map(({ replicaId }) => replicaId)).toEqual([dead])
   })
 
-  test('a removed leader hands over and becomes a follower', async () => {
+  test('a removed leader transfers its leadership and becomes a follower', async () => {
     await started()
     const leader = cluster.activeId
     expect(await removeVoter(leader)).toMatchObject({ errorCode: 0 })
@@ -363,7 +363,7 @@ describe('when voters are added and removed at run time', () => {
   })
 })
 
-test('a node that registers no broker still serves the quorum', async () => {
+test('a node that does not register as a broker still takes part in the quorum', async () => {
   cluster = new TestCluster()
   cluster.controllersOnly.add(3)
   await cluster.start()
@@ -398,7 +398,7 @@ describe('a voter whose broker is removed', () => {
     }
   )
 
-  test('is replaced by a new node with the same id, and no further node becomes a voter', async () => {
+  test('is replaced only by a new node that has the same id', async () => {
     await started()
     await remove(3)
     cluster.wipe(3)
@@ -445,7 +445,7 @@ describe('a disk that returns after the node has voted with another disk', () =>
     expect(names(3)).toEqual(['meanwhile'])
   })
 
-  test('does not help elect a leader that is missing entries that the node acknowledged with the other disk', async () => {
+  test('does not help elect a leader that lacks entries acknowledged from the other disk', async () => {
     await started()
     const putBack = await startWithoutVolume(3)
     const leader = cluster.activeId

@@ -60,7 +60,7 @@ const change = (before: PartitionImage, after: PartitionImage): MetadataDelta =>
   quorumMembers: []
 })
 
-describe('elections are counted by the replica set from which the leader was chosen', () => {
+describe('elections are counted separately for each set of replicas that a leader can come from', () => {
   const unclean = 'kafka_controller_controllerstats_uncleanleaderelections_total'
   const eligible = 'kafka_controller_controllerstats_electionfromeligibleleaderreplicas_total'
   test.each([

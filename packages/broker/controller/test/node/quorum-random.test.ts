@@ -112,7 +112,7 @@ const seedCount = Number(process.env['QUORUM_SEEDS'] ?? 20)
 const seeds = Array.from({ length: seedCount }, (_, index) => index + 1)
 
 describe('a quorum under random kills, restarts and network partitions', () => {
-  test.each(seeds)('seed %d: loses nothing that was acknowledged, and all nodes converge', async (seed) => {
+  test.each(seeds)('seed %d: no acknowledged change is lost, and all nodes converge', async (seed) => {
     const cluster = new TestCluster()
     await check(cluster, await live(cluster, seed))
   })
@@ -125,13 +125,13 @@ test('a readmitted node votes before it knows that it is a voter again, since an
   await check(cluster, await live(cluster, 179, true))
 })
 
-describe('a quorum that also loses disks, a minority at a time (B6)', () => {
-  test.each(seeds)('seed %d: loses nothing that was acknowledged, and all disks eventually vote', async (seed) => {
+describe('a quorum in which a minority of the nodes at a time also lose their disks (B6)', () => {
+  test.each(seeds)('seed %d: no acknowledged change is lost, and every node eventually votes', async (seed) => {
     const cluster = new TestCluster()
     await check(cluster, await live(cluster, seed, true))
   })
 
-  test.each(seeds)('seed %d: loses nothing with five voters, two of which may lose their disks', async (seed) => {
+  test.each(seeds)('seed %d: nothing is lost if two of five voters can lose their disks', async (seed) => {
     const cluster = new TestCluster([1, 2, 3, 4, 5])
     await check(cluster, await live(cluster, seed, true))
   })

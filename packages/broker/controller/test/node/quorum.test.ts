@@ -78,7 +78,7 @@ describe('three nodes', () => {
 })
 
 describe('when the active controller fails', () => {
-  test('another takes over well before the session timeout, and nothing committed is lost', async () => {
+  test('another node takes over well before the session timeout, and no committed change is lost', async () => {
     await started()
     await cluster.createTopic(1, 'before')
     const killed = cluster.activeId
@@ -111,7 +111,7 @@ describe('when the active controller fails', () => {
     expect(await Promise.all(replies)).toEqual([false, false])
   })
 
-  test('a healthy controller stays active if a node reports it as down because of a broken stream', async () => {
+  test('a healthy controller stays active even if a broken stream makes a node report it as down', async () => {
     await started()
     const { activeId } = cluster
     const { term } = cluster.active!.quorumStatus!
@@ -218,7 +218,7 @@ describe('a node that is cut off', () => {
 })
 
 describe('when nodes stop and start', () => {
-  test('a broker in controlled shutdown has given up all leaderships by the time it may stop', async () => {
+  test('a controlled shutdown lets a broker stop only after it has given up all leaderships', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
     const leaving = cluster.ids.find((id) => id !== cluster.activeId)!
@@ -282,7 +282,7 @@ describe('when nodes stop and start', () => {
   })
 })
 
-test('a disk failure takes its node out of the quorum, and the others continue', async () => {
+test('a node whose disk fails leaves the quorum, and the other nodes keep working', async () => {
   await started()
   const sick = cluster.activeId
   cluster.disks.get(sick)!.failure = new Error('EIO: i/o error')
@@ -296,7 +296,7 @@ test('a disk failure takes its node out of the quorum, and the others continue',
   expect(cluster.node(sick).isActive).toBe(false)
 })
 
-test('without a majority, a request fails at its deadline and says why', async () => {
+test('without a majority, a request times out with an error that explains why', async () => {
   await started()
   const survivor = cluster.ids.find((id) => id !== cluster.activeId)!
   for (const id of cluster.ids) if (id !== survivor) await cluster.kill(id)

@@ -40,20 +40,20 @@ async function loseDisks(...ids: number[]): Promise<void> {
   await cluster.start(...ids)
 }
 
-test('refuses to recover while the other voters have a leader', async () => {
+test('recovery is refused while the other voters have a leader', async () => {
   await cluster.kill(1)
   await cluster.untilReady()
   expect(await plan(1)).toMatch(/^the quorum is working/)
 })
 
-test('warns if the unresponsive voters may still form a majority', async () => {
+test('recovery warns the operator if the unresponsive voters might still form a majority', async () => {
   await cluster.kill(1)
   await cluster.kill(2)
   await loseDisks(3)
   expect(await plan(1)).toMatchObject({ mayBeNeedless: true, nodes: [{ metadata: 'unknown' }, { metadata: 'lost' }] })
 })
 
-test('lists the partitions whose surviving replica was out of sync, and lets that replica lead', async () => {
+test('recovery lists the partitions whose surviving replica was out of sync, and makes that replica the leader', async () => {
   // Node 1 learns that it is fenced and out of sync, because it restarts without its broker.
   await cluster.kill(1)
   cluster.controllersOnly.add(1)
@@ -79,7 +79,7 @@ test('lists the partitions whose surviving replica was out of sync, and lets tha
   ).toEqual([1, 1, 1])
 })
 
-test('the later recovery wins if two nodes are recovered separately', async () => {
+test('if two nodes are recovered separately, the later recovery wins', async () => {
   for (const id of [1, 2, 3]) await cluster.kill(id)
   for (const id of [2, 1]) {
     await cluster.time.pass(60_000)

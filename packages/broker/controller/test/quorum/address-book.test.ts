@@ -42,7 +42,7 @@ test('a node is reached at its configured address until a newer one is known', (
   expect([hostOf(two), [...peers.open]]).toEqual(['recorded', ['2@recorded:9']])
 })
 
-test('when one address fails the others are tried in turn', () => {
+test('if one address fails, the other addresses are tried in turn', () => {
   const { image, book, hostOf } = setUp()
   image.replay(1, [recorded(2, 'recorded')])
   book.learn({ nodeId: 2, host: 'told', port: 9 })
@@ -61,7 +61,7 @@ test('a node with one address is retried on the same connection', () => {
   expect(book.connection(two)).toBe(connection)
 })
 
-test('contacts include all other known nodes, and each bootstrap server has a connection', () => {
+test('the contacts include every other known node and every bootstrap server', () => {
   const { image, book, peers } = setUp()
   image.replay(1, [recorded(1, 'self'), recorded(4, 'recorded')])
   book.learn({ nodeId: 5, host: 'told', port: 9 })

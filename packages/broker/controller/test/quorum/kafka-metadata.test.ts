@@ -33,7 +33,7 @@ describe("a voter whose copy of Kafka's metadata is older", () => {
     expect(await fetchAfter('last', undefined)).toMatchObject({ type: 'wait' })
   })
 
-  test("rejects a copy that records a different Kafka incarnation of the voter's broker", async () => {
+  test("rejects a copy in which the voter's broker has a different Kafka incarnation", async () => {
     await expect(fetchAfter('earlier', newest)).rejects.toThrow(
       'do not match the newest Kafka metadata, which is on node 2'
     )

@@ -25,7 +25,7 @@ function asker(failures: readonly PeerError[]) {
   return { quorumClient, warnings, why: () => quorumClient.failureOf(other) }
 }
 
-test('a rejection is logged once, and other failures are recorded for the caller to report', async () => {
+test('the client logs a rejection once and leaves other failures for the caller to report', async () => {
   const refused = new PeerError('refused', 'refused by node 2: node 2 belongs to cluster x, but node 1 to cluster y')
   const gone = new PeerError('broken', 'ECONNREFUSED')
   const { quorumClient, warnings, why } = asker([refused, gone, refused])

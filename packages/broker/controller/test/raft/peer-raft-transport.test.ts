@@ -96,7 +96,7 @@ describe('a snapshot over gRPC', () => {
     return { told, transport }
   }
 
-  test('that exceeds the message size limit arrives intact, without blocking heartbeats', async () => {
+  test('arrives intact and does not block heartbeats, even if it exceeds the message size limit', async () => {
     const { told: atReceiver, port } = await receiver()
     const { told: atSender, transport } = sender(port)
     const message = snapshotOf(70 * mebibyte)
@@ -121,7 +121,7 @@ describe('a snapshot over gRPC', () => {
     expect(atReceiver.messages).toMatchObject([{ type: 'snapshot', snapshot: { index: 9 } }])
   })
 
-  test('fails if the member is unreachable', async () => {
+  test('is not delivered if the member is unreachable', async () => {
     const { port, server } = await receiver()
     await server.close()
     const { told, transport } = sender(port)
@@ -215,7 +215,7 @@ const piecesOf = (message: SnapshotMessage, bytes: number): readonly RaftBatch[]
   [...snapshotChunks(message, bytes)].map((chunk) => [{ type: 'snapshotChunk', from: 2, to: 1, term: 3, chunk }])
 
 describe('the sender of a snapshot', () => {
-  test('splits the snapshot into 1 MiB chunks, and reports delivery only once the member confirms it', () => {
+  test('sends 1 MiB chunks and reports success only after the member confirms receipt', () => {
     const peer = new PlayedPeer()
     const stream = peer.sendSnapshot(snapshotOf(2 * mebibyte + 5))
     expect(stream.chunks()).toEqual([

@@ -39,7 +39,11 @@ describe('the compaction plan', () => {
       { endOffset: at(40), isDue: true }
     ],
     // A segment in which the last pass stopped counts as both clean and dirty.
-    ['includes the rest of a partly compacted segment', { cleanedOffset: at(25) }, { dirtyRatio: 2 / 5, isDue: false }],
+    [
+      'includes the rest of a partially compacted segment',
+      { cleanedOffset: at(25) },
+      { dirtyRatio: 2 / 5, isDue: false }
+    ],
     [
       'covers only segments below the stable offset',
       { stableOffset: at(25) },

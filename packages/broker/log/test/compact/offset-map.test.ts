@@ -15,7 +15,7 @@ function offsetsFor(options: { readonly bytesMax: number; readonly keysMax: numb
 }
 
 describe('OffsetMap', () => {
-  test('returns the last offset set for each of many arbitrary keys', () => {
+  test('returns the latest offset for each of many arbitrary keys', () => {
     const from = 2 ** 40
     const offsets = offsetsFor({ bytesMax: 1 << 20, keysMax: 100, from })
     const keys = [Buffer.alloc(0), Buffer.alloc(1), Buffer.from([255, 254]), key(1), key(1, 300_000)]

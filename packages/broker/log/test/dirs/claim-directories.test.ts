@@ -25,7 +25,7 @@ const directories = ['/a', '/b']
 const claim = (locks: DirectoryLocks, fileSystem = memoryFileSystem(), logger: Logger = silentLogger) =>
   claimDirectories({ directories, metadataDirectory: '/a', locks, fileSystem, logger })
 
-test('locks all directories up front, hands the locks out, and releases them', async () => {
+test('all directories are locked up front, and the locks can be handed out and released', async () => {
   const { locks, taken } = locksWith()
   const claimed = await claim(locks)
   expect([...taken]).toEqual(directories)
@@ -41,7 +41,7 @@ test('a log dir with a failed disk reports the failure when it is opened', async
   await expect(claimed.locks.acquire('/b')).rejects.toThrow('EIO')
 })
 
-test('releases all locks if the metadata log dir fails', async () => {
+test('all locks are released if the metadata log dir fails', async () => {
   const { locks, taken } = locksWith({ trouble: { '/a': diskError('EROFS') } })
   await expect(claim(locks)).rejects.toThrow(/it contains the metadata log: repair the disk, or correct log.dirs/)
   expect([...taken]).toEqual([])
@@ -53,7 +53,7 @@ test('a full disk aborts startup', async () => {
   expect([...taken]).toEqual([])
 })
 
-test('detects that an earlier version is running in another container, based on its metadata log lock', async () => {
+test('the metadata log lock reveals that an earlier version is running in another container', async () => {
   const { locks, taken } = locksWith({ held: ['/a/metadata/LOCK'] })
   const fileSystem = memoryFileSystem()
   await (await claim(locks, fileSystem)).release()

@@ -30,7 +30,7 @@ const send = (log: PartitionLog, origin: 'client' | 'coordinator' = 'client'): n
 }
 
 describe('a log dir whose disk is nearly full', () => {
-  test('log.dir.reserved.bytes: rejects produced records with an actionable error, but still allows reads and restarts', async () => {
+  test('log.dir.reserved.bytes: produce requests fail with an actionable error, but reads and restarts still work', async () => {
     const { disk, log, logs } = await onDisk(reservedBytes + 1000)
     append(log, ['kept'])
     await flushed(log)
@@ -47,7 +47,7 @@ describe('a log dir whose disk is nearly full', () => {
     await again.logs.close()
   })
 
-  test('accepts records again automatically once the free space exceeds the reserve by a margin', async () => {
+  test('automatically accepts records again once the free space is comfortably above the reserve', async () => {
     const { disk, time, log, logs } = await onDisk(0)
     expect(send(log)).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
     disk.room = () => reservedBytes + 1

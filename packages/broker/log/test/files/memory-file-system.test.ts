@@ -31,7 +31,7 @@ describe('a power cut', () => {
     expect(file).toBeDefined()
   })
 
-  test('leaves zeros where a file was truncated and then grew again', async () => {
+  test('leaves zeros in a file that was truncated and then extended', async () => {
     const { disk, file } = await diskWith('abcdef')
     await file.sync()
     await disk.syncDirectory('/')
@@ -65,7 +65,7 @@ describe('a power cut', () => {
     expect(await contentOf(disk.crash())).toBe('abc')
   })
 
-  test('either keeps or undoes a rename completely', async () => {
+  test('never leaves a rename half done', async () => {
     const seen = new Set<string>()
     for (let seed = 0; seed < 50; seed++) {
       const { disk, file } = await diskWith('new')
@@ -113,7 +113,7 @@ describe('a power cut', () => {
     expect(await contentOf(disk.kill())).toBe('abc')
   })
 
-  test('stops the old file system from responding', async () => {
+  test('makes the old file system stop responding', async () => {
     const { disk } = await diskWith('abc')
     disk.crash()
     const response = await Promise.race([

@@ -80,7 +80,7 @@ test.each<[string, (files: FileSystem) => Promise<unknown>]>([
   ['a renamed file', (files) => files.rename('/data/t-0/small', '/data/t-0/other')],
   ['a renamed directory', (files) => files.rename('/data/t-0', '/data/u-0')],
   ['a removed directory', (files) => files.removeDirectory('/data/t-0')]
-])('after %s, reads match the disk, including through open files', (_, change) =>
+])('after %s, reads return what is on disk, even through files that were already open', (_, change) =>
   during(async (files, disk) => {
     const before = await files.open('/data/t-0/small', 'read')
     await change(files)
@@ -95,7 +95,7 @@ test.each<[string, (files: FileSystem) => Promise<unknown>]>([
   })
 )
 
-test('directories requested at the same time are prefetched together, and each is dropped after use', async () => {
+test('directories that are requested together are prefetched together, and their data is dropped after use', async () => {
   const disk = memoryFileSystem()
   const names = Array.from({ length: 20 }, (_, index) => `/data/t-${index}`)
   for (const name of names) await disk.makeDirectory(name)
@@ -114,7 +114,7 @@ test('directories requested at the same time are prefetched together, and each i
   expect(await fileSystem.list('/data/t-0')).toEqual(['later'])
 })
 
-test('a directory is read normally if its prefetch fails or there are few logs', async () => {
+test('a directory is read normally if its prefetch fails or if there are only a few logs', async () => {
   const disk = memoryFileSystem()
   await disk.makeDirectory('/data/t-0')
   await disk.replaceFile('/data/t-0/small', 'content')

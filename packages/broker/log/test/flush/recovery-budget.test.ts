@@ -10,7 +10,7 @@ describe('RecoveryBudget', () => {
     return log
   }
 
-  test('requests one mark from the log with the most unchecked bytes when the total exceeds the budget', () => {
+  test('asks the log with the most unchecked bytes for a recovery mark when the total exceeds the budget', () => {
     const budget = new RecoveryBudget(100)
     const [small, large, late] = [fakeLog(20), fakeLog(60), fakeLog(30)]
     budget.note(small)
@@ -26,7 +26,7 @@ describe('RecoveryBudget', () => {
     expect(budget.totalBytes).toBe(20)
   })
 
-  test('limits how much crash recovery reads from many small logs, even after a second crash', async () => {
+  test('limits the bytes that crash recovery reads from many small logs, even after a second crash', async () => {
     const disk = memoryFileSystem()
     const identities = Array.from({ length: 20 }, (_, index) => ({ ...orders, partition: PartitionIndex(index) }))
     const options = { recoveryBytesMax: 10_000, recoveryMarkBytes: 1 << 20, cacheBytesMaxPerLog: 0 }
@@ -54,7 +54,7 @@ describe('RecoveryBudget', () => {
     }
   })
 
-  test('is enforced again if it is already exceeded after crash recovery', async () => {
+  test('is enforced even if the logs already exceed it after crash recovery', async () => {
     const disk = memoryFileSystem()
     const log = await (await openLogs(disk)).open(orders, smallLog)
     for (let index = 0; index < 100; index++) append(log, ['x'.repeat(200)])

@@ -41,7 +41,7 @@ async function lockWithout(...forbidden: readonly ('symlink' | 'link')[]) {
 /** Simulates another container, from which the pid in this file cannot be checked. */
 const hidePid = (): Promise<void> => rm(join(directory, '.lock'))
 
-test('processes with and without symbolic links exclude each other, even without the pid file', async () => {
+test('the lock excludes other processes even if the pid file is missing and only some of them can use symbolic links', async () => {
   const first = await lockWithout('symlink')
   expect(first.result).toBe('taken')
   await hidePid()
@@ -53,12 +53,12 @@ test('processes with and without symbolic links exclude each other, even without
   expect((await lockWithout('symlink')).result).toContain('is in use by process')
 })
 
-test('without link support, the lock reports that it is weak but still excludes other processes by pid', async () => {
+test('if links are not supported, the lock reports that it is weak but still uses the pid to exclude other processes', async () => {
   expect((await lockWithout('symlink', 'link')).result).toBe('weak')
   expect((await lockWithout('symlink', 'link')).result).toContain('is in use by process')
 })
 
-test('removes the lock directory left behind by a killed process', async () => {
+test('a lock directory that a killed process left behind is removed', async () => {
   await mkdir(join(directory, '.lock-old'))
   await utimes(join(directory, '.lock-old'), 0, 0)
   await lockWithout('symlink')

@@ -30,7 +30,7 @@ describe('a hard-linked file', () => {
   })
 
   test.each(['write', 'create', 'durable'] as const)(
-    'keeps its contents under the other name when it is written in mode %s',
+    'a write in mode %s does not change the contents of the other link',
     async (mode) => {
       const file = await nodeFileSystem.open(ours, mode)
       await Promise.all([write(file, 'S', 0), file.truncate(5)])
@@ -41,7 +41,7 @@ describe('a hard-linked file', () => {
     }
   )
 
-  test('keeps its contents under the other name when a handle from before the copy writes to it', async () => {
+  test('a write through a handle that was opened before the copy does not change the contents of the other link', async () => {
     const files = await Promise.all([nodeFileSystem.open(ours, 'write'), nodeFileSystem.open(ours, 'write')])
     for (const [index, file] of files.entries()) await write(file, String(index), index)
     for (const file of files) await file.close()

@@ -24,7 +24,7 @@ describe('nodeFileSystem', () => {
     await expect(nodeFileSystem.freeBytes(join(directory, 'missing'))).rejects.toMatchObject({ code: 'ENOENT' })
   })
 
-  test('writes many chunks in one call at any position, and reads them back', async () => {
+  test('writes many chunks at any position with a single call, and reads them back', async () => {
     const path = join(directory, 'file')
     const file = await nodeFileSystem.open(path, 'create')
     const chunks = Array.from({ length: 2500 }, (_, index) => Buffer.from(`${index},`))
@@ -104,7 +104,7 @@ describe('the lock of a log dir', () => {
     expect(await nodeFileSystem.list(directory)).toEqual(['.lock.system'])
   })
 
-  test('names the process that holds it, and says what to do', async () => {
+  test('a lock conflict names the process that holds the lock and says what to do', async () => {
     const other = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' })
     try {
       const stat = await readFile(`/proc/${other.pid}/stat`, 'utf8').catch(() => '')

@@ -11,7 +11,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }))
 /** What Docker Desktop reports for a shared directory. */
 const counts = { bsize: 1 << 20, blocks: 1000, bavail: 10 }
 
-test('counts disk space in fragments, not in transfer blocks', async () => {
+test('disk space is counted in fragments, not in transfer blocks', async () => {
   expect(await diskSpace(directory, async () => ({ ...counts, frsize: 512 }))).toEqual({
     freeBytes: 5120,
     totalBytes: 512_000

@@ -105,7 +105,7 @@ test.each([
   ['with group commits', {}],
   ['with the journal', { 'log.journal.partitions.min': 1 }]
 ])(
-  'a power cut at any point while moving logs between dirs, %s, loses nothing',
+  'nothing is lost if the power is cut at any point while logs move between dirs (%s)',
   async (_, options) => {
     const { operations, moments, values } = await recordMoves(options)
     const model = new DiskModel()

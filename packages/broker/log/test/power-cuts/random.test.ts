@@ -12,7 +12,7 @@ const CUTS_A_SEED = 25
 const FOLDERS = ['/data', '/other']
 const FIRST_SEED = Number(process.env['CRASH_FIRST_SEED'] ?? 1)
 
-test('recovers from power cuts in random workloads with reordered operations', async () => {
+test('logs recover from power cuts during random workloads, even if disk operations are reordered', async () => {
   for (let seed = FIRST_SEED; seed < FIRST_SEED + Math.ceil(CUTS / CUTS_A_SEED); seed++) {
     try {
       const random = seededRandom(seed)

@@ -122,7 +122,7 @@ describe('a log with transactions', () => {
     expect(log.lastStableOffset).toBe(log.logEndOffset)
   })
 
-  test("stores the entries in Kafka's format, in one file per segment with aborted transactions", async () => {
+  test("stores aborted transactions in Kafka's format, in one file for each segment that has any", async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     const log = await logs.open(orders, smallLog)
@@ -184,7 +184,7 @@ describe('a log with transactions', () => {
     }
   })
 
-  test('rebuilds the transaction index with the other indexes of a segment if all are missing', async () => {
+  test("rebuilds the transaction index too if all of a segment's indexes are missing", async () => {
     const disk = memoryFileSystem()
     const { logs, log } = await filledLog(disk)
     const before = await everyResponse(log)
@@ -222,7 +222,7 @@ describe('a log with transactions', () => {
     expect(await everyResponse(again)).toEqual(wanted)
   })
 
-  test('lists the same aborted transactions after an interrupted rebuild of all indexes of a segment', async () => {
+  test("lists the same aborted transactions after the rebuild of a segment's indexes is interrupted", async () => {
     const oneSegment = { ...smallLog, 'index.interval.bytes': 100 }
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
@@ -246,7 +246,7 @@ describe('a log with transactions', () => {
     expect(await everyResponse(await (await openLogs(killed.kill())).open(orders, oneSegment))).toEqual(wanted)
   })
 
-  test('drops aborted transactions after the truncation offset', async () => {
+  test('drops aborted transactions that lie beyond the truncation offset', async () => {
     const disk = memoryFileSystem()
     const { log } = await filledLog(disk)
     const before = (await everyResponse(log)).slice(0, 30)
@@ -258,7 +258,7 @@ describe('a log with transactions', () => {
     expect(await everyResponse(reopened)).toEqual(kept)
   })
 
-  test('removes the index with its segment', async () => {
+  test('removes an index when its segment is removed', async () => {
     const disk = memoryFileSystem()
     const { log } = await filledLog(disk)
     const before = await indexesOf(disk)
@@ -274,7 +274,7 @@ describe('a batch that opens a transaction', () => {
   const producer = { producerId: ProducerId(1), producerEpoch: ProducerEpoch(0) }
   const batch = (baseSequence: number): Buffer => batchOf(['x'], { ...producer, baseSequence, transactional: true })
 
-  test('is rejected if a transaction of the producer ended after the batch was verified', async () => {
+  test("is rejected if one of the producer's transactions ended after the batch was verified", async () => {
     const log = await (await openLogs(memoryFileSystem())).open(orders, smallLog)
     const options = { leaderEpoch: epoch(0), origin: 'client' } as const
     const { guard } = log.transactionOf(producer)

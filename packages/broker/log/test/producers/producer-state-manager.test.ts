@@ -41,7 +41,7 @@ describe('a producer', () => {
     expect(verdict(states, batch(0, { transactional: true }), 2)).toBe('append')
   })
 
-  test('cannot start with a later batch while its rejected first batch awaits a retry (seed 1002)', () => {
+  test('cannot send a later batch until it has retried its rejected first batch (seed 1002)', () => {
     const states = new ProducerStateManager()
     states.postpone(batch(20, { count: 10 }))
     states.postpone(batch(10, { count: 10 }))
@@ -53,7 +53,7 @@ describe('a producer', () => {
     expect(verdict(states, batch(20, { count: 10 }))).toBe('append')
   })
 
-  test('can retry a rejected batch for five minutes, however often producer expiration runs', () => {
+  test('can retry a rejected batch for five minutes, no matter how often the expiration check runs', () => {
     const states = new ProducerStateManager()
     states.postpone(batch(0, { count: 10 }))
     for (const nowMs of [1_000, 2_000, 300_999]) states.expire(nowMs, 86_400_000)
@@ -86,14 +86,14 @@ describe('a producer', () => {
       expect(verdict(states, batch(sequence))).toBe(`repeat of ${100 + sequence}`)
   })
 
-  test('only gets a duplicate response if both the first and the last sequence of the batch match', () => {
+  test('has a batch treated as a duplicate only if both its first and last sequence numbers match', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { count: 4 }), at(0))
     expect(verdict(states, batch(0, { count: 4 }))).toBe('repeat of 0')
     expect(verdict(states, batch(2, { count: 2 }))).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
   })
 
-  test('continues with sequence 0 after the maximum sequence number', () => {
+  test('wraps around to sequence 0 after the maximum sequence number', () => {
     const states = new ProducerStateManager()
     states.append(batch(SEQUENCE_MODULUS - 2, { count: 2 }), at(0))
     expect(verdict(states, batch(0))).toBe('append')
@@ -112,7 +112,7 @@ describe('a producer', () => {
     expect(verdict(states, batch(5, { epoch: 3 }))).toBe('INVALID_PRODUCER_EPOCH')
   })
 
-  test('producer.id.expiration.ms: expires after that time, unless it has an open transaction', () => {
+  test('producer.id.expiration.ms: a producer expires after this time unless it has an open transaction', () => {
     const states = new ProducerStateManager()
     states.append(batch(0), at(0))
     states.append(batch(0, { id: 2, transactional: true }), at(1))
@@ -143,7 +143,7 @@ describe('a transaction', () => {
     timestampMs: TimestampMs(1)
   }
 
-  test('holds the last stable offset until its end marker is below the high watermark', () => {
+  test('holds back the last stable offset until its end marker is below the high watermark', () => {
     const states = new ProducerStateManager()
     expect(states.firstUnstableOffset(at(10))).toBe(NONE_UNSTABLE)
     states.append(batch(0, { transactional: true }), at(10))
@@ -189,7 +189,7 @@ describe('a transaction', () => {
     expect(refusal(states, { producerEpoch: ProducerEpoch(4) })).toBeUndefined()
   })
 
-  test('is ended only by a marker with a later epoch in transaction version 2, and the marker may be repeated', () => {
+  test('in transaction version 2, the end marker must have a later epoch and may be repeated', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { epoch: 3, transactional: true }), at(0))
     expect(refusal(states, { producerEpoch: ProducerEpoch(3) }, 2)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH)
@@ -207,7 +207,7 @@ describe('a transaction', () => {
     expect(refusal(states, { producerEpoch: ProducerEpoch(32_767) }, 2)).toBeUndefined()
   })
 
-  test('lets the next transaction start at any sequence if it wrote nothing to the partition', () => {
+  test('if a transaction wrote nothing to the partition, the next one can start at any sequence', () => {
     const states = new ProducerStateManager()
     states.appendMarker({ ...marker, producerEpoch: ProducerEpoch(3) }, at(0))
     expect(verdict(states, batch(17, { epoch: 3, transactional: true }))).toBe('append')
@@ -226,7 +226,7 @@ describe('a transaction', () => {
     expect(states.appendMarker({ ...marker, producerId: ProducerId(2) }, at(11))).toBeUndefined()
   })
 
-  test('is listed with the active producers, along with the coordinator epoch of the last marker', () => {
+  test('appears in the list of active producers, together with the coordinator epoch of the last marker', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { transactional: true }), at(5))
     expect(states.active()).toMatchObject([{ coordinatorEpoch: -1, currentTransactionStartOffset: 5 }])
@@ -234,7 +234,7 @@ describe('a transaction', () => {
     expect(states.active()).toMatchObject([{ coordinatorEpoch: 4, currentTransactionStartOffset: -1 }])
   })
 
-  test('is reported as open for its epoch, and changes the guard when it ends', () => {
+  test('is reported as open in its epoch, and the verification guard changes when it ends', () => {
     const states = new ProducerStateManager()
     const [producerId, producerEpoch] = [ProducerId(1), ProducerEpoch(0)]
     expect(states.transactionOf({ producerId, producerEpoch })).toEqual({ open: false, guard: -1 })
@@ -245,7 +245,7 @@ describe('a transaction', () => {
     expect(states.transactionOf({ producerId, producerEpoch })).toEqual({ open: false, guard: 1 })
   })
 
-  test('is ordered before later transactions after it is restored from a snapshot', () => {
+  test('still precedes later transactions after it is restored from a snapshot', () => {
     const states = new ProducerStateManager()
     for (const [id, offset] of [
       [5, 40],

@@ -41,7 +41,7 @@ test('a flipped bit in the base offset is detected if the expected offset is kno
   expect(hasFlippedBit(stamped, at)).toBe(false)
 })
 
-test('two flipped bits, a torn end, lost sectors and garbage are not reported as one flipped bit', () => {
+test('other kinds of damage, such as two flipped bits or a torn end, are not reported as one flipped bit', () => {
   for (let bit = 21 * 8; bit < batch.length * 8 - 9; bit++) {
     const bytes = changed((copy) => {
       for (const flipped of [bit, bit + 9]) copy[flipped >> 3]! ^= 1 << (flipped & 7)

@@ -37,7 +37,7 @@ const may = (acls: readonly Acl[], operation: number, name = 'orders', actor = a
   new AclRules(acls, closed).decide(actor, { operation, resourceType: AclResourceType.topic }, name).allowed
 
 describe('an authorization decision', () => {
-  test('requires an Allow rule, and names the deciding rule', () => {
+  test('requires an Allow rule and reports which rule applied', () => {
     const rules = new AclRules([acl({}), acl({ permission: deny, resourceName: 'o', patternType: prefixed })], closed)
     const read = { operation: AclOperation.read, resourceType: AclResourceType.topic }
     expect(rules.decide(alice, read, 'orders')).toMatchObject({ allowed: false, rule: { permission: deny } })
@@ -59,7 +59,7 @@ describe('an authorization decision', () => {
     expect(may([acl({ operation: AclOperation[given] })], AclOperation[asked])).toBe(implied)
   })
 
-  test('does not extend a Deny to implied operations, although denying All covers every operation', () => {
+  test('does not extend a Deny rule to implied operations, but a Deny rule for All covers every operation', () => {
     const all = acl({ operation: AclOperation.all })
     expect(may([all, acl({ permission: deny })], AclOperation.describe)).toBe(true)
     expect(may([all, acl({ permission: deny, operation: AclOperation.all })], AclOperation.describe)).toBe(false)
@@ -119,7 +119,7 @@ function naive(
   return mine.some((one) => one.permission === allow && allows(one)) || (about.length === 0 && open)
 }
 
-test('matches a naive search of the list after any additions and removals', () => {
+test('agrees with a naive search of the ACL list after any sequence of additions and removals', () => {
   const changes = fc.array(fc.record({ acl: anyAcl, remove: fc.boolean(), again: fc.nat(20) }), { maxLength: 25 })
   fc.assert(
     fc.property(changes, fc.boolean(), (steps, open) => {

@@ -53,7 +53,7 @@ test.each(
 })
 
 test.each(['', 'localhost', '10.0.0.*', '10.0.0', '010.0.0.5', '10.0.0.5 ', '10.0.0.5:9092', '10.0.0.5,::1', '[::1]'])(
-  'reports that the host "%s" matches no client',
+  'the host "%s" is reported as matching no client',
   (host) => {
     expect([hostProblem(host), matching(host)]).toEqual([expect.stringContaining('matches no client'), []])
   }

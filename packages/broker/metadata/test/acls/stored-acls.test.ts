@@ -13,7 +13,7 @@ const acl: Acl = {
   permission: 3
 }
 
-test('brokers of an older version preserve ACLs as configs of an unknown resource during an upgrade', () => {
+test('during an upgrade, older brokers preserve ACLs as configs of an unknown resource', () => {
   const records: readonly MetadataRecord[] = [
     { type: 'acl', acl },
     { type: 'removeAcl', acl }

@@ -21,7 +21,7 @@ describe('balancer explanations', () => {
     )
   })
 
-  test('describe a move off a leaving broker', () => {
+  test('describe a move away from a broker that is leaving', () => {
     const brokers = [broker(1), broker(2, undefined, { state: 'leaving' }), broker(3)]
     expect(firstMove({ brokers, partitions: [partition('orders', 3, [1, 2])] })).toBe(
       'orders-3 (1000 B) from broker 2 to 3: broker 2 is leaving'
@@ -42,7 +42,7 @@ describe('balancer explanations', () => {
     )
   })
 
-  test('describe a move off a disk that is too full', () => {
+  test('describe a move away from a disk that is too full', () => {
     const brokers = [broker(1, undefined, { diskBytes: 10_000, usedBytes: 8600 }), broker(2)]
     expect(firstMove({ brokers, partitions: [partition('orders', 3, [1])] })).toBe(
       'orders-3 (1000 B) from broker 1 to 2: the disks of broker 1 are 86 % full'
@@ -73,7 +73,7 @@ describe('balancer explanations', () => {
     expect(notes({ brokers: onOneHost, partitions: orders([1, 3, 5]) })).toEqual([])
   })
 
-  test('do not mention racks that do not prevent an even load', () => {
+  test('mention racks only if they prevent an even load', () => {
     const racks = ['a', 'b', 'c', 'a', 'b', 'c']
     const even = racks.map((rack, index) => broker(index + 1, rack))
     expect(notes({ brokers: even, partitions: orders([1, 2, 3]) })).toEqual([])

@@ -119,7 +119,7 @@ describe('planMoves', () => {
     return fc.record({ brokers: fc.oneof(few, many), racks: fc.constantFrom(0, 3), seed: fc.nat() })
   }
 
-  test('empties a broker, and moves few replicas of other brokers', () => {
+  test('drains a broker while moving few replicas of other brokers', () => {
     fc.assert(
       fc.property(sizesFrom(4), (size) => {
         const { cluster } = settle(evenCluster(size))
@@ -134,7 +134,7 @@ describe('planMoves', () => {
     )
   })
 
-  test('gives a new broker its fair share, and moves few other replicas', () => {
+  test('gives a new broker its fair share while moving few other replicas', () => {
     fc.assert(
       fc.property(sizesFrom(3), (size) => {
         const { cluster } = settle(evenCluster(size))

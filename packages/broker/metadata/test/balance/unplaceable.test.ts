@@ -23,14 +23,14 @@ describe('unplaceable', () => {
     ])
   })
 
-  test('lists partitions that would be in fewer racks', () => {
+  test('lists partitions that would span fewer racks', () => {
     const brokers = [broker(1, 'a'), broker(2, 'b'), broker(3, 'b')]
     expect(reasons(brokers, 1, partition('orders', 0, [1, 2]), partition('orders', 1, [1]))).toEqual([
       'orders-0 (1000 B) would be in fewer racks: no other broker in rack a can take it'
     ])
   })
 
-  test('lists partitions that would be on fewer hosts', () => {
+  test('lists partitions that would span fewer hosts', () => {
     const brokers = [broker(1, 'a', { host: 'h1' }), broker(2, 'a', { host: 'h2' }), broker(3, 'a', { host: 'h2' })]
     expect(reasons(brokers, 1, partition('orders', 0, [1, 2]), partition('orders', 1, [1]))).toEqual([
       'orders-0 (1000 B) would be on fewer hosts: no other broker on host h1 can take it'
@@ -39,7 +39,7 @@ describe('unplaceable', () => {
     expect(reasons(onOneHost, 1, partition('orders', 0, [1, 2]))).toEqual([])
   })
 
-  test('fills disks up to 80 %, biggest replicas first', () => {
+  test('fills disks to at most 80%, starting with the largest replicas', () => {
     const disk = { diskBytes: 10_000, usedBytes: 3000 }
     const brokers = [broker(1), broker(2, undefined, disk), broker(3, undefined, disk)]
     const bytes = [3000, 4000, 2000, 2500]

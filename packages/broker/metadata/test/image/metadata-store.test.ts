@@ -164,7 +164,7 @@ function play(steps: readonly Step[], visit: (image: MetadataStore, index: numbe
 }
 
 describe('the image', () => {
-  test('is the same whether replayed, restored from a snapshot, or cloned', () => {
+  test('is the same after a replay, after a restore from a snapshot, and after cloning', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const image = play(steps)
@@ -219,7 +219,7 @@ describe('the delta of a batch', () => {
   const partition = (index: number, epoch = 0, replicas = [1, 2]): MetadataRecord =>
     partitionRecord(topicId, PartitionIndex(index), { replicas: replicas.map(BrokerId), epoch })
 
-  test('lists a partition once, with its state before and after', () => {
+  test('lists a partition only once, with its old and new state', () => {
     const image = new MetadataStore()
     image.replay(1, [{ type: 'topic', topicId, name: 't' }, partition(0)])
     const before = image.partition(topicId, PartitionIndex(0))

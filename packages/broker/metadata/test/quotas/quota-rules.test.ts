@@ -24,12 +24,12 @@ const named = [
 describe('quota resolution', () => {
   // As in ClientQuotaManagerTest of Apache Kafka.
   test.each([
-    ['user and client id over user', 'userA', 'client1', 5000],
-    ['user over defaults', 'userA', 'client2', 4000],
-    ["user and client id over the user's default client id", 'userB', 'client1', 7000],
-    ["the user's default client id over user", 'userB', 'client2', 8000],
-    ['user over client id', 'userC', 'client1', 10_000],
-    ['default user and default client id over client id', 'userD', 'client1', 3000]
+    ['a (user, client id) quota to a user quota', 'userA', 'client1', 5000],
+    ['a user quota to the default quotas', 'userA', 'client2', 4000],
+    ['a (user, client id) quota to a (user, default client id) quota', 'userB', 'client1', 7000],
+    ['a (user, default client id) quota to a user quota', 'userB', 'client2', 8000],
+    ['a user quota to a client id quota', 'userC', 'client1', 10_000],
+    ['a (default user, default client id) quota to a client id quota', 'userD', 'client1', 3000]
   ])('prefers %s', (_, user, clientId, limit) => {
     const rules = new QuotaRules([clientDefault, userDefault, bothDefault, ...named], 'producer_byte_rate')
     expect(rules.find({ user, clientId })?.limit).toBe(limit)

@@ -8,7 +8,7 @@ const entity = new Map([
 ])
 const sameEntity = new Map([...entity].toReversed())
 
-test('quotas are included in snapshots, and older brokers preserve them as configs of an unknown resource', () => {
+test('snapshots store quotas in a form that older brokers preserve as configs of an unknown resource', () => {
   const store = new MetadataStore()
   const records = [
     quotaRecord(entity, 'producer_byte_rate', 1000),

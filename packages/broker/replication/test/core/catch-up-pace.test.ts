@@ -22,9 +22,9 @@ describe('the latency baseline', () => {
   })
 
   test.each([
-    ['tolerates one request in a hundred at over twice the baseline', 1, 25, false],
-    ['is exceeded if two requests in a hundred take over twice as long', 2, 25, true],
-    ['tolerates many requests at almost twice the baseline', 30, 18, false]
+    ['is not exceeded if one request in a hundred takes more than twice as long', 1, 25, false],
+    ['is exceeded if two requests in a hundred take more than twice as long', 2, 25, true],
+    ['is not exceeded if many requests take almost twice as long', 30, 18, false]
   ])('%s', (_, count, ms, isSlow) => {
     const latency = quiet()
     observe(latency, 100 - count, 2)
@@ -51,7 +51,7 @@ describe('the latency baseline', () => {
     expect(latency.judge({ learn: false })).toBe(true)
   })
 
-  test('tolerates a spike after quiet seconds, as long as at most one request in a hundred is slow', () => {
+  test('tolerates a spike after a few quiet seconds if at most one request in a hundred is slow', () => {
     const latency = quiet()
     const verdicts = [0, 0, 0, 4, 4].map((slow) => {
       observe(latency, 100 - slow, 2)
@@ -73,7 +73,7 @@ describe('the latency baseline', () => {
 })
 
 describe('the catch-up rate', () => {
-  test('halves while produce latency is high, and grows by 10 percent while catch-up uses the full rate', () => {
+  test('is halved while produce latency is high, and grows by 10 percent while catch-up uses all of it', () => {
     const pace = new CatchUpPace(2 ** 63)
     const first = pace.bytesPerSecond
     pace.adjust(true, first)
@@ -84,7 +84,7 @@ describe('the catch-up rate', () => {
     expect(pace.bytesPerSecond).toBeCloseTo((first / 2) * 1.1)
   })
 
-  test('is halved from the rate actually used, not from the limit', () => {
+  test('drops to half of the actual throughput, not to half of the limit', () => {
     const pace = new CatchUpPace(2 ** 63)
     pace.adjust(true, 10 * MB)
     expect(pace.bytesPerSecond).toBe(5 * MB)
@@ -99,7 +99,7 @@ describe('the catch-up rate', () => {
     expect(pace.isLeast).toBe(false)
   })
 
-  test('stays below the configured limit, and resumes its previous value when the limit is raised', () => {
+  test('is capped at the configured limit and returns to its previous value when the limit is raised', () => {
     const pace = new CatchUpPace(2 ** 63)
     const first = pace.bytesPerSecond
     pace.bytesPerSecondMax = MB

@@ -89,7 +89,7 @@ describe('compareLogs handles', () => {
       { kind: 'reset', startOffset: 50 }
     ],
     [
-      "a follower with older epochs whose log ends at the leader's log start, possibly inside a batch",
+      "a follower that has older epochs and ends at the leader's log start offset, possibly inside a batch",
       log([[4, 50]], 90, 50),
       follower(1, 50),
       { kind: 'reset', startOffset: 50 }
@@ -179,7 +179,7 @@ describe('truncationPoint', () => {
       { kind: 'reset', offset: 50 }
     ],
     [
-      "restarts at the leader's log start if the leader has deleted more",
+      "restarts at the leader's log start if the leader has deleted more records than the follower",
       log([[4, 0]], 90, 50),
       leader(4, 50, 50),
       { kind: 'reset', offset: 50 }

@@ -52,7 +52,7 @@ const position = (end: number, nowMs = 0): { logEndOffset: Offset; nowMs: number
   nowMs
 })
 
-describe('a follower that is about to join', () => {
+describe('a follower that is about to join the ISR', () => {
   const lag = (nowMs: number, pushMs: number) => ({ nowMs, pushMs, waitMsMax: 7_500 })
 
   /** Broker 3 is outside the ISR. At 10,100 ms it has everything that the leader had at 10,000 ms. */
@@ -75,7 +75,7 @@ describe('a follower that is about to join', () => {
     expect(leader.committedEnd(Offset(20), 2)).toBe(15)
   })
 
-  test('holds back the high watermark for at most one second, and then not again for five seconds', () => {
+  test('holds back the high watermark for at most one second, and cannot do so again for five seconds', () => {
     const leader = leaderWithLaggard()
     leader.awaitJoin(three, lag(10_100, 100), allActive)
     expect(leader.expireJoins(11_099)).toBe(true)
@@ -86,7 +86,7 @@ describe('a follower that is about to join', () => {
     expect(leader.awaitJoin(three, lag(16_100, 100), allActive)).toBe(true)
   })
 
-  test('holds back the high watermark despite a backlog only after its lag has stayed below 1 s for 3 s', () => {
+  test('may have a backlog, but then holds back the high watermark only after its lag has stayed below 1 s for 3 s', () => {
     const leader = leaderWithLaggard()
     const begun = [1, 2, 3, 4, 5, 6, 7].map((step) => {
       const nowMs = 10_100 + 500 * step
@@ -126,13 +126,13 @@ describe('the high watermark', () => {
     expect(leader.committedEnd(Offset(8), 1)).toBe(8)
   })
 
-  test('caps min.insync.replicas at the number of replicas', () => {
+  test('does not require more in-sync replicas than the partition has replicas', () => {
     const leader = leaderOf([one, two, three])
     for (const id of [two, three]) attach(leader, id, 4)
     expect(leader.committedEnd(Offset(4), 9)).toBe(4)
   })
 
-  test('P5, P6: waits for a replica proposed for the ISR even before the controller has responded', () => {
+  test('P5, P6: waits for a replica as soon as it is proposed for the ISR, even before the controller responds', () => {
     const leader = leaderOf([one, two])
     attach(leader, two, 9)
     attach(leader, three, 5)
@@ -140,7 +140,7 @@ describe('the high watermark', () => {
     expect(leader.committedEnd(Offset(9), 1)).toBe(5)
   })
 
-  test('P6: waits for a replica proposed for removal until the controller has responded', () => {
+  test('P6: keeps waiting for a replica until the controller confirms its removal from the ISR', () => {
     const leader = leaderOf([one, two, three])
     attach(leader, two, 9)
     expect(leader.proposeShrink(position(9, 20_000), 10_000, allActive, self)?.isr).toEqual([one, two])
@@ -173,13 +173,13 @@ describe('leaving the ISR', () => {
     expect(shrink(leader, 1, 10_001)).toEqual([one])
   })
 
-  test('a follower that has all records stays in the ISR, however long ago it last advanced', () => {
+  test('a follower that has all records stays in the ISR, no matter how long ago it last advanced', () => {
     const leader = leaderOf([one, two])
     attach(leader, two, 5)
     expect(shrink(leader, 5, 1_000_000)).toBeUndefined()
   })
 
-  test('the time that a partition was idle does not count as lag', () => {
+  test('time during which a partition is idle does not count as lag', () => {
     const leader = leaderOf([one, two])
     attach(leader, two, 5)
     leader.beforeAppend(position(5, 1_000_000))
@@ -216,7 +216,7 @@ describe('joining the ISR', () => {
     })
   })
 
-  test("P12, B20: a follower does not join just by passing a new leader's high watermark, which may be stale", () => {
+  test("P12, B20: reaching a new leader's high watermark is not enough to join, because that value may be stale", () => {
     const leader = leaderOf([one, two], { end: 8 })
     attach(leader, three, 7)
     expect(leader.proposeExpand(below(6), allActive, self)).toBeUndefined()
@@ -284,7 +284,7 @@ describe('an ISR proposal', () => {
     expect(leader.isr.maximal).toEqual([one])
   })
 
-  test('stays pending after INVALID_UPDATE_VERSION until the metadata decides it', () => {
+  test('stays pending after INVALID_UPDATE_VERSION until the metadata shows the outcome', () => {
     const leader = proposed()
     const refusal = answer({ errorCode: 95, partitionEpoch: PartitionEpoch(6) })
     expect(leader.applyOutcome(refusal, position(4))).toBe('undecided')
@@ -299,7 +299,7 @@ describe('an ISR proposal', () => {
     expect(leader.isr.maximal).toEqual([one])
   })
 
-  test('is not decided by a controller that is behind', () => {
+  test('stays pending if the response comes from a controller that is behind', () => {
     const leader = proposed()
     const refusal = answer({ errorCode: 41, partitionEpoch: PartitionEpoch(4) })
     expect(leader.applyOutcome(refusal, position(4))).toBe('undecided')
@@ -337,7 +337,7 @@ describe('an ISR proposal', () => {
   })
 })
 
-test('the min ISR error lists each out-of-sync replica, how long it has been out of sync, and whether it is catching up', () => {
+test('the min ISR error says how long each lagging replica has been out of sync and whether it is catching up', () => {
   const leader = leaderOf([one], { nowMs: 1000 })
   attach(leader, three, 0)
   expect(explainMinIsr(leader, { where: 'orders-0', minInsyncReplicas: 2, nowMs: 13_400 })).toBe(

@@ -13,7 +13,7 @@ test('a nearby follower still counts as nearby when load delays all messages by 
   expect(estimateAfter(0.5, 15.5)).toBe(0.5)
 })
 
-test('the estimate follows a route that becomes slower or faster', () => {
+test('the estimate adapts when a route becomes slower or faster', () => {
   expect(estimateAfter(0.5, 80)).toBe(80)
   expect(estimateAfter(80, 0.5)).toBe(0.5)
 })

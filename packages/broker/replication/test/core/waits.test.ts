@@ -36,7 +36,7 @@ describe('offset waits', () => {
     expect(story.at(-1)).toBe('9 lost')
   })
 
-  test('let a resent batch wait for its own offset rather than behind newer ones', () => {
+  test('a resent batch waits only for its own offset, not for newer batches', () => {
     const story: string[] = []
     const waits = new OffsetWaits()
     for (const offset of [5, 9, 3]) waits.add(Offset(offset), new Wait(`${offset}`, story))
@@ -44,7 +44,7 @@ describe('offset waits', () => {
     expect(story).toEqual(['3 reached'])
   })
 
-  test('are neither notified nor retained after they have ended early', () => {
+  test('a wait that has ended early is neither notified nor retained', () => {
     const story: string[] = []
     const waits = new OffsetWaits()
     for (let offset = 1; offset <= 1000; offset++) {
@@ -60,7 +60,7 @@ describe('offset waits', () => {
     expect(waits.size).toBe(0)
   })
 
-  test('can add another wait from their completion callback without corrupting the queue', () => {
+  test('a completion callback can add another wait without corrupting the queue', () => {
     const story: string[] = []
     const waits = new OffsetWaits()
     const first: OffsetWait = { over: false, lost: () => {}, reached: () => waits.add(Offset(2), new Wait('2', story)) }
@@ -92,7 +92,7 @@ describe('deadlines', () => {
 })
 
 describe('bytes in flight to a follower', () => {
-  test('are freed by acknowledgements, with catch-up bytes counted separately', () => {
+  test('are freed by acknowledgements, and catch-up bytes are counted separately', () => {
     const window = new PushWindow()
     window.sent(Offset(10), 100, false, 1)
     window.sent(Offset(20), 200, true, 2)

@@ -32,7 +32,7 @@ async function setLogConfig(cluster: SimCluster, config: Partial<LogConfig>): Pr
 }
 
 describe('while a batch is being recompressed', () => {
-  test('later appends to the partition wait, and other partitions continue', async () => {
+  test('later appends to the same partition wait, but other partitions are not affected', async () => {
     const { cluster, tasks } = await start()
     await setLogConfig(cluster, { 'compression.type': 'gzip' })
     const plain = cluster.append(1, ['a'], { acks: 1 })
@@ -77,7 +77,7 @@ describe('while a batch is being recompressed', () => {
     expect(count('totalproducerequests')).toBe(4)
   })
 
-  test('a failure not caused by the batch is retriable', async () => {
+  test('a failure is retriable unless the batch itself caused it', async () => {
     const { cluster, tasks } = await start()
     await setLogConfig(cluster, { 'compression.type': 'gzip' })
     const lost = cluster.append(1, ['a'])

@@ -65,7 +65,7 @@ describe('DeleteRecords', () => {
     expect(deletion.outcome).toEqual({ errorCode: ErrorCode.NONE, lowWatermark: 5 })
   })
 
-  test('deletes everything that is committed for offset -1, and keeps later records', async () => {
+  test('deletes all committed records if the offset is -1, and keeps later records', async () => {
     const cluster = await withTen()
     const deletion = deleteRecords(cluster, -1)
     await cluster.settle()
@@ -103,19 +103,22 @@ describe('DeleteRecords', () => {
     expect(startsOf(cluster)).toEqual([6, 6, 6])
   })
 
-  test.each([1, 2])('waits until broker %i has persisted the log start offset, or until the timeout', async (slow) => {
-    const cluster = await withTen()
-    cluster.stickDisk(slow)
-    const short = deleteRecords(cluster, 4, { timeoutMs: 500 })
-    const long = deleteRecords(cluster, 4)
-    await cluster.advance(600)
-    // The timeout only applies to followers.
-    if (slow === 2) expect(short.outcome).toEqual({ errorCode: ErrorCode.REQUEST_TIMED_OUT, lowWatermark: 0 })
-    expect(long.outcome).toBeUndefined()
-    cluster.freeDisk(slow)
-    await cluster.settle()
-    expect(long.outcome).toEqual({ errorCode: ErrorCode.NONE, lowWatermark: 4 })
-  })
+  test.each([1, 2])(
+    'waits for broker %i to persist the log start offset, unless the request times out first',
+    async (slow) => {
+      const cluster = await withTen()
+      cluster.stickDisk(slow)
+      const short = deleteRecords(cluster, 4, { timeoutMs: 500 })
+      const long = deleteRecords(cluster, 4)
+      await cluster.advance(600)
+      // The timeout only applies to followers.
+      if (slow === 2) expect(short.outcome).toEqual({ errorCode: ErrorCode.REQUEST_TIMED_OUT, lowWatermark: 0 })
+      expect(long.outcome).toBeUndefined()
+      cluster.freeDisk(slow)
+      await cluster.settle()
+      expect(long.outcome).toEqual({ errorCode: ErrorCode.NONE, lowWatermark: 4 })
+    }
+  )
 
   test('does not wait for a dead broker, which adopts the log start offset before it rejoins the ISR', async () => {
     const cluster = await withTen()
@@ -149,7 +152,7 @@ describe('DeleteRecords', () => {
     expect(cluster.log(3).savedStartOffset).toBe(4)
   })
 
-  test('waits while fewer than min.insync.replicas are in sync, since an offline replica may lead next', async () => {
+  test('waits while fewer than min.insync.replicas are in sync, because an offline replica might become the next leader', async () => {
     const cluster = await withTen({ minIsr: 2 })
     await cluster.kill(2)
     await cluster.kill(3)
@@ -161,7 +164,7 @@ describe('DeleteRecords', () => {
     expect(cluster.log(2).savedStartOffset).toBe(4)
   })
 
-  test('survives a simultaneous crash of all brokers, and a leader change', async () => {
+  test('stays in effect after all brokers crash at once and the leader changes', async () => {
     const cluster = await withTen()
     const deletion = deleteRecords(cluster, 7)
     await cluster.settle()

@@ -19,7 +19,7 @@ beforeEach(() => {
 })
 
 describe('a deferred task', () => {
-  test('runs once at the end of the event-loop iteration, however often it is scheduled', async () => {
+  test('runs once at the end of the event-loop iteration, even if it is scheduled repeatedly', async () => {
     task.ask()
     await Promise.resolve()
     task.ask()

@@ -46,7 +46,7 @@ test('follower.replication.throttled.rate, follower.replication.throttled.replic
   await expectThrottled(cluster)
 })
 
-test('replica.catchup.max.bytes.per.second: limits catch-up traffic, not counting newly produced records', async () => {
+test('replica.catchup.max.bytes.per.second: the limit applies to catch-up traffic but not to newly produced records', async () => {
   const cluster = await behind({ 'replica.catchup.max.bytes.per.second': 200_000 })
   await cluster.bootFenced(3)
   await cluster.settle()
@@ -60,7 +60,7 @@ test('replica.catchup.max.bytes.per.second: limits catch-up traffic, not countin
   expect(kilobytes).toBeLessThan(2500 + 1300)
 })
 
-test('partitions that a follower throttles do not block other partitions', async () => {
+test('throttled partitions on a follower do not block its other partitions', async () => {
   const config = { 'replica.fetch.response.max.bytes': 200_000, 'follower.replication.throttled.rate': 0 }
   const cluster = await SimCluster.start({ partitions: 4, config })
   cluster.setSettings(topic, { 'follower.replication.throttled.replicas': ['0:3', '1:3', '2:3'] })
@@ -101,7 +101,7 @@ describe.each([
     for (const { outcome } of appended) expect(outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('stops the copy at a rate of 0, until the rate is raised', async () => {
+  test('pauses the copy while the rate is 0', async () => {
     const cluster = await behind({ [rate]: 0 })
     cluster.setSettings(topic, { [replicas]: ['*'] })
     expect(await copied(cluster, 60)).toBeLessThan(200)

@@ -13,7 +13,7 @@ const handlers: Partial<PeerHandlers> = {
 describe('peer admission', () => {
   afterEach(cleanUp)
 
-  test('rejects a node of another cluster, and reports both ids and what to do', async () => {
+  test('rejects a node of another cluster with an error that gives both ids and says what to do', async () => {
     const { port } = await startNode({ nodeId: 1, clusterId: 'cluster-a', handlers })
     const connection = connectTo({ from: 2, to: 1, port, clusterId: 'cluster-b' })
     const end = await collect(connection.session()).ended
@@ -46,7 +46,7 @@ describe('peer admission', () => {
     }
   )
 
-  test('rejects a caller of a service that the node does not provide', async () => {
+  test('rejects a call to a service that the node does not provide', async () => {
     const { port, server } = await startNode({ nodeId: 1, handlers })
     const connection = connectTo({ from: 2, to: 1, port })
     const end = await collect(connection.follow()).ended
@@ -58,7 +58,7 @@ describe('peer admission', () => {
 describe('a port that is in use', () => {
   afterEach(cleanUp)
 
-  test('is reported with advice', async () => {
+  test('causes an error that says what to do', async () => {
     const { port } = await startNode({ nodeId: 1 })
     await expect(startNode({ nodeId: 2, port })).rejects.toThrow(
       `cannot listen for peers on 127.0.0.1:${port}: another process is using that port`

@@ -37,7 +37,7 @@ describe('a call', () => {
     expect(failure.message).toContain(`node 1 at 127.0.0.1:${port}`)
   })
 
-  test('fails as broken if its handler throws, and the next call works', async () => {
+  test('fails with a "broken" error if its handler throws, but the next call succeeds', async () => {
     let calls = 0
     const call = async () => {
       if (calls++ === 0) throw new Error('disk on fire')
@@ -58,7 +58,7 @@ describe('a call', () => {
     expect(failure).toMatchObject({ kind: 'refused', message: expect.stringContaining('over the limit of 1000 bytes') })
   })
 
-  test('fails as broken if its connection is closed while it is pending', async () => {
+  test('fails with a "broken" error if its connection is closed before the response arrives', async () => {
     const asked = deferred<void>()
     const never = new Promise<never>(() => {})
     const { port } = await startNode({ nodeId: 1, handlers: { call: () => (asked.resolve(), never) } })

@@ -156,7 +156,7 @@ describe('nodes with certificates', () => {
     }
   })
 
-  test('reject clients without a certificate, and plaintext clients', async () => {
+  test('reject plaintext clients and clients without a certificate', async () => {
     const refused = deferred<RefusedClient>()
     const { port } = await startNode({
       nodeId: 1,

@@ -50,7 +50,7 @@ describe('the loss of a peer', () => {
     expect(await response).toMatchObject({ name: 'PeerError', kind: 'broken' })
   })
 
-  test('causes no backoff, so the next stream reaches a peer that is back on the same port', async () => {
+  test('causes no backoff, so the next stream connects as soon as the peer is back on the same port', async () => {
     const first = await startNode({ nodeId: 1, limits: patient, handlers: greeter().handlers })
     const connection = connectTo({ from: 2, to: 1, port: first.port, limits: patient })
     const before = collect(connection.session())
@@ -92,7 +92,7 @@ describe('the loss of a peer', () => {
     expect(failure).toMatchObject({ kind: 'deadline' })
   })
 
-  test('is declared only after a longer timeout on an established connection, since the peer may just be busy', async () => {
+  test('takes longer to declare on an established connection, because the peer might just be busy', async () => {
     const { handlers } = greeter()
     const { port } = await startNode({ nodeId: 1, limits: patient, handlers })
     const proxy = await startProxy(port)
@@ -106,7 +106,7 @@ describe('the loss of a peer', () => {
     })
   })
 
-  test('ends the streams as closed if the peer shuts down gracefully', async () => {
+  test('closes the streams cleanly if the peer shuts down gracefully', async () => {
     const { handlers, ends } = greeter()
     const { port, server } = await startNode({ nodeId: 1, handlers })
     const follow = collect(connectTo({ from: 2, to: 1, port }).follow())
@@ -116,7 +116,7 @@ describe('the loss of a peer', () => {
     expect(await ends[0]).toMatchObject({ kind: 'closed' })
   })
 
-  test('breaks the stream with the reason if the peer sent an invalid message', async () => {
+  test('breaks the stream and reports the reason if the peer sent an invalid message', async () => {
     const { handlers, ends } = greeter()
     const { port } = await startNode({ nodeId: 1, handlers })
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure())

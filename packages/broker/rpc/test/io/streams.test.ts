@@ -25,7 +25,7 @@ const push = (handle: number, records: Buffer): LeaderMessageInput => ({
 describe('a stream between two nodes', () => {
   afterEach(cleanUp)
 
-  test('carries messages both ways in order, and identifies the other end', async () => {
+  test('delivers messages in order in both directions and identifies the other end', async () => {
     const { follower, leader, peer } = await followStream()
     expect(peer).toEqual({ nodeId: 2, incarnationId: 'dialler-2' })
     const atLeader = collect(leader)
@@ -74,7 +74,7 @@ describe('a stream between two nodes', () => {
     })
   })
 
-  test('carries 8 MiB of records in one message, unchanged', async () => {
+  test('delivers 8 MiB of records intact in a single message', async () => {
     const { follower, leader } = await followStream()
     const records = Buffer.alloc(8 * 1024 * 1024)
     for (let at = 0; at < records.length; at += 4) records.writeUInt32LE(at, at)
@@ -83,7 +83,7 @@ describe('a stream between two nodes', () => {
     expect(message!.push[0]!.records!.equals(records)).toBe(true)
   })
 
-  test('stops at its send window, resumes when the receiver reads, and loses nothing', async () => {
+  test('pauses when its send window is full and resumes without loss when the receiver reads', async () => {
     const limits = { sendWindowBytes: 64 * 1024, receiveWindowBytes: 128 * 1024 }
     const { connection, follower, leader } = await followStream(limits)
     const batch = Buffer.alloc(16 * 1024)
@@ -108,7 +108,7 @@ describe('a stream between two nodes', () => {
     )
   })
 
-  test('ends gracefully on both sides when one side closes, after delivering all messages', async () => {
+  test('delivers all messages and then ends gracefully on both sides when one side closes', async () => {
     const { follower, leader } = await followStream()
     const atLeader = collect(leader)
     const atFollower = collect(follower)

@@ -41,7 +41,7 @@ async function dial(port: number): Promise<Socket> {
 describe('a connection to the peer port', () => {
   afterEach(cleanUp)
 
-  test('is closed and reported with its address and bytes if it sends a Kafka request, and peers are unaffected', async () => {
+  test('is closed if it sends a Kafka request, and its address and bytes are reported', async () => {
     const { port, unexpected } = await startServer()
     const socket = await dial(port)
     const client = `127.0.0.1:${socket.localPort}`
@@ -51,7 +51,7 @@ describe('a connection to the peer port', () => {
     expect(await connectTo({ from: 2, to: 1, port }).ping({ deadlineMs: 10_000 })).toMatchObject({ nodeId: 1 })
   })
 
-  test('is recognized when its bytes arrive one at a time', async () => {
+  test('is recognized even if its bytes arrive one at a time', async () => {
     const { port, unexpected } = await startServer()
     const socket = await dial(port)
     for (let at = 0; at < kafkaRequest.length; at += 4) {
@@ -61,7 +61,7 @@ describe('a connection to the peer port', () => {
     expect((await unexpected).bytes.subarray(0, 12)).toEqual(kafkaRequest.subarray(0, 12))
   })
 
-  test.each([1, 3, 5, 24, 27])('is recognized as a peer when the first chunk has only %d bytes', async (size) => {
+  test.each([1, 3, 5, 24, 27])('is recognized as a peer even if the first chunk has only %d bytes', async (size) => {
     const { port } = await startServer()
     const socket = await dial(port)
     const bytes = Buffer.concat([preface, settings])
@@ -80,7 +80,7 @@ describe('a connection to the peer port', () => {
     expect([...responses]).toEqual(expect.arrayContaining(['type 4, flags 0', 'type 4, flags 1']))
   })
 
-  test('is reported with the bytes that it sent if it closes early', async () => {
+  test('is reported, along with the bytes that it sent, if it closes early', async () => {
     const { port, unexpected } = await startServer()
     ;(await dial(port)).end('\0\0')
     expect((await unexpected).bytes).toEqual(Buffer.from('\0\0'))

@@ -14,7 +14,7 @@ function prefixed(message: Buffer): Buffer {
 }
 
 describe('frameMessage', () => {
-  test('returns the prefix and the encoded message, which later messages do not overwrite', () => {
+  test('returns the prefix and the encoded message in memory that later messages do not overwrite', () => {
     const sizes = fc.array(fc.oneof(fc.nat(9000), fc.constantFrom(4095, 4096, 1_100_000)), { maxLength: 4 })
     fc.assert(
       fc.property(sizes, sizes, (first, second) => {
@@ -32,7 +32,7 @@ describe('frameMessage', () => {
 })
 
 describe('MessageSplitter', () => {
-  test('finds messages, including empty ones, at any chunk boundaries', () => {
+  test('finds all messages, including empty ones, regardless of the chunk boundaries', () => {
     fc.assert(
       fc.property(fc.array(fc.string()), fc.integer({ min: 1, max: 40 }), (texts, chunkBytes) => {
         const bytes = Buffer.concat(texts.map((text) => prefixed(Buffer.from(text))))

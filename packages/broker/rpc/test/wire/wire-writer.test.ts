@@ -38,7 +38,7 @@ const long = fc.oneof(
 )
 
 describe('WireWriter', () => {
-  test('matches protobufjs and the predicted size for uint32, int32 and sint32', () => {
+  test('encodes uint32, int32 and sint32 as protobufjs does, and predicts their size', () => {
     fc.assert(
       fc.property(uint32, int32, (unsigned, signed) => {
         expect(written(sizeUint32(unsigned), (w) => w.uint32(unsigned))).toEqual(theirs((w) => w.uint32(unsigned)))
@@ -48,7 +48,7 @@ describe('WireWriter', () => {
     )
   })
 
-  test('matches protobufjs and the predicted size for sint64, over all safe integers', () => {
+  test('encodes any safe integer as sint64 as protobufjs does, and predicts its size', () => {
     fc.assert(
       fc.property(long, (value) => {
         const bytes = written(sizeSint64(value), (w) => w.sint64(value))
@@ -59,7 +59,7 @@ describe('WireWriter', () => {
     )
   })
 
-  test('matches protobufjs and the predicted size for strings and bytes', () => {
+  test('encodes strings and bytes as protobufjs does, and predicts their size', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 300 }), fc.uint8Array({ maxLength: 300 }), (text, bytes) => {
         expect(written(sizeString(text), (w) => w.string(text))).toEqual(theirs((w) => w.string(text)))

@@ -47,7 +47,7 @@ describe('credential sources', () => {
     expect(service.seen).toEqual([])
   })
 
-  test('gregor.tier.credentials: web-identity exchanges a token file for credentials', async () => {
+  test('gregor.tier.credentials: the web-identity source exchanges a token file for credentials', async () => {
     const fields = Object.entries(role).map(([name, value]) => [name.replace(/^Token/, 'SessionToken'), value])
     const xml = `<Credentials>${fields.map(([name, value]) => `<${name}>${value}</${name}>`).join('')}</Credentials>`
     const sts = await mockServer(answer(503), answer(200, xml), refusal(403, 'AccessDenied'))
@@ -61,7 +61,7 @@ describe('credential sources', () => {
     )
   })
 
-  test('gregor.tier.credentials: container queries the agent specified in the environment', async () => {
+  test('gregor.tier.credentials: the container source queries the agent that the environment specifies', async () => {
     const agent = await mockServer(answer(200, JSON.stringify(role)))
     const environment = {
       AWS_CONTAINER_CREDENTIALS_FULL_URI: `${agent.url}/v1/credentials`,
@@ -71,7 +71,7 @@ describe('credential sources', () => {
     expect(agent.seen).toMatchObject([{ url: '/v1/credentials', headers: { authorization: 'from-the-file' } }])
   })
 
-  test('gregor.tier.credentials: instance queries the metadata service with a session token', async () => {
+  test('gregor.tier.credentials: the instance source uses a session token to query the metadata service', async () => {
     const service = await mockServer(answer(200, 'pass'), answer(200, 'broker\n'), answer(200, JSON.stringify(role)))
     expect(await signedWith('instance', { AWS_EC2_METADATA_SERVICE_ENDPOINT: service.url })).toEqual([
       'ROLE',
@@ -96,7 +96,7 @@ describe('credential sources', () => {
   })
 })
 
-test('credentials are renewed before they expire, and the old ones are used while renewal fails', async () => {
+test('credentials are renewed before they expire, and the old ones stay in use if the renewal fails', async () => {
   const MINUTE_MS = 60_000
   const world = { nowMs: 0, fetches: 0, isDown: false }
   const fetch = (): Promise<Credentials> => {

@@ -36,13 +36,13 @@ describe('addresses', () => {
     ['http://[::1]:8333', { 'gregor.tier.region': 'auto' }, 'http://[::1]:8333/cold/', 'auto'],
     ['https://store.example', { 'gregor.tier.path.style': false }, 'https://cold.store.example/', 'us-east-1']
   ])(
-    'gregor.tier.endpoint, gregor.tier.bucket, gregor.tier.region, gregor.tier.path.style: derives the URL and region from %s and %j',
+    'gregor.tier.endpoint, gregor.tier.bucket, gregor.tier.region, gregor.tier.path.style: the URL and region are derived from %s and %j',
     (endpoint, more, url, region) => {
       expect(addressOf(settingsWith({ 'gregor.tier.endpoint': endpoint, ...more }))).toMatchObject({ url, region })
     }
   )
 
-  test('keys and queries are encoded as request signing requires', () => {
+  test('keys and queries are encoded in the form that request signatures require', () => {
     const address = addressOf(settingsWith({ 'gregor.tier.endpoint': 'http://store.example' }))
     expect(urlOf(address, 'a b/c+(d)?#', { prefix: 'a b/', after: undefined }).href).toBe(
       'http://store.example/cold/a%20b/c%2B%28d%29%3F%23?prefix=a%20b%2F'
@@ -65,7 +65,7 @@ describe('put', () => {
     await expect(bucket.put('k', digits)).rejects.toThrow('Grant kms:GenerateDataKey and kms:Decrypt')
   })
 
-  test('sends the length, checksum and condition, and signs the checksum and condition', async () => {
+  test('sends the length, a signed checksum and a signed condition', async () => {
     const store = await mockServer(ok)
     await bucketAt(store).put('a/b', digits, { ifAbsent: true })
     expect(store.seen).toMatchObject([
@@ -126,12 +126,12 @@ describe('put', () => {
     expect(store.seen).toEqual([])
   })
 
-  test('does not mistake a web server that returns 200 for a bucket', async () => {
+  test('does not treat a web server as a bucket just because it returns 200', async () => {
     const bucket = bucketAt(await mockServer(answer(200, '<html>', {})))
     await expect(bucket.put('k', digits)).rejects.toThrow('Check gregor.tier.endpoint')
   })
 
-  test('is aborted by its signal and by closing the bucket', async () => {
+  test('is aborted if its signal fires or the bucket is closed', async () => {
     const store = await mockServer(silence)
     const bucket = bucketAt(store)
     const stop = new AbortController()
@@ -156,7 +156,7 @@ describe('get', () => {
     expect(new Set(store.seen.map(({ port }) => port)).size).toBe(1)
   })
 
-  test('fills the given buffer, and leaves it untouched on an error response', async () => {
+  test('fills the given buffer only if the response is successful', async () => {
     const into = Buffer.from('...')
     const bucket = bucketAt(
       await mockServer(refusal(404, 'NoSuchKey'), refusal(503, 'SlowDown'), partial('345', '2-4'))
@@ -289,7 +289,7 @@ describe('failures', () => {
     await expect(put).resolves.toBeUndefined()
   })
 
-  test('gregor.tier.timeout.ms: waiting for a chunk does not count towards the timeout', async () => {
+  test('gregor.tier.timeout.ms: time spent waiting for a chunk does not count toward the timeout', async () => {
     const store = await mockServer(ok)
     await bucketAt(store, { 'gregor.tier.timeout.ms': 1000 }).put(
       'k',
@@ -298,7 +298,7 @@ describe('failures', () => {
     expect(store.seen).not.toEqual([])
   })
 
-  test('a closed port and the wrong protocol produce specific errors', async () => {
+  test('a closed port and a wrong protocol each produce a specific error', async () => {
     const store = await mockServer(ok)
     await expect(bucketAt({ url: store.url.replace('http', 'https') }).get('k')).rejects.toThrow(
       'Check the URL scheme (http or https)'
@@ -310,7 +310,7 @@ describe('failures', () => {
   test.each([
     ['ERR_TLS_CERT_ALTNAME_INVALID', 'gregor.tier.path.style'],
     ['CERT_HAS_EXPIRED', 'Renew it']
-  ])('certificate error %s comes with specific advice', (code, remedy) => {
+  ])('the message for certificate error %s suggests a specific fix', (code, remedy) => {
     expect(connectionError('https://store', Object.assign(new Error(code), { code })).message).toContain(remedy)
   })
 

@@ -7,7 +7,7 @@ afterEach(() => void jest.restoreAllMocks())
 test.each([
   ['a flag on the command line', {}, '`gregor brokers remove 3 --accept-loss` (--dry-run lists them)'],
   ['a route over HTTP', { nodeId: 1 }, 'POST /admin/v1/brokers/3/accept-loss']
-])('a removal that would lose records suggests %s', async (_, session, how) => {
+])('if a removal would lose records, the error suggests %s', async (_, session, how) => {
   const lost = [{ topic: 'orders', partition: 0, replicas: [3], incomplete: [], complete: [] }]
   jest.spyOn(previewRemoval, 'run').mockResolvedValue({ broker: 3, up: false, lost })
   await expect(removeBroker.run(session as Session, { id: 3 })).rejects.toMatchObject({

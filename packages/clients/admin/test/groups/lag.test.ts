@@ -9,7 +9,7 @@ function behind(topic: string, lag: number | null, lagSeconds: number | null = n
   return { topic, partition: 0, committedOffset: 100 - (lag ?? 0), endOffset: 100, stableOffset: 100, lag, lagSeconds }
 }
 
-test('sums the lag, and picks the partition with the oldest unread record as the worst', () => {
+test('the lag is summed, and the worst partition is the one with the oldest unread record', () => {
   expect(lagSummary([behind('a', 90, 2), behind('b', 1, 60), behind('c', 0, 0)])).toMatchObject({
     lag: 91,
     lagSeconds: 60,
@@ -17,7 +17,7 @@ test('sums the lag, and picks the partition with the oldest unread record as the
   })
 })
 
-test('reads positions round-robin across groups, and reads a shared position only once', () => {
+test('positions are read round-robin across groups, and a shared position is read only once', () => {
   const wide = [behind('b', 90), behind('c', 80), behind('a', 70)]
   expect(positionsToRead([wide, [behind('d', 1)], [behind('b', 90)]], 3).map(positionText)).toEqual([
     'b-0@10',
@@ -75,7 +75,7 @@ describe('partitionLags', () => {
     ])
   })
 
-  test('returns null for a partition without a leader, or fails with a retriable error if all partitions are required', async () => {
+  test('returns null for a leaderless partition, but fails with a retriable error if all partitions are required', async () => {
     expect(await partitionLags(cluster, [at(1, 5)])).toMatchObject([{ lag: null }])
     await expect(partitionLags(cluster, [at(0, 5), at(1, 5)], { requireAll: true })).rejects.toMatchObject({
       code: ErrorCode.LEADER_NOT_AVAILABLE,
@@ -91,7 +91,7 @@ describe('groupLags', () => {
     expect(fetchSizes).toEqual([50, 50, 20])
   })
 
-  test('reports a failed offset fetch, and lists no lag for a group unless every partition is known', async () => {
+  test("reports a failed offset fetch, and omits a group's lag if any of its partitions is unknown", async () => {
     const { session } = broker({ complete: [80], failed: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, partial: [80, 5] })
     expect((await groupLags(session)).missing).toEqual([expect.stringContaining('COORDINATOR_LOAD_IN_PROGRESS')])
     expect(await listGroups.run(session, {})).toMatchObject({

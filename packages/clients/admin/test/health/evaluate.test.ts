@@ -29,7 +29,7 @@ const check = (name: string, change: Partial<Facts>) => evaluate(facts(change)).
 const incomplete = (change: Partial<Facts>): string[] =>
   findings(change).flatMap(({ condition, id, level }) => (condition === 'not-checked' ? `${level}: ${id}` : []))
 
-test('a healthy cluster has no findings, and skips the checks for features that it does not use', () => {
+test('a healthy cluster has no findings, and the checks for unused features are skipped', () => {
   expect(reported({})).toEqual([])
   expect(
     evaluate(facts())
@@ -41,7 +41,7 @@ test('a healthy cluster has no findings, and skips the checks for features that 
 describe('missing facts', () => {
   const failed = { failure: 'timed out' }
 
-  test('are reported as not checked if only the Kafka port is reachable, and do not mark the cluster unhealthy', () => {
+  test('are reported as "not checked" if only the Kafka port is reachable, and the cluster still counts as healthy', () => {
     const change = { vitals: failed, groups: failed, transactions: failed }
     const names = ['clocks', 'readiness', 'certificates', 'metrics', 'groups', 'transactions']
     expect(incomplete(change)).toEqual(names.map((name) => `remark: not-checked ${name}`))
@@ -52,7 +52,7 @@ describe('missing facts', () => {
     expect(incomplete({ partitions: failed })).toEqual(['problem: not-checked partitions'])
   })
 
-  test('do not make brokers or the quorum look down if the user lacks a permission', () => {
+  test('brokers and the quorum are not reported as down just because the user lacks a permission', () => {
     const denied = { failure: 'not authorized', isUnknown: true }
     const change = { brokers: [broker(1, { probe: denied })], quorum: denied }
     expect(titles(change)).toEqual([])
@@ -74,10 +74,10 @@ describe('missing facts', () => {
   })
 })
 
-describe('brokers', () => {
+describe('the broker check', () => {
   const closed = { probe: { failure: 'nothing listens' } }
 
-  test('distinguishes a dead broker, a fenced broker and a wrong advertised address', () => {
+  test('distinguishes between a dead broker, a fenced broker and a wrong advertised address', () => {
     const brokers = [broker(1, { fenced: true, ...closed }), broker(2, { fenced: true }), broker(3, closed), broker(4)]
     expect(check('brokers', { brokers })?.findings).toMatchObject([
       { level: 'problem', what: 'broker 1 at h:9001 is down: nothing listens' },
@@ -124,7 +124,7 @@ describe('brokers', () => {
     ])
   })
 
-  test('reports the cause and advice for each resource shortage, unless the broker is fenced', () => {
+  test('reports the cause of each resource shortage and suggests a fix, unless the broker is fenced', () => {
     const shortages = ['records wait for /data: free some space', 'new connections are rejected: raise the limit']
     const brokers = [
       broker(1),
@@ -183,7 +183,7 @@ describe('brokers', () => {
   })
 })
 
-describe('disks', () => {
+describe('the disk check', () => {
   test('reports log directories that are offline, low on space or nearly full', () => {
     const dirs = [
       { ...dir, path: '/a', offline: true, usableBytes: null },
@@ -197,7 +197,7 @@ describe('disks', () => {
     ])
   })
 
-  test('reports a directory that rejects records only once, and still reports other shortages', () => {
+  test('does not report a directory twice if it rejects records, but still reports other shortages', () => {
     const shortages = ['records wait for /data: free some space', 'too many open files']
     expect(titles(withVitals({ dirs: [{ path: '/data', failure: null, isShort: true }], shortages }))).toEqual([
       'a log directory of broker 1 rejects records',
@@ -205,13 +205,13 @@ describe('disks', () => {
     ])
   })
 
-  test('predicts how long the free space lasts', () => {
+  test('predicts how long the free space will last', () => {
     const filling = past({ 'free:/data': (ago) => 50 * GIB * (1 + ago / (11 * 1440)) })
     expect(check('disks', withVitals(filling))?.summary).toBe('at least 50.0 GiB free, enough for 11 days')
   })
 })
 
-describe('partitions', () => {
+describe('the partition check', () => {
   test.each<[string, Partial<PartitionFacts>, RegExp]>([
     ['no leader', { leader: -1, isr: [] }, /^problem: 1 partition has no leader \(t-0\)/],
     [
@@ -246,7 +246,7 @@ describe('partitions', () => {
   })
 })
 
-describe('reassignments', () => {
+describe('the reassignment check', () => {
   const copy: Copy = { broker: 4, state: 'copying', bytes: 40, totalBytes: 100, bytesPerSecond: 10, secondsLeft: 6 }
   const move = (partition: number, change: Partial<Copy> = {}): MoveProgress => ({
     topic: 't',
@@ -270,7 +270,7 @@ describe('reassignments', () => {
     })
   })
 
-  test('reports a target broker that is down or copies nothing', () => {
+  test('reports a target broker that is down or is not copying anything', () => {
     expect(reported(of([move(0, { state: 'down' }), move(1, { state: 'down' })]))).toEqual([
       'problem: broker 4 is down, which blocks the reassignment of 2 partitions (t-0, t-1)'
     ])
@@ -288,7 +288,7 @@ describe('reassignments', () => {
   })
 })
 
-describe('quorum', () => {
+describe('the quorum check', () => {
   const silent = { lastFetchMs: nowMs - 5001 }
 
   test('reports silent and lagging voters', () => {
@@ -315,13 +315,13 @@ describe('quorum', () => {
     ])
   })
 
-  test('reports an even number of voters as a remark', () => {
+  test('adds a remark if the number of voters is even', () => {
     expect(reported(withQuorum(member(1), member(2)))).toEqual([
       expect.stringMatching(/^remark: the quorum has 2 voters/)
     ])
   })
 
-  test('reports a missing quorum leader, and then treats the partition state as unreliable', () => {
+  test('treats the partition state as unreliable and reports a problem if the quorum has no leader', () => {
     expect(reported({ quorum: { failure: 'timed out' } })).toEqual([
       expect.stringMatching(/^problem: the metadata quorum has no reachable leader: .*timed out/),
       expect.stringMatching(/^problem: not checked: .* may be stale/)
@@ -329,7 +329,7 @@ describe('quorum', () => {
   })
 })
 
-describe('broker metrics', () => {
+describe('the check of broker metrics', () => {
   test.each<[string, Partial<BrokerVitals>]>([
     ['a log directory of broker 1 will be full in 50 min', past({ 'free:/data': (ago) => (50 + ago) * GIB })],
     ['broker 1 cannot use 2 of its logs', { failedLogs: 2 }],
@@ -349,7 +349,7 @@ describe('broker metrics', () => {
   })
 
   test.each<[string, Partial<BrokerVitals>]>([
-    ['values at their thresholds', { certificateDays: [['SSL', 14]], followerLags: [['2', 100_000]] }],
+    ['values that are exactly at their thresholds', { certificateDays: [['SSL', 14]], followerLags: [['2', 100_000]] }],
     ['a disk that has been filling for only five minutes', past({ 'free:/data': (ago) => (50 + ago) * GIB }, 5)],
     ['a disk with constant usage', past({ 'free:/data': () => GIB })],
     ['produce errors that have just started', past({ failedProduces: burst(500, 0) })],
@@ -359,7 +359,7 @@ describe('broker metrics', () => {
   ])('raises no alarm for %s', (_, change) => expect(titles(withVitals(change))).toEqual([]))
 })
 
-describe('groups', () => {
+describe('the group check', () => {
   const billing: GroupFacts = { id: 'billing', state: 'Stable', lag: 1000, lagSeconds: 240, worst: null, growth: 0 }
   const of = (...items: GroupFacts[]) => ({ groups: { value: { items, missing: [] } } })
 
@@ -367,7 +367,7 @@ describe('groups', () => {
     ['reports a group whose lag grows', { growth: 500 }, ['group billing is 4 min behind, and its lag is growing']],
     ['reports a group that makes no progress', {}, ['group billing is 4 min behind']],
     ['ignores a group that is catching up', { growth: -100 }, []],
-    ['ignores a group that is seconds behind', { growth: 500, lagSeconds: 8 }, []],
+    ['ignores a group that is only seconds behind', { growth: 500, lagSeconds: 8 }, []],
     ['ignores a group that was abandoned days ago', { growth: 500, lagSeconds: 300_000, state: 'Empty' }, []]
   ])('%s', (_, change, expected) => expect(titles(of({ ...billing, ...change }))).toEqual(expected))
 

@@ -5,7 +5,7 @@ import type { Connection } from '../../../client/src/connection.ts'
 import { progressOf } from '../../src/moves/copies.ts'
 import type { Session } from '../../src/session.ts'
 
-test('estimates the remaining time from the copy rate minus the produce rate', async () => {
+test('the remaining time is estimated from the difference between the copy rate and the produce rate', async () => {
   let seconds = 0
   // Broker 1 is the leader, and its log grows by 10 bytes per second. Broker 2 copies 30 bytes per second, broker 3
   // copies 10, and broker 4 is down.

@@ -25,7 +25,7 @@ function settings(
   )
 }
 
-test('a new queue starts at the oldest job, backs off between attempts, and copies jobs into dead letters', () => {
+test('a new queue starts at the oldest job, uses a retry backoff and copies failed jobs into dead letters', () => {
   expect(changesOf(settings(), { tries: 3 }, 'dlq.jobs')).toEqual({
     'share.auto.offset.reset': 'earliest',
     'share.assignment': 'all',
@@ -36,7 +36,7 @@ test('a new queue starts at the oldest job, backs off between attempts, and copi
   })
 })
 
-test('a second run changes only the given settings, and keeps disabled features disabled', () => {
+test('a second run changes only the given settings and does not re-enable disabled features', () => {
   const first = changesOf(settings(), { tries: 3, deadLetters: '', backoffMode: 'none' }, 'dlq.jobs')
   expect(changesOf(settings(first), { tries: 3 }, 'dlq.jobs')).toEqual({})
   expect(changesOf(settings(first), { priority: ['urgent', 'normal'] }, 'dlq.jobs')).toEqual({
@@ -44,13 +44,13 @@ test('a second run changes only the given settings, and keeps disabled features 
   })
 })
 
-test('omits default configs that the broker does not know', () => {
+test('default configs are omitted if the broker does not know them', () => {
   expect(changesOf(settings({}, { 'share.auto.offset.reset': 'latest' }), {}, 'dlq.jobs')).toEqual({
     'share.auto.offset.reset': 'earliest'
   })
 })
 
-test('rejects a backoff that would have no effect', () => {
+test('a backoff is rejected if it would have no effect', () => {
   expect(() => changesOf(settings({ 'share.release.backoff.mode': 'none' }), { backoffMs: 500 }, '')).toThrow(
     'set "backoffMode" to fixed'
   )

@@ -48,7 +48,7 @@ const full = (partition: number, minutes: number): LeaderTier => ({
 const told = (...partitions: LeaderTier[]): TierReports => ({ partitions, withoutBucket: [], missing: [] })
 const replicas = new Map([1, 2].map((id) => [id, { offlineDirs: [], freeBytes: 2 ** 30 / id }]))
 
-test('`gregor why` names the cause once, and the broker with the least free disk space', () => {
+test('`gregor why` states the cause once and names the broker with the least free disk space', () => {
   expect(judgeTier(told(full(0, 40)), replicas)).toMatchObject({
     troubles: ['uploads fail'],
     sentences: [
@@ -69,7 +69,7 @@ test.each([
   expect(findingsOf(told(report)).map(({ what }) => what)).toEqual(expected.map((text) => expect.stringMatching(text)))
 })
 
-test('the health check reports each cause once, for all partitions and all brokers', () => {
+test('the health check reports each cause only once, even if it affects several partitions and brokers', () => {
   const withoutBucket = [1, 2].map((broker) => ({ broker, message: 'it does not exist. Create it' }))
   expect(findingsOf({ ...told(full(0, 2), full(1, 3)), withoutBucket })).toMatchObject([
     {
@@ -88,14 +88,14 @@ test('a failure to list the bucket hides earlier upload failures', () => {
   expect(judgeTier(told(report), replicas).troubles).toEqual(['uploads and retention stand still'])
 })
 
-test('reports the remote state as unknown if a leader does not respond', () => {
+test('the remote state is reported as unknown if a leader does not respond', () => {
   const silent = { ...told(), missing: ['Broker 1 does not answer.'] }
   expect(judgeTier(silent, replicas).sentences).toEqual([
     'The state of tiered storage is unknown: Broker 1 does not answer.'
   ])
 })
 
-test("keeps the object store's response in the cause", () => {
+test("the reported cause includes the object store's response", () => {
   expect(causeAndTodo('it denies (403 No. Go away). Allow it. Or wait')).toEqual({
     cause: 'it denies (403 No. Go away)',
     todo: 'allow it. Or wait'

@@ -6,7 +6,7 @@ import type { Connection } from '../../../client/src/connection.ts'
 import { removeUser } from '../../src/users/remove.ts'
 import type { Session } from '../../src/session.ts'
 
-test('reports a failure if the credentials of the user cannot be read', async () => {
+test("removing a user fails if the user's credentials cannot be read", async () => {
   // Earlier versions reject the request without a result for each user.
   const refused = {
     errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED,

@@ -46,7 +46,7 @@ describe('the explanation of a queue record', () => {
   const holder = { memberId: 'm1', clientId: 'mailer', host: '/10.0.0.7' }
   const acquired = { state: 'acquired', holder, sinceMs: 48_000, untilMs: 78_000 } as const
 
-  test('names the worker that holds the record, the start time, the attempt and the next step', () => {
+  test('includes the worker that holds the record, as well as the start time, attempt number and next step', () => {
     expect(explanation(from(report(acquired)))).toBe(`a worker has it
 Member m1 (mailer at 10.0.0.7) has held it for 12.0 s, since 1970-01-01T00:00:48.000Z.
 This is attempt 2 of 3. The lock expires in 18.0 s, at 1970-01-01T00:01:18.000Z, unless the worker renews it.
@@ -71,7 +71,7 @@ If this attempt fails, the record is delivered again.`)
     expect(explanation({}, { logStart: 18 })).toContain('it is deleted')
   })
 
-  test('warns that a group that started at the end of the log may have skipped the record', () => {
+  test('warns that the record might have been skipped if the group started at the end of the log', () => {
     const partitions = [{ ...lag, startOffset: 20 }]
     expect(explanation({ partitions })).not.toContain('skipped')
     expect(explanation({ partitions, offsetReset: 'latest' })).toContain(
@@ -80,7 +80,7 @@ If this attempt fails, the record is delivered again.`)
     expect(explanation({ partitions: [], offsetReset: 'latest' })).toContain('first worker will skip this record')
   })
 
-  test('does not claim that no worker holds the record unless the leader responded', () => {
+  test('says that no worker holds the record only if the leader has responded', () => {
     expect(explanation({})).toContain('No worker holds it')
     expect(explanation({ reports: { partitions: [], missing: ['no response'] } })).not.toContain('No worker holds it')
   })

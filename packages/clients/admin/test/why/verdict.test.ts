@@ -48,7 +48,7 @@ describe('the verdict on a partition', () => {
     expect(verdict.todo).toEqual([expect.stringContaining('docs/runbooks/log-failed.md')])
   })
 
-  test('suggests mounting the volume before trying an unclean election if no replica is complete', () => {
+  test('if no replica is complete, the advice is to mount the volume before trying an unclean election', () => {
     const { replicas, todo } = judge({ leader: -1, isr: [] })
     expect(replicas.map(({ note }) => note)).toEqual(Array.from({ length: 3 }, () => 'it is waiting for a leader'))
     expect(todo).toEqual([expect.stringContaining('mount the volume'), expect.stringContaining('unclean election')])
@@ -83,7 +83,7 @@ describe('the verdict on a partition', () => {
     ])
   })
 
-  test('suggests starting the broker of a fenced replica', () => {
+  test('suggests starting the broker if a replica is fenced', () => {
     const verdict = judge({ isr: [1, 2], fenced: [3] })
     expect(verdict.status).toBe('under-replicated')
     expect(verdict.replicas[2]).toEqual({
@@ -101,7 +101,7 @@ describe('the verdict on a partition', () => {
     expect(verdict.todo).toEqual(['wait for broker 3 to catch up; if it makes no progress, see its log'])
   })
 
-  test('estimates when a copying replica will have caught up', () => {
+  test('estimates when a replica will finish catching up', () => {
     const growth = { copied: 3 << 20, written: 1 << 20 }
     const copying = { 1: { logBytes: 100 << 20, offlineDirs: [] }, 3: { logBytes: 80 << 20, offlineDirs: [], growth } }
     const verdict = judge({ isr: [1, 2], replicas: copying })
@@ -127,7 +127,7 @@ describe('the verdict on a partition', () => {
     expect(verdict.todo).toEqual(['check the disk of /d1 on broker 3, then restart that broker'])
   })
 
-  test('reports that acks=all is rejected with too few in-sync replicas, and marks eligible leaders', () => {
+  test('reports that acks=all writes are rejected if too few replicas are in sync', () => {
     const verdict = judge({ isr: [1], elr: [2], fenced: [2, 3] })
     expect(verdict.status).toBe('below min.insync.replicas')
     expect(verdict.acksAll.accepted).toBe(false)
@@ -135,7 +135,7 @@ describe('the verdict on a partition', () => {
     expect(verdict.replicas.map(({ role }) => role)).toEqual(['leader', 'eligible leader', 'not in sync'])
   })
 
-  test('names the broker that a leaderless partition is waiting for, and the cost of an unclean election', () => {
+  test('says which broker a leaderless partition is waiting for and what an unclean election would cost', () => {
     const verdict = judge({ leader: -1, isr: [], elr: [2], fenced: [1, 2, 3] })
     expect(verdict.status).toBe('offline')
     expect(verdict.todo[0]).toBe(

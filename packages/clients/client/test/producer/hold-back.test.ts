@@ -19,7 +19,7 @@ async function taken(source: AsyncIterable<string>, log: string[]): Promise<stri
 
 const size = ({ length }: string): number => length
 
-test('reads a short input completely first, and yields nothing if it fails', async () => {
+test('a short input is read completely first, so nothing is yielded if reading fails', async () => {
   const log: string[] = []
   expect(await taken(holdBack(pieces(['a', 'b'], log), size, limits), log)).toEqual([
     'read a',
@@ -33,13 +33,13 @@ test('reads a short input completely first, and yields nothing if it fails', asy
   expect(failing).toEqual(['read a', 'read b'])
 })
 
-test('starts yielding a long input once the limit is reached', async () => {
+test('a long input starts to be yielded once the limit is reached', async () => {
   const log: string[] = []
   await taken(holdBack(pieces(['12345', '67890', 'a', 'b'], log), size, limits), log)
   expect(log).toEqual(['read 12345', 'read 67890', 'read a', 'take 12345', 'take 67890', 'take a', 'read b', 'take b'])
 })
 
-test('stops buffering when the input goes idle, but not while waiting for the first item', async () => {
+test('buffering stops when the input goes idle, but only after the first item has arrived', async () => {
   let pauses = 0
   const pause = (): Promise<void> => {
     pauses++

@@ -30,7 +30,7 @@ test.each([
   ['UTF-8 with a BOM', Buffer.from('\ufeffZürich\nb\n')],
   ['UTF-16, little endian', Buffer.from('\ufeffZürich\r\nb\r\n', 'utf16le')],
   ['UTF-16, big endian', Buffer.from('\ufeffZürich\nb\n', 'utf16le').swap16()]
-])('converts %s to UTF-8 and strips the mark', async (_, content) => {
+])('converts %s to UTF-8 and strips the byte-order mark', async (_, content) => {
   const lines = [Buffer.from('Zürich').toString('latin1'), 'b']
   expect((await all(chunks(content))).flat()).toEqual(lines)
   expect((await all(chunks(...bytewise(content)))).flat()).toEqual(lines)
@@ -48,7 +48,7 @@ test('rejects UTF-32 and truncated UTF-16 with a clear message', async () => {
   )
 })
 
-test('rejects an overlong line before it ends', async () => {
+test('rejects an overlong line without waiting for its end', async () => {
   let read = 0
   async function* endless() {
     for (; read < 1000; read++) yield Buffer.alloc(100, 'x')

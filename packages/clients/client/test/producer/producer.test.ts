@@ -163,7 +163,7 @@ describe('Producer.append', () => {
     expect([sent().join(''), logs[0]!.join('')]).toEqual(['ABCDEFGH', 'ABCDEFGH'])
   })
 
-  test('splits a batch that is too large, and keeps order and sequence numbers', async () => {
+  test('splits an oversized batch and preserves the record order and the sequence numbers', async () => {
     const { write, attempts, written } = setUp({}, ({ values }) =>
       values.length > 2 ? ErrorCode.MESSAGE_TOO_LARGE : undefined
     )
@@ -214,7 +214,7 @@ describe('Producer.append', () => {
     expect(sent()).toEqual(['a', 'b'])
   })
 
-  test('does not resend after a lost response with acks=1', async () => {
+  test('does not resend a batch with acks=1 if the response is lost', async () => {
     const { write, logs } = setUp({ acks: 1 }, () => 'lose')
     await expect(write('a')).rejects.toThrow('the connection was closed')
     expect(logs[0]).toEqual(['a'])
@@ -233,7 +233,7 @@ describe('Producer.send', () => {
     expect(logs[0]!.join('')).toBe('ABC')
   })
 
-  test('tries the fallback codecs in order for a record that is too large', async () => {
+  test('tries each fallback codec in turn if a record is too large', async () => {
     const { NONE, ZSTD, GZIP } = CompressionCodec
     const { send, attempts } = setUp({ fallbackCompression: [ZSTD, GZIP] }, ({ codec }) =>
       codec === GZIP ? undefined : ErrorCode.MESSAGE_TOO_LARGE

@@ -47,8 +47,8 @@ describe('a node that lost its metadata log', () => {
   })
 })
 
-describe('a directory without a metadata log', () => {
-  test('bootstraps immediately if its node is the only voter', () => {
+describe('a node whose directory has no metadata log', () => {
+  test('bootstraps immediately if it is the only voter', () => {
     const alone = { ...self, voters: [id(3)] }
     expect(decideBootstrap(alone, said())).toEqual({ type: 'first', directoryIds: directories('3c') })
   })
@@ -74,7 +74,7 @@ describe('a directory without a metadata log', () => {
     })
   })
 
-  test('starts late if the others already list this exact directory', () => {
+  test('starts the quorum late if the other nodes already list its directory', () => {
     const firstVoters = [member(1, 'a'), member(2, 'b'), member(3, 'c')]
     expect(decideBootstrap(self, said([1, knows([], firstVoters)], [2, empty('b')]))).toEqual({
       type: 'late',
@@ -83,7 +83,7 @@ describe('a directory without a metadata log', () => {
     expect(decideBootstrap(self, said([1, knows(firstVoters)]))).toEqual({ type: 'late', firstVoters: [] })
   })
 
-  test('joins if the quorum knows this node by another directory, whether or not as a voter', () => {
+  test('joins the quorum if it is already a voter or learner there with a different directory', () => {
     const join = { type: 'join' }
     expect(decideBootstrap(self, said([1, knows([member(1, 'a'), member(3, 'old')])], [2, empty('b')]))).toEqual(join)
     expect(decideBootstrap(self, said([1, knows([], [member(1, 'a'), member(3, 'old')])]))).toEqual(join)
@@ -102,7 +102,7 @@ describe('a directory without a metadata log', () => {
     expect(decideBootstrap(self, said([1, knows([])], [2, empty('b')]))).toEqual({ type: 'wait', missing: [1] })
   })
 
-  test('waits for an existing quorum if its node is not a voter', () => {
+  test('waits for an existing quorum if it is not a voter', () => {
     const outsider = { ...self, nodeId: id(4), directoryId: 'd' }
     expect(decideBootstrap(outsider, said([1, empty('a')], [2, empty('b')], [3, empty('c')]))).toMatchObject({
       type: 'wait'

@@ -71,7 +71,7 @@ const joiner = (nodeId: number, directoryId: string, caughtUp = false) => {
 }
 
 describe('a joining node', () => {
-  test('first loses its old vote if it is a voter that lost its disk, and votes again once it has caught up', () => {
+  test('is removed as a voter if it lost its disk, and becomes a voter again once it has caught up', () => {
     const world = three()
     expect(steps(world, (now) => nextJoinStep(now, joiner(3, 'new')))).toEqual([
       'remove 3',
@@ -89,7 +89,7 @@ describe('a joining node', () => {
     expect(steps(world, (now) => nextJoinStep(now, joiner(4, 'd', true)))).toEqual([])
   })
 
-  test('is admitted by the next leader, no matter at which step the previous leader died', () => {
+  test('is admitted by the next leader, regardless of when the previous leader died', () => {
     for (let cut = 0; cut < 3; cut++) {
       const world = three()
       for (let taken = 0; taken <= cut; taken++) carryOut(world, nextJoinStep(view(world), joiner(3, 'new')))
@@ -109,7 +109,7 @@ describe('a joining node', () => {
     }
   })
 
-  test('never counts as a voter before its directory is recorded and it has caught up', () => {
+  test('counts as a voter only after its directory is recorded and it has caught up', () => {
     const world = three()
     for (const caughtUp of [true, true, true]) {
       const step = nextJoinStep(view(world), joiner(3, 'new', caughtUp))
@@ -123,7 +123,7 @@ describe('a joining node', () => {
 describe('an operator', () => {
   const key = (nodeId: number, directoryId: string) => ({ nodeId: id(nodeId), directoryId })
 
-  test('can make a member a voter, which takes effect once the member requests its promotion', () => {
+  test('can make a member a voter, and the change takes effect when the member requests promotion', () => {
     const world = { ...three(), learners: [4], members: [...three().members, member(4, 'd', false)] }
     expect(steps(world, (now) => nextAddVoterStep(now, key(4, 'd')))).toEqual(['record 4 d voter'])
     expect(steps(world, (now) => nextJoinStep(now, joiner(4, 'd', true)))).toEqual(['addVoter 4'])
@@ -138,14 +138,14 @@ describe('an operator', () => {
     expect(add(4, 'x')).toEqual([`refused ${ErrorCode.INVALID_VOTER_KEY}`])
   })
 
-  test('can remove a voter, which becomes a learner if it is alive and is forgotten if it is dead', () => {
+  test('can remove a voter: a live voter becomes a learner, and a dead voter is forgotten', () => {
     const remove = (world: World, alive: boolean) =>
       steps(world, (now) => nextRemoveVoterStep(now, { ...key(3, 'c'), alive }))
     expect(remove(three(), true)).toEqual(['addLearner 3', 'record 3 c'])
     expect(remove(three(), false)).toEqual(['remove 3', 'forget 3'])
   })
 
-  test('cannot remove the last voter or a node that is not a voter', () => {
+  test('can remove neither the last voter nor a non-voter', () => {
     const world = { voters: [1], learners: [], members: [member(1, 'a')] }
     const last = steps(world, (now) => nextRemoveVoterStep(now, { ...key(1, 'a'), alive: true }))
     const all = (): boolean => true
