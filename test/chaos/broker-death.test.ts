@@ -83,7 +83,7 @@ describe('with min.insync.replicas=2', () => {
     await checkHistory(cluster.layout, topic, load)
   })
 
-  test('survives five consecutive kills of the current leader under load', async () => {
+  test('the cluster survives when the current leader is killed five times in a row under load', async () => {
     load = startLoad(kafka, cluster.layout, topic)
     for (let round = 0; round < 5; round++) {
       const before = load.acknowledged.size
@@ -99,7 +99,7 @@ describe('with min.insync.replicas=2', () => {
     await checkHistory(cluster.layout, topic, load)
   })
 
-  test('with two of three brokers killed, acks=all is rejected, acks=1 works on a live leader, and the cluster later recovers', async () => {
+  test('while two of three brokers are down, acks=all is rejected but acks=1 works on a live leader', async () => {
     load = startLoad(kafka, cluster.layout, topic)
     await until('the load flows', () => load!.acknowledged.size > 300)
     await load.stop()
@@ -128,7 +128,7 @@ describe('with min.insync.replicas=2', () => {
   })
 
   test(
-    'keeps every record when all three brokers are killed at the same time',
+    'no record is lost when all three brokers are killed at the same time',
     async () => {
       load = startLoad(kafka, cluster.layout, topic)
       await until('the load flows', () => load!.acknowledged.size > 500)

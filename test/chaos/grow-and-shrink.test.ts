@@ -94,7 +94,7 @@ async function replaceVoter(leaving: number, coming: number): Promise<void> {
 
 const good = { errorCode: ErrorCode.NONE, errorMessage: null }
 
-test('two of three brokers are replaced under load without data loss, and no failover waits for a session timeout', async () => {
+test('replacing two of three brokers under load loses no data and never waits for a session timeout', async () => {
   await startThreeOfFive()
   load = startLoad(kafkaClient(cluster.bootstrap, steadyRetries), cluster.layout, topic)
   const flows = async (): Promise<void> => {

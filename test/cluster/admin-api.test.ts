@@ -152,7 +152,7 @@ describe('access', () => {
     await run('topics describe', { topic: 'forged' }, 404)
   })
 
-  test("the console's cookie is accepted only together with the console's header", async () => {
+  test("the console's cookie is accepted only if the console's header is also sent", async () => {
     const headers = { 'x-gregor-console': '1' }
     const login = await http(`${urlOf(cluster)}/console/api/session`, {
       json: { user: 'admin', password: 'secret' },
@@ -191,7 +191,7 @@ describe('operations', () => {
     expect(reply.text).not.toMatch(/--[a-z]/)
   })
 
-  test('topics are created, changed and deleted, and the audit log records their previous settings', async () => {
+  test('the audit log records the previous settings when topics are created, changed and deleted', async () => {
     expect(await run('topics create')).toMatchObject({ topic: { partitions: 2, replicationFactor: 2 }, created: true })
     await run('topics create', {}, 409)
     await run('topics trim')
@@ -217,7 +217,7 @@ describe('operations', () => {
     await run('topics delete', halves)
   })
 
-  test('a request that conflicts with the cluster state gets 409, and one for an unknown topic or broker gets 404', async () => {
+  test('a conflict with the cluster state returns 409, and an unknown topic or broker returns 404', async () => {
     await run('reassignments cancel', {}, 409)
     await run('quorum add-voter', {}, 409)
     await run('brokers remove', {}, 409)
@@ -226,7 +226,7 @@ describe('operations', () => {
     await run('configs set', { kind: 'broker', name: '9' }, 404)
   })
 
-  test('configs are set and described', async () => {
+  test('configs can be set and described', async () => {
     await run('configs set')
     await run('configs describe')
     await run('configs describe', { kind: 'topic', name: 'unknown' }, 404)
@@ -236,7 +236,7 @@ describe('operations', () => {
     })
   })
 
-  test('ACLs and users are added and removed', async () => {
+  test('ACLs and users can be added and removed', async () => {
     const entry = { ...acl, principal: 'User:alice', prefixed: false, host: '*', deny: false }
     expect(await run('acls add')).toEqual({ acls: [entry] })
     expect(await run('acls add')).toEqual({ acls: [] })
@@ -255,7 +255,7 @@ describe('operations', () => {
     for (const name of ['topics deleted', 'topics undelete', 'restore']) await run(name, {}, 409)
   })
 
-  test('an open transaction is listed and aborted', async () => {
+  test('an open transaction can be listed and aborted', async () => {
     const producer = kafka.producer({ transactionalId: 'secret-shop', maxInFlightRequests: 1 })
     await producer.connect()
     try {
@@ -268,7 +268,7 @@ describe('operations', () => {
     }
   })
 
-  test('groups are described, explained and deleted', async () => {
+  test('groups can be described, explained and deleted', async () => {
     for (const name of ['groups reset-offsets', 'groups list', 'groups describe', 'why partition']) await run(name)
     for (const name of ['groups describe history', 'queue enable', 'queue setup']) await run(name)
     expect(await run('queue dead')).toMatchObject({ topic: 'dlq.secret-jobs', total: 0, letters: [] })
@@ -277,7 +277,7 @@ describe('operations', () => {
     await run('groups describe', {}, 404)
   })
 
-  test('a reassignment is started and cancelled', async () => {
+  test('a reassignment can be started and cancelled', async () => {
     // The throttle keeps the reassignment in progress until it is cancelled.
     const slow = { topic: 'secret-slow' }
     const config = { 'leader.replication.throttled.replicas': '*' }
@@ -298,7 +298,7 @@ describe('operations', () => {
     await run('reassignments cancel', slow)
   })
 
-  test('brokers are described, drained and removed', async () => {
+  test('brokers can be described, drained and removed', async () => {
     for (const name of ['brokers list', 'balance', 'quorum', 'doctor']) await run(name)
     await run('quorum remove-voter')
     await until('broker 3 is a voter again', async () => (await call('quorum add-voter', { id: 3 })).status === 200)

@@ -113,7 +113,7 @@ async function keptAs(topic: string, records: readonly NewRecord[], batch: Parti
 }
 
 describe('records without a key', () => {
-  test('cleanup.policy: a compacted topic rejects a batch that contains records without a key', async () => {
+  test('cleanup.policy: a compacted topic rejects a batch if any record has no key', async () => {
     for (const policy of ['compact', 'compact,delete']) {
       const topic = await createTopic({ 'cleanup.policy': policy })
       for (const compression of Object.values(CompressionCodec)) {
@@ -191,7 +191,7 @@ describe('compression', () => {
     }
   )
 
-  test('compression.type: can be changed during writes without breaking producer sequences', async () => {
+  test('compression.type: changing the codec during writes does not break producer sequences', async () => {
     const topic = await createTopic()
     const producer = { producerId: 4711, producerEpoch: 0 }
     let baseSequence = 0
@@ -290,7 +290,7 @@ describe('timestamps', () => {
     checkBound('message.timestamp.after.max.ms', 2 * hourMs))
 
   test.each(['producer', 'gzip', 'uncompressed'])(
-    "message.timestamp.type: LogAppendTime uses the broker's clock with compression.type=%s",
+    "message.timestamp.type: LogAppendTime uses the broker's clock (compression.type=%s)",
     async (type) => {
       const topic = await createTopic({ 'message.timestamp.type': 'LogAppendTime', 'compression.type': type })
       for (const compression of [CompressionCodec.NONE, CompressionCodec.GZIP]) {
@@ -329,7 +329,7 @@ describe('segments', () => {
   const segmentsBecome = (topic: string, count: number): Promise<boolean> =>
     until(`${topic} has ${count} segments`, async () => (await sizesOf(topic, '.log')).length === count)
 
-  test('segment.bytes: a batch that would exceed the updated limit starts a new segment', async () => {
+  test('segment.bytes: a new segment starts when a batch would exceed the updated limit', async () => {
     const topic = await createTopic()
     await produceTimes(topic, 4)
     await segmentsBecome(topic, 1)
@@ -345,7 +345,7 @@ describe('segments', () => {
     })
   })
 
-  test('segment.ms: a batch that arrives after the interval starts a new segment', async () => {
+  test('segment.ms: a new segment starts when a batch arrives after the interval', async () => {
     const topic = await createTopic({ 'segment.ms': '300' })
     const startMs = Date.now()
     expect(await produce(topic, [record('a', { timestamp: startMs })])).toMatchObject({ baseOffset: 0 })
@@ -354,7 +354,7 @@ describe('segments', () => {
     await segmentsBecome(topic, 2)
   })
 
-  test('index.interval.bytes, segment.index.bytes: a small interval indexes every batch, and a full index rolls the segment', async () => {
+  test('index.interval.bytes, segment.index.bytes: with a small interval, every batch is indexed and the segment rolls once the index is full', async () => {
     const sparse = await createTopic({ 'segment.bytes': '5000' })
     const dense = await createTopic({ 'segment.bytes': '5000', 'index.interval.bytes': '0' })
     const small = await createTopic({ 'index.interval.bytes': '0', 'segment.index.bytes': '16' })

@@ -76,7 +76,7 @@ describe('bad input', () => {
   test.each([
     ['negative', -1],
     ['over the limit', 0x7f_ff_ff_ff]
-  ])('a frame size that is %s closes the connection', async (_, size) => {
+  ])('the connection is closed if the frame size is %s', async (_, size) => {
     const client = await dial()
     const bytes = Buffer.alloc(4)
     bytes.writeInt32BE(size)
@@ -99,7 +99,7 @@ describe('bad input', () => {
     await logged(/99/)
   })
 
-  test('an unknown ApiVersions version gets a version 0 response with UNSUPPORTED_VERSION', async () => {
+  test('an ApiVersions request with an unknown version gets UNSUPPORTED_VERSION in a version 0 response', async () => {
     const client = await dial()
     client.write(frame(ApiVersionsApi.key, 99))
     const answer = await client.frame()
@@ -107,7 +107,7 @@ describe('bad input', () => {
     expect(answer.readInt16BE(4)).toBe(ErrorCode.UNSUPPORTED_VERSION)
   })
 
-  test('a body that is shorter than its declared length closes the connection', async () => {
+  test('the connection is closed if a body is shorter than its declared length', async () => {
     const client = await dial()
     const body = Buffer.alloc(4)
     body.writeInt32BE(0x7f_ff_ff_f0)
@@ -116,7 +116,7 @@ describe('bad input', () => {
   })
 
   test.each(['', '.', '..', '../x', 'a/b', 'nul\0', 'x'.repeat(250), 'ümlaut'])(
-    'rejects the topic name %j',
+    'the topic name %j is rejected',
     async (name) => {
       const client = await dial()
       const { topics } = await client.request(CreateTopicsApi, 7, {
@@ -128,7 +128,7 @@ describe('bad input', () => {
     }
   )
 
-  test('rejects a corrupt batch without storing any of its records', async () => {
+  test('a corrupt batch is rejected, and none of its records are stored', async () => {
     const client = await dial()
     await client.request(CreateTopicsApi, 7, {
       topics: [{ name: 'corrupt', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],

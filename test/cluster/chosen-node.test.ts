@@ -35,7 +35,7 @@ test('runs the broker with the given executable', async () => {
   expect((await startWith(file))[0]).toBe('chosen')
 })
 
-test('reports a path that is not a Node executable', async () => {
+test('reports an error if the path is not a Node executable', async () => {
   const file = join(folder, 'missing')
   await expect(startWith(file)).rejects.toThrow(
     `${file} cannot run the brokers: set GREGOR_NODE to the path of a Node.js executable`

@@ -193,7 +193,7 @@ describe.each(['socket', 'in-broker'])('the client over the %s transport', (tran
     expect(await committed()).toEqual([7])
   })
 
-  test('requires an abort after a record is rejected, and can then start a new transaction', async () => {
+  test('must abort after a record is rejected before it can start a new transaction', async () => {
     const { send, transactional, read, everywhere } = await setUp()
     const producer = await transactional()
     await send(producer, 'aborted')
@@ -208,7 +208,7 @@ describe.each(['socket', 'in-broker'])('the client over the %s transport', (tran
     expect(await read()).toEqual(everywhere('a'))
   })
 
-  test('fences the previous producer with the same transactional id', async () => {
+  test('fences the previous producer that used the same transactional id', async () => {
     const { send, transactional, read, everywhere } = await setUp()
     const zombie = await transactional()
     await send(zombie, 'zombie')

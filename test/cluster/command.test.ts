@@ -22,7 +22,7 @@ const propertiesFile = (settings: Readonly<Record<string, string>>) => writeProp
 const combinedNode = () => loneNode(directory)
 
 describe('gregor server', () => {
-  test('an invalid value fails startup, and the error shows the file, line, key, value and allowed values', async () => {
+  test('an invalid value stops startup with an error that shows the file, line, key, value and allowed values', async () => {
     const file = await propertiesFile({ ...(await combinedNode()), 'num.partitions': 'three' })
     const { code, stderr } = await gregor('server', file)
     expect(code).toBe(1)
@@ -45,7 +45,7 @@ describe('while another broker is running', () => {
   }, 60_000)
   afterAll(() => cluster?.dispose(), 60_000)
 
-  test('a second process on the same directory is rejected, and the error names the process that owns the directory', async () => {
+  test('a second process on the same directory exits with an error that names the owning process', async () => {
     const file = await propertiesFile({ ...(await combinedNode()), 'log.dirs': cluster.layout.brokers[0]!.dataFolder })
     const { code, stdout } = await gregor('server', file)
     expect(code).toBe(1)
@@ -74,7 +74,7 @@ describe('gregor dev', () => {
     for (const server of held.splice(0)) server.close()
   })
 
-  test('reports which port is in use, and the option that selects a different port', async () => {
+  test('reports which port is in use and how to select a different one', async () => {
     const [port, rpc, admin] = await freePorts(3)
     const server = createServer()
     held.push(server)

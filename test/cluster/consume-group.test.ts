@@ -129,7 +129,7 @@ const expected = (to: number): string[] => Array.from({ length: to }, (_, at) =>
 const partitionsOf = (lines: readonly string[]): ReadonlySet<string> =>
   new Set(lines.map((line) => line.split('@')[0]!))
 
-test('members share the partitions, read each record once, rebalance when a member leaves, and resume after a restart', async () => {
+test('members read each record once, even across a rebalance and a restart', async () => {
   await gregor(['topics', 'create', 'shared', '-p', '4'])
   await produce('shared', 0, 100)
   const first = follow('shared', 'sharing')
@@ -188,7 +188,7 @@ test('a killed member is replaced after its session times out, and a removed mem
   expect(await heir.stop()).toBe(0)
 })
 
-test('a group that starts at the end of the log commits that position, and a group cannot be combined with an explicit partition', async () => {
+test('a group that starts at the end of the log commits that position', async () => {
   await gregor(['topics', 'create', 'late', '-p', '1'])
   await produce('late', 0, 10)
   const atEnd = ['consume', 'late', '-g', 'late-readers', '--from', 'end']
@@ -201,7 +201,7 @@ test('a group that starts at the end of the log commits that position, and a gro
 })
 
 /** This test runs last because it kills a broker. */
-test('reads each record once when the coordinator is killed', async () => {
+test('each record is read once even if the coordinator is killed', async () => {
   await gregor(['topics', 'create', 'steady', '-p', '2'])
   const readers = [follow('steady', 'steady-readers'), follow('steady', 'steady-readers')]
   await shares('steady-readers', 1, 1)

@@ -94,7 +94,7 @@ describe('a flipped bit', () => {
     await allInSync()
   }, 120_000)
 
-  test('in the last batch written before a kill is detected at startup', async () => {
+  test('is detected at startup if it is in the last batch that was written before a kill', async () => {
     const id = (cluster.leaderOf(topic).id % 3) + 1
     await cluster.broker(id).kill()
     await dropJournal(id)
@@ -103,7 +103,7 @@ describe('a flipped bit', () => {
     await isRepaired(id, damaged)
   }, 120_000)
 
-  test("in the leader's cleanly closed log is detected by the scrubber, and another replica becomes leader", async () => {
+  test("the scrubber detects it in a leader's cleanly closed log, and another replica becomes leader", async () => {
     const { id } = cluster.leaderOf(topic)
     await cluster.broker(id).stop()
     const damaged = await flip(id, 2)

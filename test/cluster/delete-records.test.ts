@@ -53,7 +53,7 @@ function bytesOnDisk(): Promise<number[]> {
   )
 }
 
-test("deleting all records permanently frees the topic's disk space on every broker", async () => {
+test("deleting all of a topic's records frees its disk space on every broker", async () => {
   await produce(...Array.from({ length: 50 }, () => value))
   await until('all have it', async () => (await bytesOnDisk()).every((bytes) => bytes > 50 * value.length))
   await withAdmin(kafka, async (admin) => {

@@ -176,16 +176,19 @@ describe('on the directories of a killed broker', () => {
     expect(await contentOf(at)).toEqual(found)
   })
 
-  test.each(['PLAINTEXT', 'CONTROLLER', 'admin'])('changes nothing when a port is in use: %s', async (listener) => {
-    const port = listener === 'admin' ? Number(settings['admin.port']) : portOf(listener)
-    const other = createServer()
-    await new Promise<void>((resolve) => other.listen(port, '127.0.0.1', resolve))
-    const found = await contentOf(root)
-    const at = await mkdtemp(join(root, 'port-'))
-    const { code, stdout } = await start(at, {})
-    other.close()
-    expect(stdout).toMatch(new RegExp(`listen .*127\\.0\\.0\\.1:${port}.*another process is using that port`))
-    expect(code).toBe(1)
-    expect(await contentOf(root)).toEqual(found)
-  })
+  test.each(['PLAINTEXT', 'CONTROLLER', 'admin'])(
+    'a start that fails because a port is in use changes nothing: %s',
+    async (listener) => {
+      const port = listener === 'admin' ? Number(settings['admin.port']) : portOf(listener)
+      const other = createServer()
+      await new Promise<void>((resolve) => other.listen(port, '127.0.0.1', resolve))
+      const found = await contentOf(root)
+      const at = await mkdtemp(join(root, 'port-'))
+      const { code, stdout } = await start(at, {})
+      other.close()
+      expect(stdout).toMatch(new RegExp(`listen .*127\\.0\\.0\\.1:${port}.*another process is using that port`))
+      expect(code).toBe(1)
+      expect(await contentOf(root)).toEqual(found)
+    }
+  )
 })

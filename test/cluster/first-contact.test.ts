@@ -119,8 +119,8 @@ describe('a node that cannot start gives the reason in one sentence', () => {
   })
 })
 
-describe('a misconfigured node that can still run logs a warning', () => {
-  test('an unknown key is reported with the closest known key', async () => {
+describe('a node logs a warning if it is misconfigured but can still run', () => {
+  test('the warning for an unknown key suggests the closest known key', async () => {
     const lines = await startNode({ ...(await loneNode(directory)), 'num.partition': '3' })
     await logged(lines, /server\.properties:8: unknown key num\.partition is ignored; did you mean num\.partitions\?/)
   })
@@ -162,7 +162,7 @@ describe('with a running broker', () => {
   const said = (pattern: RegExp) =>
     until(`the broker says ${pattern}`, () => cluster.output.find(({ line }) => pattern.test(line)))
 
-  test('advertised.listeners: an unreachable address is reported at startup and by doctor', async () => {
+  test('advertised.listeners: both the startup log and doctor report an unreachable address', async () => {
     await said(
       new RegExp(`PLAINTEXT://127\\.0\\.0\\.1:${unreachable}, but this broker cannot reach.*advertised\\.listeners`)
     )
@@ -206,7 +206,7 @@ describe('with a running broker', () => {
     await said(/TLS hello.*security\.protocol=PLAINTEXT/)
   })
 
-  test("both nodes log an error if one node uses the other's Kafka port as the quorum port", async () => {
+  test("both nodes log an error if one of them mistakes the other's Kafka port for the quorum port", async () => {
     const { kafkaPort } = cluster.layout.brokers[0]!
     const voters = `1@127.0.0.1:${kafkaPort}`
     const settings = { ...(await loneNode(directory)), 'process.roles': 'broker', 'node.id': '2' }
@@ -215,7 +215,7 @@ describe('with a running broker', () => {
     await said(/HTTP\/2 preface.*controller\.quorum\.voters/)
   })
 
-  test("a node with another cluster's directory does not join, and logs the reason", async () => {
+  test('a node whose directory belongs to another cluster logs why it cannot join', async () => {
     const alone = await loneNode(directory)
     const first = await startNode({
       ...alone,

@@ -115,7 +115,7 @@ test('doctor and the console report a dead broker and its impact until the broke
   await expectAgreement([])
 }, 180_000)
 
-test('doctor and the console report a lost quorum, and treat the partition state as unreliable', async () => {
+test('doctor and the console report a lost quorum and treat the partition state as unreliable', async () => {
   await Promise.all([killBroker(cluster, 2), killBroker(cluster, 3)])
   const checks = await expectAgreement(['broker-down 2', 'broker-down 3', 'no-active-controller'])
   expect(incomplete(checks)).toContain('partitions')

@@ -120,7 +120,7 @@ test('ACLs for address ranges apply to HTTP clients, even if another broker is t
   await until('the range is denied', async () => (await write(carol)) === 403)
 })
 
-test('removing a user ends that user’s Kafka connections and HTTP streams at every broker', async () => {
+test("removing a user closes that user's Kafka connections and HTTP streams on every broker", async () => {
   const [name, mechanism, salt, iterations] = ['dave', 1, Buffer.from('salt'), 4096]
   const saltedPassword = await saltPassword('SCRAM-SHA-256', 'secret', { salt, iterations })
   const upsertions = [{ name, mechanism, salt, iterations, saltedPassword }]
@@ -155,7 +155,7 @@ test('removing a user ends that user’s Kafka connections and HTTP streams at e
   expect(await write(login)).toBe(401)
 })
 
-test('an HTTPS client on the same port gets the permissions of the user in its certificate', async () => {
+test('an HTTPS client on the same port gets the permissions of the user that its certificate names', async () => {
   expect([await write(byCertificate('alice')), await write(byCertificate('bob'))]).toEqual([200, 403])
   await expect(write({ tls: { ca } })).rejects.toThrow()
 })
@@ -193,12 +193,12 @@ test('http.enable: when false, only metrics and health are served', async () => 
   expect((await http(`${urlOf(cluster, 2)}/healthz`)).status).toBe(200)
 })
 
-test('metrics are served for any host name, and include request counts by route', async () => {
+test('the metrics page is served for any host name and counts requests by route', async () => {
   const { text } = await http(`${urlOf(cluster)}/metrics`, { headers: { host: 'other.example' } })
   expect(text).toContain('gregor_http_requests_total{route="POST /v1/topics/{topic}",status="200"}')
 })
 
-test('the root path redirects browsers to the console but not other clients, and only console files are served', async () => {
+test('the root path redirects only browsers to the console, which serves only its own files', async () => {
   const get = (path: string, headers = {}) => http(urlOf(cluster) + path, { headers })
   expect((await get('/', { accept: 'text/html' })).json).toEqual({})
   expect((await get('/', { accept: 'application/xhtml+xml' })).headers.location).toBe('console/')

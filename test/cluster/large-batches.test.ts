@@ -120,7 +120,7 @@ async function equalLogs(topic: string, partition: number): Promise<number> {
   })
 }
 
-test('max.message.bytes, socket.request.max.bytes: a 70 MiB batch is replicated, can be read, and survives the loss of its leader', async () => {
+test('max.message.bytes, socket.request.max.bytes: a 70 MiB batch is replicated and stays readable after its leader is lost', async () => {
   await createTopic('large', 1)
   const value = Buffer.alloc(70 * mebibyte, 'gregor')
   const records = buildRecordBatch({ records: [{ key: null, value, timestamp: 1_700_000_000_000 }] })

@@ -79,11 +79,11 @@ async function commit(cluster: TestCluster, offset: number): Promise<void> {
   )
 }
 
-test('rejects mirroring a cluster to itself', async () => {
+test('refuses to mirror a cluster to itself', async () => {
   await expect(live({ from: gregor.bootstrapServers })).rejects.toThrow('address with --bootstrap')
 })
 
-test('writes a MirrorMaker config for the two clusters and never overwrites it', async () => {
+test('writes a MirrorMaker config for the two clusters but never overwrites an existing file', async () => {
   await live({ dryRun: true })
   await expect(stat(output)).rejects.toThrow('ENOENT')
   expect((await live()).json).toMatchObject({ file: 'written', started: false })
@@ -97,7 +97,7 @@ test('writes a MirrorMaker config for the two clusters and never overwrites it',
   expect(await readFile(output, 'utf8')).toBe(`${text}tasks.max=4\n`)
 })
 
-test('reports that the mirror has caught up only when all partitions, records and offsets are copied and no transaction is open', async () => {
+test('the mirror counts as caught up only when everything is copied and no transaction is open', async () => {
   const [source, target] = [await producerAt(kafka, { transactionalId: 't' }), await producerAt(gregor)]
   const key = JSON.stringify(['MirrorSourceConnector', { cluster: 'kafka', partition: 0, topic: 'orders' }])
   const copiedUpTo = (offset: number) =>

@@ -104,7 +104,7 @@ describe('gregor migrate', () => {
     })
   })
 
-  test('prints the plan as JSON, and errors as one sentence', async () => {
+  test('prints the plan as JSON and each error as one sentence', async () => {
     expect(JSON.parse((await migrate('2', '--dry-run', '--json')).stdout)).toMatchObject({
       outcome: 'checked',
       brokers: [2, 3],
@@ -131,11 +131,11 @@ describe('gregor migrate', () => {
     expect(stdout).not.toContain('gone')
   }, 120_000)
 
-  test('a broker with an empty directory is not accepted in place of the missing broker', async () => {
+  test('a broker with an empty directory cannot take the place of the missing broker', async () => {
     expect(await failedStart('empty')).toContain('the directories of broker 3 were not')
   })
 
-  test("the missing broker rejoins with its own directory, and the follower's log is truncated without changing Kafka's files", async () => {
+  test("when the missing broker rejoins with its own directory, its follower log is truncated but Kafka's files are unchanged", async () => {
     await migrate('3')
     await says('serving clients', start('3'))
     const segment = join(directory, '2', 'data-gregor', 't-0', '00000000000000000002.log')

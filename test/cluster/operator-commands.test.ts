@@ -45,7 +45,7 @@ async function failure(args: readonly string[], input?: string): Promise<{ code:
 
 /** These tests run first, because later topics have a replica on every broker. */
 describe('draining a broker', () => {
-  test("moves the broker's replicas away, and undraining lets the broker receive replicas again", async () => {
+  test('moves its replicas away and keeps new ones off it until it is undrained', async () => {
     await json(['topics', 'create', 'pairs', '-p', '3', '-r', '2'])
     await json(['produce', 'pairs'], { input: 'a\nb\nc\n' })
     expect(await json(['brokers', 'drain', '3', '--dry-run'])).toMatchObject({ state: 'not draining', stuck: [] })
@@ -65,7 +65,7 @@ describe('draining a broker', () => {
 })
 
 describe('topics and configs', () => {
-  test('a topic is created, described, altered and deleted', async () => {
+  test('a topic can be created, described, altered and deleted', async () => {
     const create = ['topics', 'create', 'life', '-p', '2', '-r', '3', '-c', 'retention.ms=60000']
     expect(await json(create)).toMatchObject({
       topic: { name: 'life', partitions: 2, replicationFactor: 3 },
@@ -96,7 +96,7 @@ describe('topics and configs', () => {
     })
   })
 
-  test('the oldest records of a topic are deleted on demand', async () => {
+  test('the oldest records of a topic can be deleted on demand', async () => {
     const kafka = kafkaClient(cluster.bootstrap)
     const configEntries = [{ name: 'cleanup.policy', value: 'compact' }]
     const topics = [
@@ -121,7 +121,7 @@ describe('topics and configs', () => {
     expect(refused.message).toMatch(/^gregor: keyed-0 was not trimmed: .*\(POLICY_VIOLATION\)$/)
   })
 
-  test("a rejected request prints the broker's error message", async () => {
+  test("the command prints the broker's error message if a request is rejected", async () => {
     const refused = await failure(['topics', 'create', 'wide', '-r', '9'])
     expect(refused.code).toBe(1)
     expect(refused.message).toMatch(/^gregor: topic wide was not created: .*9.*\(INVALID_REPLICATION_FACTOR\)$/)
@@ -201,7 +201,7 @@ describe('records and groups', () => {
     expect(producer.errors).toEqual([expect.stringContaining('MESSAGE_TOO_LARGE')])
   })
 
-  test('a group resumes from its offsets, reports its lag, and can be reset and deleted', async () => {
+  test('a group resumes from its offsets, shows its lag, and can be reset or deleted', async () => {
     const first = records((await gregor(['consume', 'orders', '-g', 'readers', '-n', '120', '--json'])).stdout)
     expect(first).toHaveLength(120)
     interface Groups {
@@ -234,7 +234,7 @@ describe('records and groups', () => {
     )
   })
 
-  test('an active group shows its assignments and rejects an offset reset', async () => {
+  test("an active group's assignments are shown, but its offsets cannot be reset", async () => {
     const consumer = kafkaClient(cluster.bootstrap).consumer({ groupId: 'live' })
     await consumer.connect()
     await consumer.subscribe({ topic: 'orders', fromBeginning: true })
@@ -287,7 +287,7 @@ describe('records and groups', () => {
 
 describe('errors fit on one line and suggest the next step', () => {
   test.each(['--bootstrap', '--bootstrap-server'])(
-    'nothing listens at %s, which overrides the address in the environment variable',
+    'nothing is listening at %s, which takes precedence over the environment variable',
     async (option) => {
       const [port] = await freePorts(1)
       expect(await failure(['topics', 'list', option, `127.0.0.1:${port}`])).toEqual({
@@ -331,14 +331,14 @@ describe('losing a broker', () => {
     readonly brokers: { readonly clockAheadMs: number | null }[]
   }
 
-  test("before the failure, doctor finds no problems and has checked every broker's clock", async () => {
+  test("before the failure, doctor checks every broker's clock and finds no problems", async () => {
     const { healthy, brokers } = await json<Diagnosis>(['doctor'])
     expect(healthy).toBe(true)
     for (const { clockAheadMs } of brokers) expect(Math.abs(clockAheadMs ?? Infinity)).toBeLessThan(5000)
     expect(await json(['why', 'orders-0'])).toMatchObject({ status: 'healthy', todo: [] })
   })
 
-  test('after the failure, `doctor` and `why` report the broker, the impact and the fix, and exit with code 1', async () => {
+  test('after the failure, `doctor` and `why` exit with code 1 and report the broker, the impact and the fix', async () => {
     await killBroker(cluster, 3)
     const why = await until('broker 3 is out of the ISR', async () => {
       const { stdout } = await gregor(['why', 'orders-0', '--json'])

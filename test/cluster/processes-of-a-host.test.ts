@@ -73,7 +73,7 @@ async function starts(): Promise<Record<string, string>> {
 const pidOf = async (id: number): Promise<number> =>
   Number((await run('pgrep', ['-f', '--', `${file} --of-host ${id}`])).stdout)
 
-test('a connection that writes a record is handed to one broker, but can still fetch the metrics of all brokers', async () => {
+test('a connection is handed to one broker once it produces, but it can still fetch the metrics of all brokers', async () => {
   await withAdmin(kafkaClient(bootstrap), (admin) => admin.createTopics({ topics: [{ topic: 'large' }] }))
   const agent = new Agent({ keepAlive: true, maxSockets: 1 })
   const url = `http://127.0.0.1:${adminPort}`
@@ -109,7 +109,7 @@ test('a killed process is restarted without affecting the other processes', asyn
   await until('its replicas are in sync', async () => (await get('/in-sync')).ok)
 })
 
-test('SIGHUP restarts all processes, and no write with acks=all fails', async () => {
+test('SIGHUP restarts all processes without failing any acks=all write', async () => {
   const before = await starts()
   const failures = load.failures.length
   host.signal('SIGHUP')
@@ -128,7 +128,7 @@ test('SIGHUP restarts all processes, and no write with acks=all fails', async ()
   })
 })
 
-test('SIGHUP with an invalid config file changes nothing', async () => {
+test('SIGHUP changes nothing if the config file is invalid', async () => {
   const before = await starts()
   await writeProperties(directory, { 'node.id': 'one' })
   host.signal('SIGHUP')
@@ -136,7 +136,7 @@ test('SIGHUP with an invalid config file changes nothing', async () => {
   expect(await starts()).toEqual(before)
 })
 
-test('SIGTERM stops all processes with exit code 0, and every acknowledged record was consumed', async () => {
+test('SIGTERM stops all processes with exit code 0 and loses no acknowledged record', async () => {
   await load.stopWriting()
   await until('all that was acknowledged is read', () => load.consumed.size >= load.acknowledged.size)
   await load.stop()

@@ -102,7 +102,7 @@ describe('a queue with retries and dead letters', () => {
   const judge =
     'read -r job; echo "$job $GREGOR_TRY"; case $job in bad) exit 65;; fails) exit 1;; flaky) [ $GREGOR_TRY = 2 ];; esac'
 
-  test('is not created partially if the setup fails', async () => {
+  test('a failed setup does not leave a partial queue behind', async () => {
     expect(await attempt('queue setup jobs --tries 99')).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('group.share.max.delivery.count.limit')
@@ -135,7 +135,7 @@ describe('a queue with retries and dead letters', () => {
     expect(await gregor('why jobs-1@2')).toContain('it is a dead letter')
   })
 
-  test('redrives each dead letter once, using the copy in the dead letter if the original record was deleted', async () => {
+  test('redrives each dead letter once, falling back to its embedded copy if the original record was deleted', async () => {
     await gregor('topics trim jobs --partition 1 --before 3')
     expect(await json('queue redrive jobs')).toMatchObject({
       executed: false,
@@ -157,7 +157,7 @@ describe('a queue with retries and dead letters', () => {
     expect(await gregor('queue work jobs -n 1', 'cat')).toBe('fails')
   })
 
-  test('redrives a job with two dead letters only once, but still redrives a different job that failed at the same offset', async () => {
+  test('redrives a job only once even if it has two dead letters, but does not skip a different job that failed at the same offset', async () => {
     await gregor('queue setup remade')
     const origin = ['group=remade', 'topic=remade', 'partition=0', 'offset=0'].map((one) => `-H __dlq.errors.${one}`)
     await gregor(`queue send dlq.remade old old new ${origin.join(' ')}`)
@@ -198,7 +198,7 @@ test('a running job keeps its lock, `why` shows which jobs are waiting, and Ctrl
   expect(await gregor('why --group ordered')).toContain('has no worker for 2 records')
 })
 
-test('a worker takes urgent jobs first, whichever brokers lead their partitions', async () => {
+test('a worker takes urgent jobs first, no matter which brokers lead their partitions', async () => {
   await gregor('queue setup urgent,normal --group ranked --priority urgent,normal -p 3')
   for (const [topic, partition] of [
     ['normal', 0],
@@ -213,7 +213,7 @@ test('a worker takes urgent jobs first, whichever brokers lead their partitions'
   expect(jobs).toContain('normal')
 })
 
-test('a command that fails to start does not use up a delivery attempt, but a command that hangs does', async () => {
+test('a delivery attempt is used up if the command hangs, but not if it fails to start', async () => {
   await gregor('topics create plain')
   await gregor('queue send plain job')
   expect(await attempt('queue work plain -- no-such-program')).toMatchObject({ code: 1 })
@@ -223,7 +223,7 @@ test('a command that fails to start does not use up a delivery attempt, but a co
   )
 })
 
-test("a worker needs only Read, and `why` shows the leader's details only to users who are allowed to describe the queue", async () => {
+test("a worker needs only the Read permission, but `why` shows the leader's details only to users who may describe the queue", async () => {
   const admin = `127.0.0.1:${cluster.layout.brokers[0]!.adminPort}`
   const ask = async (query: string): Promise<number> =>
     (

@@ -124,7 +124,7 @@ describe('redrive', () => {
     )
   const endOf = async (topic: string): Promise<number> => Number((await queues.admin.fetchTopicOffsets(topic))[0]!.high)
 
-  test('compresses a large job, and keeps any job that the topic rejects for a later run', async () => {
+  test('compresses a large job and leaves a rejected job for a later run', async () => {
     await gregor('queue setup large')
     const noise = Array.from({ length: 3000 }, (_, index) => Math.sin(index).toString(36)).join('')
     const jobs = ['before', '{"a":1}'.repeat(1_500_000), noise, 'behind']
@@ -194,7 +194,7 @@ test("`queue send` rejects a delay that exceeds the topic's retention", async ()
   await gregor('queue send later job --delay 6d')
 })
 
-test('`queue redrive` keeps a deliver-at time within the retention period, but drops and reports a later time', async () => {
+test('`queue redrive` keeps a deliver-at time only if it falls within the retention period, and reports the times that it drops', async () => {
   await gregor('queue setup postponed')
   // The expiry header is invalid, so each job is dead-lettered immediately.
   for (const days of [6, 30]) {

@@ -78,7 +78,7 @@ async function startNode(id: number, roles = 'broker,controller'): Promise<Local
   return { ...node, dataFolder: join(own, 'metadata') }
 }
 
-test('describes the quorum with its voters, their directory ids and their offsets', async () => {
+test("the quorum description lists each voter's directory id and offset", async () => {
   await untilVoters(cluster.layout.brokers)
   const { leaderId, leaderEpoch, highWatermark, currentVoters, observers } = await quorum()
   expect(observers).toEqual([])
@@ -123,7 +123,7 @@ describe('a broker that lost its data directory', () => {
     ],
     ['has a flipped bit', flipBit, /is missing data that was written to it|has lost durable data at its end/]
   ])(
-    'rejoins and keeps its records if only its metadata log %s',
+    'rejoins and keeps its records if its metadata log %s but its other data is intact',
     async (_, damage, says) => {
       const broker = cluster.layout.brokers[1]!
       const before = await directoryId(broker)
@@ -168,7 +168,7 @@ describe('nodes that are added later', () => {
     expect(await ask(RemoveRaftVoterApi, 0, remove)).toMatchObject({ errorCode: ErrorCode.VOTER_NOT_FOUND })
   }, 60_000)
 
-  test('process.roles: a dedicated controller serves no clients, and can replace a broker as a voter', async () => {
+  test('process.roles: a dedicated controller can replace a broker as a voter but serves no clients', async () => {
     const controller = await startNode(5, 'controller')
     await expect(rawClient(controller.kafkaPort)).rejects.toThrow()
     const voterDirectoryId = await directoryId(controller)

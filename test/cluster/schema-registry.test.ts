@@ -74,7 +74,7 @@ test('the first schema creates the topic and is immediately visible on all broke
   for (const broker of [3, 2, 1]) expect(await ask(broker, '/schemas/ids/1')).toEqual(avro('first'))
 })
 
-test('the topic is protected until an operator removes the protection', async () => {
+test('the topic is protected until an operator lifts the protection', async () => {
   const refusal = { type: 'TOPIC_AUTHORIZATION_FAILED' }
   await expect(producer.send({ topic, messages: [{ key: 'a', value: 'b' }] })).rejects.toMatchObject(refusal)
   await expect(admin.deleteTopics({ topics: [topic] })).rejects.toMatchObject(refusal)
@@ -92,7 +92,7 @@ test('the topic is protected until an operator removes the protection', async ()
   await until('the registry is empty', async () => JSON.stringify(await ask(2, '/subjects')) === '[]')
 })
 
-test("another registry's topic is read-only while that registry is running, and becomes writable after it stops", async () => {
+test("another registry's topic stays read-only until that registry stops", async () => {
   await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: 3 }], timeout: 30_000 })
   const stopOther = await runOtherRegistry()
   expect(await register(2, 'ours')).toMatchObject({
@@ -120,7 +120,7 @@ test("another registry's topic is read-only while that registry is running, and 
   })
 })
 
-test('every broker accepts records with a schema id as soon as the schema is registered, and until it is permanently deleted', async () => {
+test('every broker accepts a schema id from the moment of registration until the schema is permanently deleted', async () => {
   const configEntries = [{ name: 'confluent.value.schema.validation', value: 'true' }]
   await admin.createTopics({ topics: [{ topic: 'typed', numPartitions: 3, configEntries }], timeout: 30_000 })
   const send = (partition: number, id: number) =>

@@ -87,7 +87,7 @@ const tries = (deliveries: readonly Delivery[]): string[] =>
 const accept = async (consumer: ShareConsumer, deliveries: readonly Delivery[]): Promise<string[]> =>
   (await Promise.all(deliveries.map(({ lock }) => consumer.acknowledge(lock, 'accept')))).map(({ status }) => status)
 
-test('acquires at most the requested number of records from all leaders combined, and releases them on close', async () => {
+test('acquires no more records than requested across all leaders, and releases them when it is closed', async () => {
   const first = await queue('exact', { partitions: 3, jobs: 4 })
   const held = await take(first, 5)
   expect(held).toHaveLength(5)
@@ -121,7 +121,7 @@ test('an expired lock does not cause other records in the same acknowledgement t
   expect(await accept(consumer, [...expired, ...fresh])).toEqual(['lost', 'done', 'done'])
 })
 
-test("an acknowledgement that gets no response fails, and the connection's other locks are lost", async () => {
+test("an unanswered acknowledgement fails, and the connection's other locks are lost", async () => {
   const consumer = await queue('cut', { jobs: 2 })
   const [one, other] = await take(consumer, 2)
   cluster.disconnectNext('ShareAcknowledge')
@@ -130,7 +130,7 @@ test("an acknowledgement that gets no response fails, and the connection's other
   expect(tries(await take(consumer, 2))).toEqual(['0#2', '1#2'])
 })
 
-test('rejoins after being fenced and keeps its locks', async () => {
+test('keeps its locks when it is fenced and rejoins', async () => {
   const consumer = await queue('fenced')
   const held = await take(consumer, 1)
   const fault = cluster.failNext('ShareGroupHeartbeat', { error: 'FENCED_MEMBER_EPOCH' })
@@ -146,7 +146,7 @@ test('stops on a non-retriable error', async () => {
   await expect(take(consumer, 1)).rejects.toThrow('GROUP_AUTHORIZATION_FAILED')
 })
 
-test('is rejected while share groups are disabled, and works after `gregor queue enable`', async () => {
+test('is rejected until `gregor queue enable` turns on share groups', async () => {
   const featureUpdates = [{ feature: 'share.version', maxVersionLevel: 0, allowDowngrade: false, upgradeType: 2 }]
   expect(await (await session.cluster.any()).request(UpdateFeaturesApi, { featureUpdates })).toMatchObject({
     errorCode: 0

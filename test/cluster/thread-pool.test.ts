@@ -32,6 +32,6 @@ async function threadsWith(dirs: number): Promise<number> {
   }
 }
 
-test('each log directory adds I/O threads, so that a hung disk cannot block the other disks', async () => {
+test('the I/O thread pool grows with each log directory, so that a hung disk cannot block the other disks', async () => {
   expect((await threadsWith(3)) - (await threadsWith(1))).toBe(16)
 }, 60_000)

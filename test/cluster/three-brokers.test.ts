@@ -28,7 +28,7 @@ const admin = (index: number, path: string) =>
   fetch(`http://127.0.0.1:${cluster.layout.brokers[index]!.adminPort}${path}`)
 
 describe('a cluster of three brokers', () => {
-  test('replicates to all three brokers and returns every record, in order per key', async () => {
+  test('replicates every record to all three brokers and preserves the order within each key', async () => {
     await withAdmin(kafka, async (client) => {
       await client.createTopics({ topics: [{ topic: 'replicated', numPartitions: 6, replicationFactor: 3 }] })
       await produce('replicated', 500)
@@ -60,7 +60,7 @@ describe('a cluster of three brokers', () => {
     expect((await admin(0, '/nothing')).status).toBe(404)
   })
 
-  test('stops cleanly on SIGTERM and has all records after a restart', async () => {
+  test('stops cleanly on SIGTERM and still has all records after a restart', async () => {
     await produce('kept', 50)
     await cluster.stop(20_000)
     for (const { id } of cluster.layout.brokers)

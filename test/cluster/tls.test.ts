@@ -55,7 +55,7 @@ describe('a cluster with TLS', () => {
     expect(stdout).toMatch(/ok +certificates: 3 certificates, valid for at least \d+ days/)
   }, 120_000)
 
-  test('exports certificate expiry as a metric', async () => {
+  test("exports the certificate's expiry time as a metric", async () => {
     for (const { adminPort } of cluster.layout.brokers) {
       const metrics = await (await fetch(`http://127.0.0.1:${adminPort}/metrics`)).text()
       expect(metrics).toMatch(/^gregor_certificate_days_left\{.*listener="PLAINTEXT".*\} 29$/m)
@@ -73,7 +73,7 @@ describe('a cluster with TLS', () => {
     )
   }, 120_000)
 
-  test('rotates certificates without failing any send, and new connections use the new certificates', async () => {
+  test('switches new connections to rotated certificates without failing any send', async () => {
     const identity = readFileSync(alice.file, 'utf8')
     const ca = readFileSync(authority.file, 'utf8')
     const kafka = new Kafka({

@@ -41,7 +41,7 @@ describe('docker-compose up', () => {
   let cluster: ComposeCluster | undefined
   afterAll(() => cluster?.dispose(), 120_000)
 
-  test('kcat on the host and a client in a container share a topic, and the containers have the configured security options', async () => {
+  test('the containers have the configured security options, and kcat on the host can share a topic with a containerized client', async () => {
     cluster = await startComposeCluster({})
     const { bootstrap, docker, container, network } = cluster
     const health = (id: number) => docker('inspect', '--format', '{{.State.Health.Status}}', container(id))

@@ -39,7 +39,7 @@ afterAll(async () => {
   await rm(directory, { recursive: true, force: true })
 }, 120_000)
 
-test('serves only authenticated clients, over TLS', async () => {
+test('serves only authenticated clients that use TLS', async () => {
   const file = join(directory, 'deploy/docker/secured/secrets/admin.properties')
   const gregor = (args: readonly string[], input = '') =>
     run(

@@ -105,7 +105,7 @@ describe('with broker 3 down', () => {
     await killBroker(cluster, 3)
   })
 
-  test('the overview lists problems by severity, each with cause, start time and runbook', async () => {
+  test('the overview lists problems by severity and gives the cause, start time and runbook for each', async () => {
     const page = await browser.open(consoleUrl(cluster))
     const titles = [
       '1 partition has no leader',
@@ -167,7 +167,7 @@ describe('with broker 3 down', () => {
     await page.getByText('2 of 2 brokers up').waitFor()
   })
 
-  test('the last running broker serves the overview without a quorum, and lists the lost quorum first', async () => {
+  test('without a quorum, the last running broker still serves the overview and lists the lost quorum first', async () => {
     await killBroker(cluster, 2)
     const page = await browser.open(consoleUrl(cluster))
     await problems(page).first().getByText('The metadata quorum has no reachable leader').waitFor()

@@ -35,7 +35,7 @@ async function openAs(user: string): Promise<Page> {
   return page
 }
 
-test('login redirects to the requested page, and a read-only console disables its buttons', async () => {
+test('logging in leads to the requested page, and a read-only console has its buttons disabled', async () => {
   const page = await browser.open(consoleUrl(cluster, '/brokers/1'))
   await typeInto(page.getByLabel('User'), 'admin')
   await typeInto(page.getByLabel('Password'), 'wrong')
@@ -51,7 +51,7 @@ test('login redirects to the requested page, and a read-only console disables it
   await page.getByRole('heading', { name: 'Log in' }).waitFor()
 })
 
-test('a user without permissions sees which permission is missing, and is not shown a healthy status', async () => {
+test('a user without permissions sees which permission is missing instead of a healthy status', async () => {
   const page = await openAs('guest')
   await page.getByText('No problems found, but some checks are incomplete').waitFor()
   await page.getByRole('link', { name: /Disks: not checked Missing permission: Describe/ }).waitFor()
@@ -71,7 +71,7 @@ test('a user without permissions sees which permission is missing, and is not sh
   }
 })
 
-test('theme and keyboard shortcut settings persist, and small screens get a menu', async () => {
+test('the settings for the theme and keyboard shortcuts persist, and small screens get a menu', async () => {
   const page = await openAs('admin')
   await page.keyboard.press('?')
   await page.getByRole('dialog').waitFor()
@@ -93,7 +93,7 @@ test('theme and keyboard shortcut settings persist, and small screens get a menu
   await page.getByRole('heading', { name: 'No such page' }).waitFor()
 })
 
-test('a page reports when its broker hangs or dies, hides the stale healthy status, and recovers automatically', async () => {
+test('when its broker hangs or dies, a page shows the outage instead of a stale status and recovers automatically', async () => {
   const page = await openAs('admin')
   const healthy = page.getByText('The cluster is healthy')
   const notice = page.getByText('Broker 1 has not responded since')

@@ -95,7 +95,7 @@ test('lists all groups with their lag in records and seconds, even if they do no
   expect(ids.map((id) => lags.get(id))).toEqual(ids.map((_, index) => [10 - (index % 10), 10 - (index % 10)]))
 })
 
-test('counts unread records that were deleted, and measures the time lag from the oldest remaining record', async () => {
+test('counts the records that were deleted before being read, and measures the time lag from the oldest remaining record', async () => {
   await withAdmin(kafkaClient(cluster.bootstrap), async (admin) => {
     await admin.fetchTopicOffsets('orders')
     await admin.deleteTopicRecords({ topic: 'orders', partitions: [{ partition: 1, offset: '3' }] })
@@ -116,7 +116,7 @@ test('a preview decodes the next record with its schema', async () => {
   expect(json).toMatchObject({ moves: [{ from: null, next: { key: null, value: '42' } }] })
 })
 
-test("decodes and copies records using the schema context that contains the topic's subject", async () => {
+test("uses the schema context of the topic's subject to decode and copy records", async () => {
   await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
     admin.createTopics({ topics: [{ topic: 'linked', numPartitions: 1 }] })
   )
@@ -133,7 +133,7 @@ test("decodes and copies records using the schema context that contains the topi
   expect(json).toMatchObject({ moves: [{ next: { key: '"ada"' } }] })
 })
 
-test('the offsets from before a reset, including unset offsets, are preserved if the broker that handled the reset is lost', async () => {
+test('the previous offsets, including unset ones, survive the loss of the broker that reset them', async () => {
   await orders.commit('survivor', [5])
   const forth = await ask('group/preview?id=survivor', { json: { to: 'latest', topic: 'orders' } })
   await ask('group/offsets?id=survivor', { json: forth.json })

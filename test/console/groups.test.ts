@@ -33,7 +33,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.dispose())
 
-test('a consumer-protocol group shows its lag, its members, and why the last member left', async () => {
+test('the page of a consumer-protocol group shows its lag, its members and the reason why the last member left', async () => {
   await orders.commit('shipping', [1, 9])
   const coordinator = await orders.coordinator('shipping')
   const member = { groupId: 'shipping', memberId: 'Nn1c0W3dQ0aT7eTqfQx5Zg' }
@@ -86,7 +86,7 @@ test('a consumer-protocol group shows its lag, its members, and why the last mem
   await checkPage(page, 'group-history')
 })
 
-test('an offset reset previews the next record, is rejected if the offsets changed in the meantime, and can be undone', async () => {
+test('an offset reset can be previewed and undone, and is rejected if the offsets changed after the preview', async () => {
   const page = await browser.open(consoleUrl(cluster, '/groups/billing'))
   const dialog = page.getByRole('dialog')
   await press(page, 'Move offsets')
@@ -136,7 +136,7 @@ test('resets one partition of a classic group as soon as its consumer has stoppe
   expect(await orders.offsets('search')).toEqual([10, 0])
 })
 
-test('deletes a group whose name contains HTML markup, and restores the group in a later session', async () => {
+test('a group with HTML markup in its name can be deleted and then restored in a later session', async () => {
   const page = await browser.open(consoleUrl(cluster, '/groups'))
   const dialog = page.getByRole('dialog')
   await follow(page, hostileNameShown)
@@ -183,7 +183,7 @@ describe('a share group', () => {
     await curl.post('/v1/queues/mailers/take?topic=mails&wait=0')
   })
 
-  test('shows what each waiting record is waiting for, and does not report a lag for those records', async () => {
+  test('shows why records are waiting and does not count them as lag', async () => {
     const page = await browser.open(consoleUrl(cluster, '/topics/mails'))
     await follow(page, 'mailers')
     expect(await cellsOf(page, 'mails-0')).toEqual([
@@ -221,7 +221,7 @@ describe('a share group', () => {
     expect(await problems()).not.toContain('mailers')
   })
 
-  test('is reported as lagging once a record is due and has no worker, but not earlier', async () => {
+  test('is reported as lagging only once a record is due and has no worker', async () => {
     await write('partition=1&delay=1d')
     expect(await mailers()).toMatchObject({ lag: '5', lagSeconds: 0 })
     await write('partition=0&key=c')

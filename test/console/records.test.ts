@@ -79,7 +79,7 @@ describe('reading', () => {
     expect(await shown(page, 'Headers')).toBe('source: shop')
   })
 
-  test('jumps to a time, a key and an offset, and keeps its offset range until Refresh is pressed', async () => {
+  test('jumps to a time, a key or an offset, and keeps the offset range until the user presses Refresh', async () => {
     const page = await open('orders?from=time')
     await submit(page, 'From (local time)', '2026-03-01 12:12')
     await seeColumn(page, 'Key', orders(12, 13))
@@ -104,7 +104,7 @@ describe('reading', () => {
     await seeColumn(page, 'Offset', ['1', '2'])
   })
 
-  test('pauses a search at its scan limit, keeps the matches, and can resume the search', async () => {
+  test('a search pauses at the scan limit and can be resumed without losing its matches', async () => {
     for (const key of ['needle', 'hay', 'hay', 'needle'])
       await send('large', [{ key, value: Buffer.alloc(1_100_000, 'x') }])
     const page = await open('large?search=needle&look=1')
@@ -225,7 +225,7 @@ describe('writing', () => {
   })
 })
 
-test('a live tail misses no records when it is paused, its tab is hidden, a broker fails or a burst arrives', async () => {
+test('a live tail misses no records even if it is paused or hidden, a broker fails, or a burst arrives', async () => {
   const page = await open('clicks?from=live')
   const setHidden = (isHidden: boolean) =>
     page.evaluate(`Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true })

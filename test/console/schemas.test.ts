@@ -54,7 +54,7 @@ test('validates a schema as the user types, and compares schema versions', async
   await checkPage(page, 'schemas')
 })
 
-test("changes and reverts a compatibility level without affecting the subject's other settings", async () => {
+test("changes a subject's compatibility level and reverts the change without affecting other settings", async () => {
   await registry('/subjects/notes/versions', { json: { schemaType: 'JSON', schema: '{"type":"string"}' } })
   await registry('/config/notes', { method: 'PUT', json: { normalize: true } })
   const before = await registry('/config/notes')
@@ -72,7 +72,7 @@ test("changes and reverts a compatibility level without affecting the subject's 
   await sees(page, 'BACKWARD default')
 })
 
-test('does not delete referenced schemas, soft-deletes other schemas, and purges a schema only after the user types its name', async () => {
+test('only an unreferenced schema can be deleted, and purging it requires the user to type its name', async () => {
   const money = { schemaType: 'PROTOBUF', schema: 'syntax = "proto3"; message Money { int64 cents = 1; }' }
   await registry(`/subjects/${encodeURIComponent(hostileName)}/versions`, { json: money })
   const page = await browser.open(consoleUrl(cluster, '/schemas'))

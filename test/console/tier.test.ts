@@ -32,7 +32,7 @@ afterAll(async () => {
   bucket?.close()
 }, 60_000)
 
-test('the topic page shows the pending uploads and why they are delayed, and the overview links to the explanation', async () => {
+test('the overview links to the topic page, which explains why uploads are delayed', async () => {
   const page = await browser.open(consoleUrl(cluster, '/topics/orders/partitions'))
   await sees(page, /^To upload\s*1\.1 MiB$/)
   await sees(page, /stand still in orders-0 .*AccessDenied.*Grant s3:PutObject/)

@@ -68,7 +68,7 @@ beforeAll(async () => {
 afterAll(() => cluster.dispose())
 
 describe('topics', () => {
-  test('finds a topic with its statistics and reads it from both brokers, using only the keyboard', async () => {
+  test('finds a topic, shows its statistics and reads it from both brokers, using only the keyboard', async () => {
     const page = await open('/topics')
     await seeColumn(page, 'Groups', [markup, 'none', 'none', 'none'])
     await checkPage(page, 'topics')
@@ -79,7 +79,7 @@ describe('topics', () => {
     await seeColumn(page, 'Partition', ['0', '0', '0', '1', '2'])
   })
 
-  test('creates a topic, adds partitions, deletes its records and deletes the topic, using only the keyboard', async () => {
+  test('creates a topic, adds partitions, empties the topic and deletes it, using only the keyboard', async () => {
     const page = await open('/topics')
     await press(page, 'Create topic')
     await enter(page, 'Name', 'orders')
@@ -175,7 +175,7 @@ test('the partitions tab shows which replica is missing and why, and the records
   await ask('DELETE', '/admin/v1/topics/orders', {})
 })
 
-test('a user with a single permission can perform that action, and sees which permissions are missing', async () => {
+test('a user with a single permission can do what it allows and sees which permissions are missing', async () => {
   const rule = {
     principal: 'User:ANONYMOUS',
     host: '*',

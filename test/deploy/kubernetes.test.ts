@@ -145,7 +145,7 @@ describe('the manifests', () => {
     expect(await schemaProblems(manifests)).toEqual(manifests.map(() => []))
   })
 
-  test('fail validation when given an unknown field or an invalid value', async () => {
+  test('fail validation if an unknown field or an invalid value is added', async () => {
     const text = await readFile(join(deploy, 'statefulset.yaml'), 'utf8')
     const mistakes = [
       { right: 'terminationGracePeriodSeconds: 60', wrong: 'terminationGracePeriodSecond: 60' },
@@ -201,13 +201,13 @@ describe('the manifests', () => {
     }
   })
 
-  test('let brokers start in parallel and resolve peer names before they are ready, so that the quorum can form', () => {
+  test('let brokers start in parallel and resolve each other before they are ready, so that the quorum can form', () => {
     const headless = service(set().spec.serviceName)
     expect(headless.spec).toMatchObject({ clusterIP: 'None', publishNotReadyAddresses: true })
     expect(set().spec.podManagementPolicy).toBe('Parallel')
   })
 
-  test('stop one broker at a time with a grace period, and never put two brokers on one host', () => {
+  test('stop brokers one at a time with a grace period and never put two of them on the same host', () => {
     expect(budget().spec.maxUnavailable).toBe(1)
     expect(pod().terminationGracePeriodSeconds).toBeGreaterThanOrEqual(30)
     const [term] = pod().affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution
@@ -233,7 +233,7 @@ describe('the manifests', () => {
 })
 
 describe('a pod', () => {
-  test('runs recover-quorum once before it starts the broker, if the marker file exists', async () => {
+  test('runs recover-quorum once before starting the broker if the marker file exists', async () => {
     await writeFile(join(directory, 'recover-quorum'), '--accept-loss\n')
     await configOf(0, (file) => `recover-quorum ${file} --accept-loss\n`)
     expect(await readdir(directory)).not.toContain('recover-quorum')

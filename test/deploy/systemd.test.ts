@@ -40,14 +40,14 @@ test('the stop timeout is long enough for a clean shutdown', () => {
   expect(values('KillMode')).toEqual(['mixed'])
 })
 
-test('the example server.properties is valid, and matches the writable directory and the /readyz address in the unit', async () => {
+test("the example server.properties is valid and agrees with the unit's writable directory and /readyz address", async () => {
   const config = readNodeConfig('server.properties', await readFile(join(deploy, 'server.properties'), 'utf8'))
   expect(config.warnings).toEqual([])
   expect(config.logDirs).toEqual([`/var/lib/${values('StateDirectory')[0]}`])
   expect(config.voters).toHaveLength(3)
 })
 
-describe('on a real systemd', () => {
+describe('under a real systemd instance', () => {
   /** Turns the example into the config of a single-node cluster. */
   const alone = (properties: string): string =>
     properties

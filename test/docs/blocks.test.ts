@@ -27,6 +27,6 @@ test.each([
   ['…\nz', 'z\n', true],
   ['a\n…', 'a\nb\nc\n', true],
   ['…\nz', 'z\nb\n', false]
-])('expected output %j matches %j: %s', (shown, printed, matches) => {
+])('the expected output %j matches %j: %s', (shown, printed, matches) => {
   expect(outputPattern(shown).test(printed)).toBe(matches)
 })

@@ -62,7 +62,7 @@ interface Recommendations {
   }[]
 }
 
-test('recommendations: suggests films that the same visitors viewed', async () => {
+test('recommendations: suggests other films that the same visitors have viewed', async () => {
   const withVisitors = await startPage('recommendations')
   await messageToPage(`${withVisitors.url}/live?visitor=me`, ({ clicks }: Recommendations) => clicks > 100)
   const click = { method: 'POST', body: JSON.stringify({ visitor: 'me', film: 8 }) }
@@ -187,7 +187,7 @@ test('logs: collects every line of every program, and supports search and alerts
   expect(await logs.stop()).toBe(0)
 }, 60_000)
 
-test('work-queue: every mail is sent or dead-lettered even if a worker is killed', async () => {
+test('work-queue: every email is sent or dead-lettered even if a worker is killed', async () => {
   const queue = await start('work-queue')
   expect(await queue.ended).toBe(0)
   const output = queue.output()

@@ -13,7 +13,7 @@ const server = () => ['--bootstrap-server', cluster.bootstrap]
 const topics = (...args: string[]) => runKafkaTool('org.apache.kafka.tools.TopicCommand', [...server(), ...args])
 
 describe('Java tools', () => {
-  test('kafka-topics creates, lists, describes, alters and deletes', async () => {
+  test('kafka-topics creates, lists, describes, alters and deletes topics', async () => {
     await topics(
       '--create',
       '--topic',
@@ -43,7 +43,7 @@ describe('Java tools', () => {
   })
 
   test.each(['none', 'gzip', 'snappy', 'lz4', 'zstd'])(
-    'the console producer and consumer carry keys and headers with %s',
+    'the console producer and consumer preserve keys and headers with %s',
     async (codec) => {
       const topic = `java-${codec}`
       await topics('--create', '--topic', topic, '--partitions', '2', '--replication-factor', '3')

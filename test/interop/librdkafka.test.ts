@@ -26,7 +26,7 @@ async function script(name: string, ...args: string[]): Promise<unknown> {
 }
 
 describe('librdkafka', () => {
-  test('round-trips keys, headers and nulls with every codec, idempotently and in order per key', async () => {
+  test('an idempotent producer round-trips keys, headers and nulls in per-key order with every codec', async () => {
     const whole = { failed: 0, seen: 3000, nulls: 30 }
     expect(await script('codecs.py')).toEqual({ none: whole, gzip: whole, snappy: whole, lz4: whole, zstd: whole })
   })
@@ -53,7 +53,7 @@ describe('librdkafka', () => {
   })
 
   test.each(['range', 'cooperative-sticky'])(
-    'members of a %s group switch to the consumer protocol and back, one at a time, and every record is read and committed once',
+    'every record is read and committed once while the members of a %s group switch to the consumer protocol and back',
     async (strategy) => {
       expect(await script('rolling_switch.py', strategy)).toEqual({
         steps: [true, true, true, true, true, true, true],

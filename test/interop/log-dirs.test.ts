@@ -70,7 +70,7 @@ async function move(to: readonly (readonly [broker: number, dir: string])[], opt
   expect(await places()).toEqual(to.map(([, dir], partition) => `orders-${partition} ${dir}`).sort())
 }
 
-test('kafka-reassign-partitions moves replicas between log dirs, and kafka-log-dirs shows them', async () => {
+test('kafka-reassign-partitions moves replicas between log directories, and kafka-log-dirs shows the result', async () => {
   const [[a, b], [c, d]] = dirs as [readonly [string, string], readonly [string, string]]
   await tell(`${tools}.TopicCommand @ --create --topic orders --replica-assignment 1,1`)
   const producer = kafkaClient(cluster.bootstrap).producer({ idempotent: true })

@@ -161,7 +161,7 @@ async function withTopic(topic: string, use: () => Promise<void>): Promise<void>
 }
 
 describe('a group', () => {
-  test('with the classic protocol can mix Java, librdkafka and kafkajs members', async () => {
+  test('can mix Java, librdkafka and kafkajs members under the classic protocol', async () => {
     await withTopic('classic', async () => {
       const members = [
         java('classic', 'classic', 'partition.assignment.strategy=org.apache.kafka.clients.consumer.RangeAssignor'),
@@ -176,7 +176,7 @@ describe('a group', () => {
     })
   })
 
-  test('with the consumer protocol (KIP-848) can mix Java and librdkafka members', async () => {
+  test('can mix Java and librdkafka members under the consumer protocol (KIP-848)', async () => {
     await withTopic('consumer', async () => {
       const members = [java, librdkafka].map((start) => start('consumer', 'consumer', 'group.protocol=consumer'))
       try {

@@ -70,17 +70,17 @@ async function kafkajsLogin(mechanism: string, password: string): Promise<readon
 describe.each(['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'])('with %s', (mechanism) => {
   const refused = `user name or the password is wrong, or the user has no ${mechanism} credentials`
 
-  test('kcat authenticates, and prints the reason when authentication fails', async () => {
+  test('kcat authenticates with valid credentials and prints the reason for a failure', async () => {
     expect((await kcat(mechanism, 'admin-secret')).stdout).toContain('3 brokers')
     expect((await kcat(mechanism, 'guess')).stderr).toContain(refused)
   })
 
-  test('kafkajs authenticates, and reports the reason when authentication fails', async () => {
+  test('kafkajs authenticates with valid credentials and reports the reason for a failure', async () => {
     expect(await kafkajsLogin(mechanism, 'admin-secret')).toEqual(expect.any(Array))
     await expect(kafkajsLogin(mechanism, 'guess')).rejects.toThrow(refused)
   })
 
-  test('the gregor command authenticates, and prints the reason when authentication fails', async () => {
+  test('the gregor command authenticates with valid credentials and prints the reason for a failure', async () => {
     const gregor = (file: string) =>
       run('node', ['bin/gregor.cjs', 'brokers', '--bootstrap', cluster.bootstrap, '--command-config', file])
     expect(await gregor(await clientFile(mechanism))).toMatchObject({ code: 0 })
@@ -89,7 +89,7 @@ describe.each(['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'])('with %s', (mechanism
   })
 })
 
-test('librdkafka fetches a token and authenticates with it, and prints the reason when authentication fails', async () => {
+test('librdkafka authenticates with a token that it fetches, and prints the reason for a failure', async () => {
   const logIn = async (audience: string): Promise<unknown> => {
     const python = process.env['GREGOR_PYTHON'] ?? 'python3'
     const script = fileURLToPath(new URL('librdkafka/oidc.py', import.meta.url))
@@ -105,7 +105,7 @@ test('a client without credentials gets an authentication error', async () => {
   expect(stdout + stderr).toContain('SASL')
 })
 
-test('kafka-configs adds and removes a user, who can authenticate with another broker after the first broker dies', async () => {
+test('a user added with kafka-configs can authenticate with another broker after the first one dies, and can be removed', async () => {
   const admin = ['--bootstrap-server', cluster.bootstrap, '--command-config', await clientFile('SCRAM-SHA-512')]
   const users = ['--entity-type', 'users', '--entity-name', 'alice']
   const config = (...args: string[]) => runKafkaTool('kafka.admin.ConfigCommand', [...admin, ...users, ...args])
@@ -120,7 +120,7 @@ test('kafka-configs adds and removes a user, who can authenticate with another b
   await cluster.ready(60_000)
 }, 180_000)
 
-test('kafka-delegation-tokens creates a token that works for authentication until the tool expires it', async () => {
+test('a token created with kafka-delegation-tokens is valid until the tool expires it', async () => {
   const admin = ['--bootstrap-server', cluster.bootstrap, '--command-config', await clientFile('SCRAM-SHA-512')]
   const tokens = (...args: string[]) =>
     runKafkaTool('org.apache.kafka.tools.DelegationTokenCommand', [...admin, ...args])

@@ -142,7 +142,7 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     await Promise.all([first.close(), second.close()])
   })
 
-  test.concurrent('receives each released record five times, in batches that shrink as the delivery limit approaches', async () => {
+  test.concurrent('receives each released record five times, with smaller batches as the delivery limit gets closer', async () => {
     const queue = await newQueue(version)
     await queue.send(...numbers(4))
     const member = await queue.join()
@@ -152,7 +152,7 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     expect(await queue.left()).toEqual([])
   })
 
-  test.concurrent('keeps reading after a partition is reassigned, and is notified that its locks are lost', async () => {
+  test.concurrent('keeps reading after a partition is reassigned, but is notified that it lost its locks', async () => {
     const topic = `moving-${version}`
     const on = (broker: number) => [{ partition: 0, replicas: [broker] }]
     await queues.admin.createTopics({ topics: [{ topic, replicaAssignment: on(1) }] })
@@ -198,8 +198,8 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
   })
 })
 
-describe('KafkaShareConsumer on different log contents', () => {
-  test.concurrent.each(['gzip', 'snappy', 'lz4', 'zstd'])('reads parts of a batch in %s', async (codec) => {
+describe('KafkaShareConsumer with various log contents', () => {
+  test.concurrent.each(['gzip', 'snappy', 'lz4', 'zstd'])('reads parts of a batch that uses %s', async (codec) => {
     const queue = await newQueue('4.4', { topic: { 'compression.type': codec } })
     await queue.send(...numbers(5))
     const member = await queue.join(limitedTo(2))
@@ -237,7 +237,7 @@ describe('KafkaShareConsumer on different log contents', () => {
     await latecomer.close()
   })
 
-  test.concurrent('reads a topic that is created after the subscription, including partitions that are added later', async () => {
+  test.concurrent('picks up a topic that is created after it subscribes, as well as partitions that are added later', async () => {
     await queues.configureGroup('early')
     const member = await jvms.get('4.4')!.join('early', ['late'], { 'allow.auto.create.topics': false })
     expect(await member.poll()).toEqual([])
@@ -251,7 +251,7 @@ describe('KafkaShareConsumer on different log contents', () => {
     expect(await finish(member, has('second'))).toMatchObject([{ partition: 1 }])
   })
 
-  test.concurrent('continues if records are deleted while it holds their locks', async () => {
+  test.concurrent('keeps working if records are deleted while it holds their locks', async () => {
     const queue = await newQueue('4.4')
     await queue.send('a', 'b', 'c')
     const member = await queue.join()
@@ -289,7 +289,7 @@ describe('an unmodified KafkaShareConsumer', () => {
     expect(ofKey('b').filter(Boolean)).toEqual(['b1#1', 'b2#1'])
   })
 
-  test.concurrent('gets a released record again after its backoff', async () => {
+  test.concurrent('gets a released record again once the backoff has passed', async () => {
     const group = { 'share.release.backoff.mode': 'fixed', 'share.release.backoff.ms': '2000' }
     const queue = await newQueue('4.3', { group })
     await queue.send('again')
@@ -299,7 +299,7 @@ describe('an unmodified KafkaShareConsumer', () => {
     expect(second!.polledMs - first!.polledMs).toBeGreaterThanOrEqual(1600)
   })
 
-  test.concurrent('gets a delayed record at its deliver-at time, and gets later records in the meantime', async () => {
+  test.concurrent('gets a delayed record at its deliver-at time and receives subsequent records in the meantime', async () => {
     const queue = await newQueue('4.3')
     const member = await queue.join()
     await queue.send('ready')
@@ -331,7 +331,7 @@ describe('an unmodified KafkaShareConsumer', () => {
     expect([1, 2, 3]).toContain(records.filter(({ topic }) => topic === 'normal').length)
   })
 
-  test.concurrent('has its records dead-lettered when they are rejected, reach the delivery limit or expire', async () => {
+  test.concurrent('records are dead-lettered when they are rejected, reach the delivery limit or expire', async () => {
     await queues.createTopic('dlq.jobs', { 'errors.deadletterqueue.group.enable': 'true' })
     const queue = await newQueue('4.4', {
       group: {

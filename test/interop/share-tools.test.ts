@@ -85,7 +85,7 @@ describe('a share group with a member', () => {
       expect(rows(await shareGroups('--list --state Empty', version))).toEqual([])
     })
 
-    test("describes the group's offsets, with a lag that excludes finished records", async () => {
+    test("describes the group's offsets and excludes finished records from the lag", async () => {
       const expected = [
         { TOPIC: 'orders', PARTITION: '0', 'START-OFFSET': '4', LAG: '2' },
         { TOPIC: 'orders', PARTITION: '1', 'START-OFFSET': '10', LAG: '0' }
@@ -113,7 +113,7 @@ describe('a share group with a member', () => {
     })
   })
 
-  test("kafka-groups shows the group's type, and kafka-consumer-groups omits the group", async () => {
+  test("kafka-groups shows the group's type, while kafka-consumer-groups omits the group", async () => {
     const listed = [{ GROUP: 'workers', TYPE: 'Share', PROTOCOL: 'share' }]
     expect(rows(await tool(`${tools}.GroupsCommand`, '--list'))).toEqual(listed)
     expect(rows(await tool(`${tools}.GroupsCommand`, '--list --share'))).toEqual(listed)
@@ -121,7 +121,7 @@ describe('a share group with a member', () => {
     expect(await tool(`${tools}.consumer.group.ConsumerGroupCommand`, '--list')).toBe('')
   })
 
-  test("kafka-configs sets, shows and deletes group configs, including Gregor's own configs, and rejects out-of-range values", async () => {
+  test("kafka-configs manages both Kafka's and Gregor's group configs and rejects out-of-range values", async () => {
     const configs = (line: string) =>
       tool('kafka.admin.ConfigCommand', `--entity-type groups --entity-name workers ${line}`, '4.3')
     const shows = (text: string) => async () => (await configs('--describe --all')).includes(text)
@@ -150,7 +150,7 @@ describe('a share group with a member', () => {
       return jsonLines(output.replaceAll('}{"key"', '}\n{"key"'))
     }
 
-    test('read __share_group_state', async () => {
+    test('decode __share_group_state', async () => {
       const records = await formatted('__share_group_state', 'group.share.ShareGroupStateMessageFormatter')
       const ofPartition = records.filter(({ key }) => 'partition' in key.data && key.data.partition === 0)
       expect(ofPartition[0]!.key).toMatchObject({ type: 0, data: { groupId: 'workers' } })
@@ -163,7 +163,7 @@ describe('a share group with a member', () => {
       })
     })
 
-    test("read the group's records in __consumer_offsets", async () => {
+    test("decode the group's records in __consumer_offsets", async () => {
       const records = await formatted('__consumer_offsets', 'ShareGroupMessageFormatter')
       const last = Object.fromEntries(records.map(({ key, value }) => [key.type, value?.data]))
       expect(last).toMatchObject({

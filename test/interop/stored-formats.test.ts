@@ -54,7 +54,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
   afterAll(() => kafka.close())
 
   test.each(coordinators)(
-    'can read its own $topic records after Gregor has rewritten them, for each record type and version',
+    'can read every type and version of its own $topic records after Gregor has rewritten them',
     async ({ topic, prefix, codec, types }) => {
       const classOf = (name: string): string => `org.apache.kafka.coordinator.${prefix}.generated.${name}`
       const schemas = await kafka.schemas(classOf('CoordinatorRecordType'))
@@ -92,7 +92,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
   )
 
   test(
-    'writes metadata records that Gregor reads, in each type and version',
+    'Gregor can read every type and version of its metadata records',
     async () => {
       const classOf = (name: string): string => `org.apache.kafka.common.metadata.${name}`
       const schemas = await kafka.schemas(classOf('MetadataRecordType'))
@@ -125,7 +125,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
   const large = Offset(2 ** 40)
 
   test(
-    "reads Gregor's checkpoints, and writes checkpoints that Gregor reads",
+    "Kafka and Gregor can read each other's checkpoints",
     async () => {
       const offsets = new Map(Object.entries({ 'a-b.c-7': large, 'orders-0': Offset(0) }))
       const ofOffsets = await rewritten('offsets', checkpoints.formatOffsetCheckpoint(offsets))
@@ -150,7 +150,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
   )
 
   test(
-    "reads Gregor's producer snapshots and transaction indexes, and writes both in a format that Gregor reads",
+    "Kafka and Gregor can read each other's producer snapshots and transaction indexes",
     async () => {
       const timestampMs = TimestampMs(1_700_000_000_000)
       const batches = [10, 20].map((lastSequence) => ({

@@ -54,7 +54,7 @@ const right = (copied: number) => ({
 })
 
 describe('transactions', () => {
-  test('librdkafka commits, aborts, gets fenced and copies exactly once', async () => {
+  test('librdkafka can commit, abort, be fenced and copy a topic exactly once', async () => {
     expect(await librdkafka(300)).toEqual(right(300))
   })
 
@@ -93,7 +93,7 @@ describe('transactions', () => {
     expect(await java('Ends', `ends-${linger}`, linger, '100')).toEqual([expect.stringMatching(/^equal \d+$/)])
   })
 
-  test('the Java client processes every valid record once when one record in ten causes an abort and a retry', async () => {
+  test('the Java client processes every valid record once even though one record in ten causes an abort and a retry', async () => {
     await makeTopics('listened', 'processed')
     const producer = kafkaClient(cluster.bootstrap).producer()
     await producer.connect()
@@ -127,7 +127,7 @@ describe('transactions', () => {
 })
 
 describe('after a topic is deleted and recreated', () => {
-  test('librdkafka producers continue', async () => {
+  test('librdkafka producers keep working', async () => {
     expect(await script('lost_state.py')).toEqual({
       idempotent: 10,
       'between transactions': 4,
@@ -137,13 +137,13 @@ describe('after a topic is deleted and recreated', () => {
     })
   })
 
-  test('Java producers continue', async () => {
+  test('Java producers keep working', async () => {
     const cases = ['java-idempotent equal 5', 'java-between equal 20', 'java-commit equal 20', 'java-abort equal 20']
     expect(await java('MadeAgain')).toEqual(cases)
   })
 })
 
-test('an idempotent librdkafka producer continues with a new leader after retention has emptied the log', async () => {
+test('an idempotent librdkafka producer keeps working with a new leader after retention has emptied the log', async () => {
   const producer = startProgram(python, [scriptPath('emptied_log.py'), cluster.bootstrap, 'emptied'])
   programs.push(producer)
   await until('the log is empty', () => producer.lines.length > 0, 90_000)

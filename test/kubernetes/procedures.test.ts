@@ -73,7 +73,7 @@ beforeAll(async () => {
 }, TIMEOUT_MS)
 afterAll(() => node?.dispose())
 
-test('the manifests install a healthy cluster that clients reach through its service', async () => {
+test('the manifests install a healthy cluster that clients can reach through its Service', async () => {
   const manifests = join(node.directory, 'manifests')
   await cp(join(repository, 'deploy/kubernetes'), manifests, { recursive: true })
   // The guide says to remove podAntiAffinity on a single node.

@@ -131,7 +131,7 @@ describe('promtool', () => {
 })
 
 describe('a healthy cluster', () => {
-  test('every query of every dashboard has data', async () => {
+  test('every query in every dashboard returns data', async () => {
     const all = (await readDashboards()).flatMap(queriesOf)
     const queries = all.filter(({ expression }) => !onlySecured.test(expression))
     expect(queries.length).toBeGreaterThan(100)
@@ -222,7 +222,7 @@ describe('when a broker is killed', () => {
     'GregorUncleanElection'
   ]
 
-  test('the expected alerts fire, and resolve when the broker returns', async () => {
+  test('the expected alerts fire and then resolve once the broker returns', async () => {
     const controller = await activeController(cluster.layout)
     const { id, adminPort } = cluster.layout.brokers.find((broker) => broker.id !== controller)!
     await until('nothing of this fires', async () => (await firing()).every(({ name }) => !expected.includes(name)))

@@ -263,7 +263,7 @@ const samples = Object.entries(cases).flatMap(([id, { values = [0, 1], at }]) =>
   values.map((value, index) => ({ id: id as ConditionId, value, isRaised: index === 1, state: at(value) }))
 )
 
-test('every alert has a case', () => {
+test('every alert has a test case', () => {
   const alerted = (Object.keys(conditions) as ConditionId[]).filter((id) => alertOf(id) !== null)
   expect(Object.keys(cases).sort()).toEqual(alerted.sort())
 })

@@ -25,7 +25,7 @@ procedure(
 
 procedure(
   ['throttle-replication', 'move-partitions-manually'],
-  'a throttled move is cancelled, and completes when it is restarted without the throttle',
+  'a throttled move is cancelled and then repeated without the throttle',
   async ({ site, createTopic }) => {
     const large = await createTopic('large', [1, 2, 3])
     for (let batch = 0; batch < 20; batch++) await large.write(messages(`large-${batch}`, 10, 90_000))

@@ -41,16 +41,20 @@ describe('two log dirs', () => {
     settings: ({ dataFolder }) => ({ 'log.dirs': `${dataFolder},${dataFolder}-2` })
   }))
 
-  procedure(['back-up-and-restore'], 'a broker that has not run since its backup is restored', async (stage) => {
-    const { site, orders, killAfterwards } = stage
-    await orders.underLoad(async () => {
-      await site.stop(1)
-      await site.backUp(1)
-      await site.restore(1)
-      await site.start(1)
-    })
-    killAfterwards(2)
-  })
+  procedure(
+    ['back-up-and-restore'],
+    'a broker is restored from a backup that was taken after it last ran',
+    async (stage) => {
+      const { site, orders, killAfterwards } = stage
+      await orders.underLoad(async () => {
+        await site.stop(1)
+        await site.backUp(1)
+        await site.restore(1)
+        await site.start(1)
+      })
+      killAfterwards(2)
+    }
+  )
 
   procedure(['back-up-and-restore'], 'the whole cluster is restored', async ({ site, orders }) => {
     await site.stop(1, 2, 3)
@@ -119,7 +123,7 @@ describe('two log dirs', () => {
     }
   )
 
-  procedure(['log-dir-offline.md'], 'a partition whose only replica is lost starts empty', async (stage) => {
+  procedure(['log-dir-offline.md'], 'a partition restarts empty after losing its only replica', async (stage) => {
     const { site, createTopic, killAfterwards } = stage
     const emptied = await createTopic('emptied', [1], oneReplica)
     await loseOnlyReplica(site, emptied)
@@ -173,7 +177,7 @@ describe('two log dirs', () => {
 
   procedure(
     ['log-failed.md'],
-    "the intact records of a partition's only replica are salvaged after damage, and the replica starts empty",
+    "when a partition's only replica is damaged, its intact records are salvaged before it restarts empty",
     async (stage) => {
       const { site, createTopic, killAfterwards } = stage
       const ledger = await createTopic('salvaged', [3], oneReplica)
@@ -238,7 +242,7 @@ describe('two log dirs', () => {
 
   procedure(
     ['no-active-controller.md'],
-    'all voters restart with the remaining data of their corrupted metadata logs',
+    'all voters restart with what is left of their corrupted metadata logs',
     async ({ site }) => {
       const voters = [1, 2, 3]
       const logOfVoter = (id: number): string => join(firstDisk(site, id), 'metadata')

@@ -144,7 +144,7 @@ test(
 )
 
 test(
-  'a drained and removed voter is replaced by the next node that has the controller role',
+  'after a voter is drained and removed, the next node with the controller role replaces it',
   async () => {
     const settings = ({ id }: LocalBrokerLayout) => (id === 4 ? { 'process.roles': 'broker' } : {})
     await begin({ brokers: 5, later: [4, 5], settings })
@@ -237,7 +237,7 @@ test(
 )
 
 test(
-  'recover-quorum on a lagging dedicated controller uses the newer metadata from the running brokers',
+  'when recover-quorum runs on a dedicated controller that is behind, it uses the newer metadata of the running brokers',
   async () => {
     const controllers = [1, 2, 3]
     const settings = ({ id, rpcPort }: LocalBrokerLayout) => ({

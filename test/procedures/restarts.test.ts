@@ -28,7 +28,7 @@ describe('one version', () => {
 
   procedure(
     ['configure-a-broker', 'restart-and-upgrade', 'read-from-the-nearest-replica', 'memory-high.md', 'replica-lag.md'],
-    'a rolling restart under load applies new limits, and reads the racks from a config provider',
+    'a rolling restart under load applies new limits and picks up rack ids from a config provider',
     async ({ site, orders, createTopic }) => {
       const hostFile = join(site.cluster.layout.folder, 'host.properties')
       writeFileSync(hostFile, 'rack1=zone-1\nrack2=zone-2\nrack3=zone-3\n')

@@ -31,7 +31,7 @@ describe('replicas', () => {
 
   procedure(
     ['under-min-isr.md', 'produce-fails.md'],
-    'writes continue with a lower min.insync.replicas',
+    'writes resume after min.insync.replicas is lowered',
     async (stage) => {
       const { site, createTopic, killAfterwards } = stage
       await site.start(4)
@@ -217,7 +217,7 @@ describe('queues and the bucket', () => {
     })
   }
 
-  procedure(['bucket-fails.md'], 'uploads continue when the quota is raised', async ({ site, createTopic }) => {
+  procedure(['bucket-fails.md'], 'uploads resume after the quota is raised', async ({ site, createTopic }) => {
     proxy.treat = (passage) => (passage.method === 'PUT' ? refuse(507, 'QuotaExceeded') : pass)(passage)
     const ledger = await createTopic('full', [1, 2, 3], tiered)
     await site.untilReported('why full-0', /quota|is full/i)

@@ -48,7 +48,7 @@ test("a condition's description includes the condition's threshold", () => {
 test.each([
   ['slowFlushes', 'flush-slow'],
   ['lateTurns', 'event-loop-delayed']
-] as const)('brokers count %s above the threshold of %s', (series, id) => {
+] as const)('the %s counter uses the same threshold as the condition %s', (series, id) => {
   const source = readFileSync(join(repository, 'packages/apps/server/src/io/recorder.ts'), 'utf8')
   expect(Number(new RegExp(`${series}: .*countAbove\\(([\\d.]+)\\)`).exec(source)?.[1])).toBe(conditions[id].threshold)
 })

@@ -23,7 +23,7 @@ for (const { path, text } of testFiles()) {
   }
 }
 
-test('every effective config key has a test that shows its effect', () => {
+test('every config key that has an effect has a test that shows it', () => {
   expect([...effective].filter((name) => !shown.has(name))).toEqual([])
 })
 

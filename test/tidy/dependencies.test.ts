@@ -36,7 +36,7 @@ describe('package dependencies', () => {
     expect(packageDirectories.toSorted()).toEqual(directories.toSorted())
   })
 
-  test('a package imports only packages listed before it', () => {
+  test('a package imports only the packages that are listed before it', () => {
     const wrong = imports.filter(
       ({ package: from, target }) => layers.findIndex((layer) => isImportOf(layer, target)) >= layers.indexOf(from)
     )

@@ -46,7 +46,7 @@ test('every link in the docs points to an existing file and heading', () => {
   expect(problems).toEqual([])
 })
 
-test('the docs index lists every page or its directory', () => {
+test('the docs index lists every page, either directly or through its directory', () => {
   const index = textOf('docs/README.md')
   const directories = ['docs/reference/', 'docs/internals/adr/', 'docs/runbooks/']
   const missing = pages.filter(

@@ -21,7 +21,7 @@ test.each([
   expect(hasMoved(ratios)).toBe(expected)
 })
 
-test('rarely reports noise as a change, and usually detects a change that is twice as large as the noise', () => {
+test('noise is rarely reported as a change, but a change of twice the noise is usually detected', () => {
   const random = seededRandom()
   /** The sum of three uniform draws is nearly normal. It is scaled to a standard deviation of 1. */
   const noise = () => (random.int(1000) + random.int(1000) + random.int(1000)) / 500 - 3

@@ -4,7 +4,7 @@ import { portProblem } from '@gregor/server'
 import { portStep } from '../../packages/apps/server/src/host/port-step.ts'
 import { freePortRange, freePorts, freePortsOfHost, freePortWithPeerPort } from '../support/ports.ts'
 
-test('never returns a port twice, and uses only blocks that no other test file can take', async () => {
+test('a port is never handed out twice and comes from a block that no other test file can take', async () => {
   const [singles, first] = await Promise.all([freePorts(150), freePortRange(3)])
   const ports = [...singles, first, first + 1, first + 2]
   expect(new Set(ports).size).toBe(153)

@@ -37,7 +37,7 @@ describe('the scaling page', () => {
     expect(benchScale('--check')).toEqual({ status: 0, errors: '' })
   })
 
-  describe('generated from other measurements', () => {
+  describe('when it is generated from other measurements', () => {
     let directory: string
 
     beforeEach(() => {
@@ -78,7 +78,7 @@ describe('the scaling page', () => {
       }
     )
 
-    test('the check fails for a plot that was edited by hand or belongs to no experiment', () => {
+    test('the check fails if a plot was edited by hand or belongs to no experiment', () => {
       expect(benchScale('--check', '--out', directory).status).toBe(0)
       appendFileSync(join(directory, 'plots', 'record-size.svg'), '<!-- better -->')
       writeFileSync(join(directory, 'plots', 'of-old.svg'), '<svg/>')

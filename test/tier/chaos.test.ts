@@ -91,7 +91,7 @@ function treatInTurn(treatments: readonly Treatment[]): () => number {
   return () => count
 }
 
-test('brokers serve clients while the bucket is missing, and start using the bucket once it exists', async () => {
+test('brokers serve clients while the bucket is missing and start using it once it exists', async () => {
   await until('the log names the cause', () => said(/cannot use the bucket: the bucket cold does not exist/))
   await writesGoOn()
   // The proxy sends the marker write twice, so the broker receives a response that the marker already exists.
@@ -110,7 +110,7 @@ test('segments are uploaded despite slow, rejected, repeated and interrupted req
 test.each([
   ['forbidden', refuse(403, 'AccessDenied'), /cannot upload: the bucket cold denies s3:PutObject/],
   ['full', refuse(403, 'QuotaExceeded'), /cannot upload: the bucket cold is full/]
-])('producers continue while the bucket is %s, and the log reports the cause', async (_, treatment, cause) => {
+])('while the bucket is %s, producers keep working and the log reports the cause', async (_, treatment, cause) => {
   proxy.treat = (passage) => (isUpload(passage) ? treatment(passage) : pass(passage))
   await until('the log names the cause', () => said(cause), 90_000)
   await writesGoOn()
@@ -124,7 +124,7 @@ test.each([
   )
 })
 
-test('producers continue while the store is down, and uploads resume when it is back', async () => {
+test('producers keep working while the store is down, and uploads resume when it is back', async () => {
   await store.kill()
   await writesGoOn()
   await store.start()
@@ -133,11 +133,11 @@ test('producers continue while the store is down, and uploads resume when it is 
 
 test.each<[string, (passage: Passage, kill: () => Promise<void>) => Promise<unknown>]>([
   ['before the request reaches the store', (_, kill) => kill()],
-  ['when half of the body is sent', (passage, kill) => passage.forwardHalf(kill)],
+  ['after half of the body has been sent', (passage, kill) => passage.forwardHalf(kill)],
   ['after the object is stored but before the response', (passage, kill) => passage.forward().then(kill)],
   ['just after the response', (passage, kill) => pass(passage).then(kill)],
   [
-    'and the upload completes after the next leader has uploaded',
+    "even if that upload completes after the next leader's upload",
     (passage, kill) =>
       kill()
         .then(uploadsGoOn)
@@ -179,7 +179,7 @@ async function write(to: TieredTopic, name: string, count: number): Promise<stri
   return values
 }
 
-test('after an unclean election, readers see only one history, and retention deletes the objects of both histories', async () => {
+test('after an unclean election, readers see only one history, but retention deletes the objects of both', async () => {
   const configs = { 'min.insync.replicas': 1, 'segment.bytes': 1024, 'unclean.leader.election.enable': true }
   const unclean = await new TieredTopic(cluster, store, 'unclean').create([[1, 2]], {
     ...configs,

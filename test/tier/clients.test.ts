@@ -135,11 +135,11 @@ describe('a topic with 90% of its records in the bucket', () => {
     expect(await topic.offset('localStart')).toBeGreaterThan(0.9 * 12 * 401)
   }, 120_000)
 
-  test('remote.log.storage.system.enable: returns the same bytes as before the upload', async () => {
+  test('remote.log.storage.system.enable: reads return the same bytes as before the upload', async () => {
     expect((await bytesOf(topic)).equals(before)).toBe(true)
   })
 
-  test("gregor.tier.prefix: stores all objects under the prefix, in the cluster's directory", async () => {
+  test("gregor.tier.prefix: all objects are stored in the cluster's directory under the prefix", async () => {
     const { clusterId } = await withAdmin(kafkaClient(cluster.bootstrap), (admin) => admin.describeCluster())
     const keys = (await listAll(store.bucket, '')).map(({ key }) => key)
     expect(keys.filter((key) => !key.startsWith(`${PREFIX}/${clusterId}/`))).toEqual([`${PREFIX}/gregor-cluster.json`])
@@ -201,7 +201,7 @@ describe('a topic with 90% of its records in the bucket', () => {
     }
   })
 
-  test('a new replica copies only the records that are not in the bucket, and serves all records once it is the leader', async () => {
+  test('a new replica copies only the records that are not in the bucket but serves all records once it is the leader', async () => {
     await moveTo(topic, 3)
     expect(await localSegments(topic, 3)).toHaveLength(1)
     expect(await kcat(topic.name, '-o', 'beginning')).toEqual(levels[1]![1])
@@ -224,7 +224,7 @@ describe('retention across both tiers', () => {
     expect((await topic.objects()).map(({ baseOffset }) => baseOffset)).toEqual(offsets.slice(0, -1))
   }
 
-  test('counts a segment that is in both tiers only once toward the size limit', async () => {
+  test('counts a segment only once toward the size limit even if it is in both tiers', async () => {
     const { topic, bytesEach } = await filled('by-size')
     await topic.set({ 'retention.bytes': 12 * bytesEach + 1 })
     await expectStart(topic, 7)

@@ -83,7 +83,7 @@ async function exported(name: string, ...args: readonly string[]): Promise<strin
   return rows.flat().map(({ offset, value }) => `${offset} ${value}`)
 }
 
-test('export writes all committed records or a given range, and never overwrites a file', async () => {
+test('export writes either all committed records or a given range, but never overwrites a file', async () => {
   expect(await exported('all')).toEqual(['0 a', '1 b', '5 c'])
   expect(await exported('range', '--uncommitted', '--from', '1', '--to', String(thirdMs))).toEqual(['1 b', '3 aborted'])
   const again = await gregor('export', 'orders', '--parquet', '--out', 'all')
@@ -101,7 +101,7 @@ test("the commands show where a healthy topic's records are stored", async () =>
   expect((await gregor('doctor')).stdout).toMatch(/^ok +bucket: .* in 2 tiered partitions/m)
 })
 
-test('the console includes tiered data in its preview of the records that a lower retention.bytes would delete', async () => {
+test("the console's preview of a lower retention.bytes includes tiered data", async () => {
   const { json } = await http(`${urlOf(cluster)}/console/api/configs/topic/orders/preview`, {
     headers: { 'x-gregor-console': '1' },
     json: { key: 'retention.bytes', to: '1' }
@@ -129,7 +129,7 @@ test('`why` and `doctor` report a full bucket, and the partition is healthy agai
   await until('they work again', async () => (await gregor('why', 'orders-0')).code === 0, 60_000)
 })
 
-test('the documented procedure for disabling tiering keeps new records and empties the bucket', async () => {
+test('the documented procedure for disabling tiered storage empties the bucket but keeps new records', async () => {
   const page = readFileSync(join(repository, 'docs/operate/tiered-storage.md'), 'utf8')
   const [stopUploads, turnOff] = blocksOf(page.slice(page.indexOf('## Disable tiered storage'))).map(({ text }) =>
     text.split(' ').slice(1)
@@ -151,7 +151,7 @@ async function giveToBob(...resource: readonly string[]): Promise<void> {
 const ask = (rest: string, method = 'GET'): Promise<Response> =>
   fetch(`http://127.0.0.1:${cluster.layout.brokers[0]!.adminPort}/tier${rest}`, { method })
 
-test('the reports require Describe on the topic and on the cluster', async () => {
+test('the reports require the Describe permission on both the topic and the cluster', async () => {
   await giveToBob('--topic', 'orders')
   await until('the topic is closed', async () => (await ask('?topic=orders')).status === 403)
   expect(await (await ask('')).json()).toEqual({ partitions: [], withoutBucket: [], missing: [] })
@@ -159,7 +159,7 @@ test('the reports require Describe on the topic and on the cluster', async () =>
   await until('the cluster is closed', async () => (await ask('')).status === 403)
 })
 
-test('restore requires permission on the cluster, and undelete requires permission on the cluster or the topic', async () => {
+test('restore requires permission on the cluster, whereas undelete also accepts permission on the topic', async () => {
   const posts = ['/restore?from=s3://cold/other', '/undelete?topic=orders', '/undelete?topic=open-to-all']
   const responses = await Promise.all(posts.map((rest) => ask(rest, 'POST')))
   expect(responses.map(({ status }) => status)).toEqual([403, 403, 404])

@@ -87,7 +87,7 @@ test('a deleted topic is restored without its aborted records', async () => {
   expect(await committed(lost)).toEqual(['0 a', '1 b'])
 })
 
-test('restore fails if the source cluster is still running, or if the admin server belongs to another cluster', async () => {
+test('restore fails if the source cluster is still running or the admin server belongs to another cluster', async () => {
   expect(await gregor(next, 'restore', '--from', from)).toMatchObject({
     code: 1,
     stderr: expect.stringMatching('is still running')

@@ -81,7 +81,7 @@ test.each([{ name: 'chosen' }, {}])(
   }
 )
 
-test("any broker serves jobs from all partitions, and accepts another broker's receipt only from the same user", async () => {
+test('any broker serves jobs from all partitions and accepts receipts that other brokers issued to the same user', async () => {
   const records = [0, 1, 2, 0, 1, 2].map((partition) => ({ partition, value: 1 }))
   const taken: Parsed[] = []
   for (const broker of [1, 2]) {
@@ -156,7 +156,7 @@ test('writers, streams, instances and queues neither lose nor duplicate records 
   expect((await at(2).tell('chores', 'accept', ...adopted)).json).toEqual({ records: 3 })
 })
 
-test('a stopping broker sends a final event with the reconnection delay', async () => {
+test('a broker that is shutting down sends a final event that contains the reconnection delay', async () => {
   const stream = at(2).stream('/v1/topics/steady?from=latest')
   await stream.wait('start')
   cluster.process(2).signal('SIGTERM')

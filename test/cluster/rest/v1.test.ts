@@ -20,7 +20,7 @@ const deleteBefore = (topic: string, offset: number) =>
   })
 
 describe('writing', () => {
-  test('preserves key, headers and timestamp, and distinguishes null from empty', async () => {
+  test('preserves the key, headers and timestamp, and distinguishes null from empty', async () => {
     await curl.createTopic('one')
     expect(
       (await write('one?key=%C3%A4&header=a:b:c&header=a:&timestamp=2024-01-01T01:00+01:00', 'hello\n\nid: 1')).json
@@ -42,7 +42,7 @@ describe('writing', () => {
     ])
   })
 
-  test('returns JSON on one line, with numbers and keys exactly as written', async () => {
+  test('stores JSON so that it reads back on one line with the original numbers and keys', async () => {
     await curl.createTopic('exact')
     await write('exact', '{\n  "b":9007199254740993,\r\n  "1":1.10,"b":0\n}', 'application/json')
     expect((await curl.get('/v1/topics/exact?limit=1')).text).toContain('"value":{"b":9007199254740993,"1":1.10,"b":0}')
@@ -100,7 +100,7 @@ describe('writing', () => {
 })
 
 describe('reading', () => {
-  test('resumes after any event when given the event id', async () => {
+  test('can resume from the id of any event', async () => {
     await curl.createTopic('resumed', 3)
     for (const partition of [0, 1, 2]) await write(`resumed?partition=${partition}`, numbered(2), lines)
     const names = (events: Parsed[]) => events.map(({ data }) => `${data.partition}:${data.offset}`).sort()
@@ -138,7 +138,7 @@ describe('reading', () => {
     expect(stream.events.at(-1)).toMatchObject({ event: 'error', data: { error_code: 40401 } })
   })
 
-  test('skips aborted transactions, and stops at a batch that is too large when decompressed', async () => {
+  test('skips aborted transactions but stops at a batch that is too large to decompress', async () => {
     await curl.createTopic('packed')
     const producer = kafkaClient(cluster.bootstrap).producer({ transactionalId: 'packer' })
     await producer.connect()
@@ -177,7 +177,7 @@ describe('reading', () => {
 })
 
 describe('a group', () => {
-  test('resumes from the committed position, and never moves that position backward', async () => {
+  test('resumes from the committed position and never moves it backward', async () => {
     await curl.createTopic('work')
     await write('work', numbered(3), lines)
     const [first, second] = await curl.records('work', 'group=a%2Fb')
@@ -245,7 +245,7 @@ describe('a queue', () => {
     await until('all is done', async () => (await groupOf('crew')).lag === '0')
   })
 
-  test('rejects a receipt whose lock has expired, even if the record has been redelivered', async () => {
+  test('rejects a receipt after its lock has expired, even if the record has been redelivered', async () => {
     await curl.createTopic('slow')
     await write('slow', 'job')
     await curl.setGroupConfig('slow', 'share.record.lock.duration.ms', '1000')
@@ -260,7 +260,7 @@ describe('a queue', () => {
     expect((await groupOf('slow')).lag).toBe('1')
   })
 
-  test('uses one group member without partitions for all waiting workers, and removes the member after they disconnect', async () => {
+  test('all waiting workers share one group member, which has no partitions and leaves after they disconnect', async () => {
     await curl.createTopic('rush', 2)
     const url = `${curl.url}/v1/queues/rush/take?topic=rush&wait=60s`
     const takes = Array.from({ length: 12 }, () => http(url, { method: 'POST' }))
@@ -278,7 +278,7 @@ describe('a queue', () => {
     await until('the group is empty', async () => (await groupOf('rush')).state === 'Empty')
   })
 
-  test('honors the delivery and expiry times of records', async () => {
+  test("honors each record's delivery time and expiry time", async () => {
     await curl.createTopic('timed', 1, { 'retention.ms': '-1' })
     await write('timed?deliver-at=2999-01-01T00:00:00Z&expires-at=2999-01-02', 'later')
     await write('timed?expires-at=2024-01-01', 'stale')
@@ -313,7 +313,7 @@ describe('a queue', () => {
     expect(await curl.post(path, body, 'text/plain')).toMatchObject(refusal)
   })
 
-  test('rejects cross-site requests, and does not deliver a job in response to a GET request', async () => {
+  test('does not deliver a job to a cross-site request or a GET request', async () => {
     const path = '/v1/queues/crew/take?topic=jobs&wait=0'
     expect((await curl.call('POST', path, { headers: ['Origin: https://example.com'] })).status).toBe(403)
     expect((await curl.get(path)).status).toBe(405)

@@ -60,7 +60,7 @@ describe('writing', () => {
     expect((await curl.get(`/v1/topics/${format}?limit=1`)).text).toContain(`"value":${value}`)
   })
 
-  test("returns the leader's error for a rejected record, and still writes the other records", async () => {
+  test("returns the leader's error for a rejected record but still writes the other records", async () => {
     await curl.createTopic('typed', 1, { 'confluent.value.schema.validation': 'true' })
     const reply = await curl.post(
       '/topics/typed',
@@ -79,7 +79,7 @@ describe('writing', () => {
     })
   })
 
-  test('rejects an invalid body without writing anything, and names the invalid field', async () => {
+  test('rejects an invalid body, names the invalid field, and writes nothing', async () => {
     await curl.createTopic('untouched')
     const post = (body: unknown, type = v2('binary')) => curl.post('/topics/untouched', body, type)
     expect(await post({ records: [{}, { value: 'a b' }] })).toMatchObject(
@@ -93,7 +93,7 @@ describe('writing', () => {
 })
 
 describe('a consumer instance', () => {
-  test('returns records on its first read, and commits them on the next read or when the instance is deleted', async () => {
+  test('returns records on its first read and commits them when it is read again or deleted', async () => {
     await curl.createTopic('first')
     await write('first', 1, 2, 3)
     const subscribed = async () => {
@@ -123,7 +123,7 @@ describe('a consumer instance', () => {
     expect(valuesOf(records).sort((a, b) => a - b)).toEqual([0, 1])
   })
 
-  test('subscribes by pattern, picks up new topics, and continues when a topic is deleted', async () => {
+  test('follows a pattern subscription as topics are created and deleted', async () => {
     await curl.createTopic('log-a')
     await write('log-a', 'a')
     const instance = await curl.instance('logs')
@@ -160,7 +160,7 @@ describe('a consumer instance', () => {
     expect((await curl.get(`${instance}/offsets`)).json.offsets).toMatchObject([{ offset: 3 }])
   })
 
-  test('stops at a value that is not in the requested format, instead of skipping it', async () => {
+  test('stops at a value in the wrong format instead of skipping it', async () => {
     await curl.createTopic('mixed')
     for (const value of ['1', 'oops', '3']) await curl.post('/v1/topics/mixed', value, 'text/plain')
     const instance = await assigned('mixed')

@@ -66,7 +66,7 @@ describe('writing', () => {
     expect((await responses.next()).value).toContain('in the middle of a record')
   })
 
-  test('reports the invalid field or the correct URL path for common mistakes', async () => {
+  test('the error for a common mistake names the invalid field or the correct URL path', async () => {
     await curl.createTopic('traps')
     expect(
       (await write('traps', { records: [{ value: 1 }] }, { value: [1, 2] }, [{}, {}])).map(({ message }) => message)
@@ -123,7 +123,7 @@ describe('writing', () => {
   })
 })
 
-test('a topic is created, changed and deleted', async () => {
+test('a topic can be created, changed and deleted', async () => {
   const topic = `${v3}/topics/managed`
   const retention = `${topic}/configs/retention.ms`
   const create = (more = {}) =>

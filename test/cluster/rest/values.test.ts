@@ -41,7 +41,7 @@ async function writeEverywhere(topic: string, id: number, json: string): Promise
   return replies.map(({ text }) => text)
 }
 
-test('every route accepts a decimal as a number, rejects it as a string, and returns it unchanged', async () => {
+test('every route round-trips a decimal that is sent as a number but rejects one that is sent as a string', async () => {
   await curl.createTopic('bills')
   const id = await register('bills-value', amount)
   for (const text of await writeEverywhere('bills', id, '"12.34"')) expect(text).toContain('without quotes')
@@ -57,7 +57,7 @@ test('every route accepts a decimal as a number, rejects it as a string, and ret
   expect(standard.json[0].value).toBe('09')
 })
 
-test('null is a tombstone in v2 and v3, and every route encodes an explicit null union branch', async () => {
+test('null means a tombstone in v2 and v3, but every route can encode an explicit null union branch', async () => {
   await curl.createTopic('nulls')
   const id = await register('nulls-value', ['null', 'long'])
   const { length } = await writeEverywhere('nulls', id, '{"null":null}')
@@ -98,7 +98,7 @@ describe('records written by other producers', () => {
     expect(written.json.records).toBe(10)
   }
 
-  test('are copied byte for byte when the lines from a read are written back', async () => {
+  test('stay byte-identical when they are read as lines and written back', async () => {
     await Promise.all([fill('source'), curl.createTopic('target')])
     const { text } = await curl.get('/v1/topics/source?follow=false', { accept: lines })
     expect(parseLines(text).slice(0, 6)).toMatchObject([
@@ -123,7 +123,7 @@ describe('records written by other producers', () => {
     expect(misnamed).toMatchObject(refused(422, 42203, 'Remove that header'))
   })
 
-  test("are rewritten byte for byte by the console's form", async () => {
+  test("stay byte-identical when they are resent from the console's form", async () => {
     await Promise.all([fill('opened'), curl.createTopic('drafts')])
     // Skip the last record, because the form moves its schema id from a header to a prefix.
     const originals = (await storedIn('opened')).slice(0, -1)
@@ -136,7 +136,7 @@ describe('records written by other producers', () => {
 describe('a schema with rules', () => {
   const hide = { name: 'hide', kind: 'TRANSFORM', mode: 'WRITEREAD', type: 'ENCRYPT', tags: ['PII'] }
 
-  test('is rejected by every route that encodes values, and its records are flagged when they are read', async () => {
+  test('no route encodes values with it, and its records are flagged when they are read', async () => {
     await curl.createTopic('patients')
     const id = await register('patients-value', '"string"', { ruleSet: { domainRules: [hide] } })
     for (const text of await writeEverywhere('patients', id, '"clear"')) expect(text).toContain('does not run rules')
@@ -154,7 +154,7 @@ describe('a schema with rules', () => {
     })
   })
 
-  test('cannot be bypassed by sending the text of an earlier version without rules', async () => {
+  test('cannot be bypassed by sending the text of an earlier version that has no rules', async () => {
     await curl.createTopic('later')
     const write = () => curl.post('/topics/later', { value_schema: '"int"', records: [{ value: 1 }] }, v2('avro'))
     expect((await write()).status).toBe(200)
@@ -171,7 +171,7 @@ describe('a schema with rules', () => {
   })
 })
 
-test('a read request with an offset but no partition is rejected, even if the offset is very large', async () => {
+test('a read is rejected if it has an offset but no partition, even if the offset is very large', async () => {
   await curl.createTopic('clicks')
   for (const from of ['17', '5000000090'])
     expect(await curl.get(`/v1/topics/clicks?follow=false&from=${from}`)).toMatchObject(refused(400, 400, 'as in 0:12'))

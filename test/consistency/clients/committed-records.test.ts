@@ -37,7 +37,7 @@ const aborted = [{ producerId: 2, firstOffset: 1 }]
 const valuesOf = (records: readonly { readonly value: string }[]) => records.map(({ value }) => value)
 
 describe('a read_committed reader', () => {
-  test('returns records that are not listed as aborted, and continues after the last batch', () => {
+  test('returns the records that were not aborted and advances past the last batch', () => {
     const { records, next } = takeCommitted(Buffer.concat(log.slice(0, 7)), { from: 0, aborted })
     expect(valuesOf(records)).toEqual(['a', 'b', 'c'])
     expect(next).toBe(8)
@@ -58,7 +58,7 @@ describe('a read_committed reader', () => {
   })
 })
 
-test('the committed records of a log are derived from its markers, in offset order and across segments', () => {
+test("a log's committed records are derived from its markers and listed in offset order across segments", () => {
   const marked = new MarkedLog()
   marked.add(Buffer.concat(log.slice(0, 3)))
   marked.add(Buffer.concat(log.slice(3)))

@@ -75,7 +75,7 @@ describe('a simulated machine', () => {
     expect(await look()).toEqual({ ...sound, ...about(0) })
   })
 
-  test('fails syncs while still accepting writes, and then recovers', async () => {
+  test('can make syncs fail while writes still succeed, and can then recover', async () => {
     const failing = await change({ syncsFail: true }, ({ sync }) => sync !== 'done')
     expect(failing).toEqual({ ...sound, sync: 'EIO', durableWrite: 'EIO', ...about(0) })
     expect(await change({}, ({ sync }) => sync === 'done')).toEqual({ ...sound, ...about(0) })

@@ -100,7 +100,7 @@ describe('registration', () => {
     expect(await register('s', third)).toBe(3)
   })
 
-  test('a schema registered before normalization was enabled is still found', async () => {
+  test('a schema is still found if it was registered before normalization was enabled', async () => {
     const { ask, register } = new Registries()
     await register('j', { schemaType: 'JSON', schema: '{"type":"object","title":"J"}' })
     await ask('PUT /config', { normalize: true })
@@ -115,7 +115,7 @@ describe('registration', () => {
     expect(await register('p', serialized)).toBe(1)
   })
 
-  test('metadata is inherited, is merged with the config, and defines compatibility groups', async () => {
+  test('metadata is inherited and merged with the config', async () => {
     const { ask, register } = new Registries()
     await ask('PUT /config/s', { compatibilityGroup: 'major', overrideMetadata: { properties: { team: 'x' } } })
     await register('s', { ...first, metadata: { properties: { major: '1' } } })
@@ -128,7 +128,7 @@ describe('registration', () => {
     })
   })
 
-  test('version -1 re-registers an earlier schema as the latest version, unless that schema is already the latest', async () => {
+  test('version -1 makes an earlier schema the latest version unless it already is', async () => {
     const { register } = await filled()
     expect([await register('s', { ...first, version: -1 }), await register('s', { ...first, version: -1 })]).toEqual([
       3, 3
@@ -144,7 +144,7 @@ describe('registration', () => {
 })
 
 describe('deletion', () => {
-  test('a soft-deleted schema is found only by id, and keeps that id when registered again', async () => {
+  test('a soft-deleted schema can be found only by its id, which it keeps if it is registered again', async () => {
     const { ask, register } = await filled()
     expect([await ask('DELETE /subjects/s/versions/latest'), await ask('DELETE /subjects/s/versions/2')]).toEqual([
       2, 40406
@@ -195,7 +195,7 @@ describe('references', () => {
 })
 
 describe('modes', () => {
-  test('READONLY rejects all changes except mode changes', async () => {
+  test('READONLY allows only the mode to be changed', async () => {
     const { ask, register } = await filled()
     await ask('PUT /mode', { mode: 'READONLY' })
     expect([
@@ -209,7 +209,7 @@ describe('modes', () => {
     expect(await ask('GET /mode/s')).toBe(40409)
   })
 
-  test('IMPORT uses the ids and versions from the caller, and never overwrites existing ones', async () => {
+  test("IMPORT uses the caller's ids and versions but never overwrites existing ones", async () => {
     const { ask, register } = await filled()
     await ask('DELETE /subjects/s')
     await ask('PUT /mode', { mode: 'IMPORT' })
@@ -227,7 +227,7 @@ describe('modes', () => {
 })
 
 describe('contexts', () => {
-  test('have separate id sequences, and are searched after the default context', async () => {
+  test('each context has its own id sequence and is searched after the default context', async () => {
     const { ask } = await filled()
     expect(await ask('POST /contexts/.c/subjects/t/versions', third)).toEqual({ id: 1 })
     expect([await ask('GET /subjects'), await ask('GET /contexts/.c/subjects')]).toEqual([[':.c:t', 's'], [':.c:t']])
@@ -240,7 +240,7 @@ describe('contexts', () => {
     expect([await ask('DELETE /contexts/.c'), await ask('GET /contexts')]).toEqual([204, ['.']])
   })
 
-  test('are searched for a referenced version that is not in the default context', async () => {
+  test('other contexts are searched if a referenced version is not in the default context', async () => {
     const { ask } = await filled()
     for (const subject of ['s', 't']) await ask(`POST /contexts/.c/subjects/${subject}/versions`, third)
     for (const version of ['1', 'latest'])
@@ -255,7 +255,7 @@ describe('contexts', () => {
     expect(await ask('DELETE /subjects/t/versions/1')).toBe(40401)
   })
 
-  test('have a compatibility level that overrides the global level but not the subject level', async () => {
+  test("a context's compatibility level overrides the global level but not a subject's level", async () => {
     const { ask } = new Registries()
     for (const [path, compatibility] of [
       ['/config', 'FULL'],
@@ -283,12 +283,12 @@ describe('responses', () => {
     [{ accept: 'application/*;q=0.5, application/json' }, 200, 'application/json'],
     [{ accept: 'application/json;q=0' }, 406, 'application/vnd.schemaregistry.v1+json'],
     [{ accept: 'application/json', 'content-type': 'text/plain' }, 415, 'application/json']
-  ])('to a request with %j use status %i and content type %s', async (headers, status, type) => {
+  ])('a request with %j gets status %i and content type %s', async (headers, status, type) => {
     const response = await new Registries().send('PUT /config', { normalize: true }, { headers })
     expect(response).toMatchObject({ status, headers: { 'content-type': type } })
   })
 
-  test('stream a long list of large schemas in chunks', async () => {
+  test('a long list of large schemas is streamed in chunks', async () => {
     const { ask, register } = new Registries()
     for (const name of 'ABC') await register(name, avro(name, 'x'.repeat(40_000)))
     expect(await ask('GET /schemas')).toMatchObject([{ id: 1 }, { id: 2 }, { id: 3 }])
@@ -324,7 +324,7 @@ describe('permissions', () => {
     expect(await ask(line, body, { permissions: [permission] })).not.toBe(40301)
   })
 
-  test('lists, aliases and references hide unauthorized subjects, unless a readable schema references them', async () => {
+  test('a caller cannot see an unauthorized subject unless a readable schema references it', async () => {
     const { ask, register } = new Registries()
     const as = { permissions: all }
     await register('part', avro('Part', 'a'))

@@ -27,7 +27,7 @@ test.each<[string, object, boolean]>([
   ['a read rule', domain({ mode: 'READ' }), false],
   ['a migration rule', { migrationRules: [{ ...hide, mode: 'UPGRADE' }] }, false],
   ['no rules', { domainRules: [] }, false]
-])('checks whether a schema with %s (%j) blocks writes (expected: %s)', async (_, ruleSet, prevents) => {
+])('a schema with %s (%j) blocks writes: %s', async (_, ruleSet, prevents) => {
   const { register, problemOf } = setUp()
   await register('t-value', { ...avro('A'), ruleSet })
   expect(await problemOf('t-value')).toEqual(prevents ? named : undefined)
@@ -55,7 +55,7 @@ test('a rule of an indirectly referenced schema prevents writes', async () => {
   expect(await problemOf('t-value')).toEqual(named)
 })
 
-test('a read reports the rules that would change the record value', () => {
+test('reading a record reports the rules that would change its value', () => {
   expect(readRulesOf({ ruleSet: domain() })).toEqual({ names: ['hide'], transformPayload: false })
   expect(readRulesOf({ ruleSet: { encodingRules: [hide] } })).toEqual({ names: ['hide'], transformPayload: true })
   for (const changes of [{ kind: 'CONDITION' }, { mode: 'WRITE' }, { disabled: true }])

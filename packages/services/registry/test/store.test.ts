@@ -36,7 +36,7 @@ test('reads and rejected changes do not create the _schemas topic', async () => 
   expect(log.current).toBeUndefined()
 })
 
-test('a slow first change, as in a large registry, is still applied', async () => {
+test('the first change is still applied if it is slow, as it is in a large registry', async () => {
   const registries = new Registries()
   registries.log.beforeAppend = async () => (registries.nowMs += 60_000)
   expect(await registries.register('a', a)).toBe(1)
@@ -58,7 +58,7 @@ describe('no id is assigned twice', () => {
     expect(new Set(ids)).toEqual(new Set([1, 2, 3]))
   })
 
-  test('when the leader is replaced and re-elected between its decision and its write', async () => {
+  test('when the leader is replaced and re-elected after it picks an id but before it writes the id', async () => {
     const { register, log } = new Registries()
     await register('a', a)
     log.beforeAppend = async () => {
@@ -76,7 +76,7 @@ describe('no id is assigned twice', () => {
     expect(await Promise.all([register('b', b), register('c', c)])).toEqual([2, 3])
   })
 
-  test('after any sequence of changes, and compaction does not change any response', async () => {
+  test('after any sequence of changes and compactions', async () => {
     const step = fc.record({
       kind: fc.constantFrom('register', 'register', 'subject', 'version', 'purge', 'elect', 'compact'),
       subject: fc.constantFrom('s', 't'),
@@ -109,7 +109,7 @@ describe('no id is assigned twice', () => {
 })
 
 describe('when the leader fails', () => {
-  test('known schemas are still served, and unknown ones are not reported as missing', async () => {
+  test('known schemas are still served, but unknown schemas are not reported as missing', async () => {
     const { ask, register, log } = new Registries()
     for (const [subject, schema] of Object.entries({ a, ':.c:b': b, ':.c:c': c })) await register(subject, schema)
     await ask('GET /subjects')
@@ -154,7 +154,7 @@ describe('a topic written by another registry', () => {
     ['Confluent', { keytype: 'SCHEMA', subject: 's', version: 1, magic: 0 }],
     ['Karapace', { subject: 's', version: 1, magic: 1, keytype: 'SCHEMA' }],
     ['Redpanda', { keytype: 'SCHEMA', subject: 's', version: 1, magic: 1, seq: 0, node: 2 }]
-  ])('supports lookups, and deletions that survive compaction, if its keys were encoded by %s', async (_, key) => {
+  ])('lookups work and deletions survive compaction if the keys were encoded by %s', async (_, key) => {
     const registries = new Registries()
     const { ask, register, log } = registries
     log.add(
@@ -178,7 +178,7 @@ describe('a topic written by another registry', () => {
     expect(await register('t', b)).toBe(42)
   })
 
-  test('may contain unreadable records, and their ids are not reused', async () => {
+  test('the ids of unreadable records are not reused', async () => {
     const { ask, register, log, warnings } = new Registries()
     log.add({ key: '', value: '{' }, record({ keytype: 'NEW' }, {}), record({ keytype: 'ASSOC' }, {}))
     log.add(
@@ -191,7 +191,7 @@ describe('a topic written by another registry', () => {
     expect(await register('a', a)).toBe(10)
   })
 
-  test('may assign one id to two schemas, and the first schema always wins', async () => {
+  test('the first schema wins if two schemas have the same id', async () => {
     const registries = new Registries()
     const { ask, register, log } = registries
     log.add(stored('a', 1, a), stored('b', 1, b))
@@ -200,7 +200,7 @@ describe('a topic written by another registry', () => {
     expect([await ask('GET /schemas/ids/1?subject=b'), await register('b', b)]).toEqual([a, 2])
   })
 
-  test('may contain a Redpanda write that lost a race, and that write is ignored even in a copy with different offsets', async () => {
+  test('a Redpanda write that lost a race is ignored, even in a copy of the topic that has different offsets', async () => {
     const { ask, log } = new Registries()
     log.add(
       stored('a', 1, a, { seq: 7, node: 0 }),
@@ -210,7 +210,7 @@ describe('a topic written by another registry', () => {
     expect(await ask('GET /schemas')).toMatchObject([a, c])
   })
 
-  test('keeps its highest id reserved after compaction, even if the other registry deleted that id', async () => {
+  test('the highest id stays reserved after compaction, even if the other registry deleted that id', async () => {
     const registries = new Registries()
     const { ask, register, log } = registries
     log.add(stored('a', 5, a), { ...stored('a', 5, a), value: null }, stored('b', 1, { ...b, deleted: true }))

@@ -57,7 +57,7 @@ test.each([CompressionCodec.NONE, CompressionCodec.GZIP])(
   }
 )
 
-test('record validation accepts an id from the time it is registered until it is permanently deleted', async () => {
+test('record validation accepts a schema id from its registration until its permanent deletion', async () => {
   const { register, ask, refused } = setUp()
   const record = { value: tagged(1) }
   expect(await refused(record)).toEqual([0])
@@ -99,7 +99,7 @@ test.each([
   expect(await refused(...values.map((value) => ({ value })))).toEqual([1, 3, 4, 5])
 })
 
-test('record validation limits the response size and the number of concurrent decompressions', async () => {
+test('record validation limits both its response size and the number of concurrent decompressions', async () => {
   const { check, refused } = setUp()
   expect(await refused(...Array.from({ length: 3000 }, (_, id) => ({ value: tagged(id) })))).toHaveLength(1000)
   expect(await check([{ value: Buffer.alloc(200_000) }], CompressionCodec.GZIP)).toMatchObject({
@@ -107,7 +107,7 @@ test('record validation limits the response size and the number of concurrent de
   })
 })
 
-test('without a leader, record validation accepts known ids, and throws for unknown ids instead of marking them invalid', async () => {
+test('without a leader, record validation accepts known ids but throws for unknown ids instead of calling them invalid', async () => {
   const { register, log, refused } = setUp()
   await register('t-value', avro('A'))
   await refused({ value: tagged(1) })

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { concurrencyLimit } from '../src/concurrency-limit.ts'
 import { fakeRequest } from './support/fake-request.ts'
 
-test('counts a request against the limit until it ends', () => {
+test('a request counts toward the limit until it ends', () => {
   const { request } = fakeRequest([], () => {})
   const count = concurrencyLimit(2, 'uploads')
   const first = new AbortController()

@@ -3,7 +3,7 @@ import { ByteRate } from '../src/index.ts'
 
 describe('ByteRate', () => {
   test.each([1, 1000, 100_000])(
-    'enforces the rate for transfers of %i bytes, polled every few milliseconds',
+    'enforces the rate on transfers of %i bytes when it is polled every few milliseconds',
     (piece) => {
       const rate = new ByteRate(100_000, 0)
       let sent = 0
@@ -17,7 +17,7 @@ describe('ByteRate', () => {
     }
   )
 
-  test('allows more bytes once the returned wait time has passed', () => {
+  test('allows more bytes after the delay that it returned', () => {
     const rate = new ByteRate(1000, 0)
     rate.spend(5000, 0)
     const waitMs = rate.waitMs(0)

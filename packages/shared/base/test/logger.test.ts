@@ -9,7 +9,7 @@ function recording(lines: string[], fields: object = {}): Logger {
   return { ...silentLogger, debug: write, info: write, warn: write, child }
 }
 
-test('loggers and their children inherit the root level until their own level is set', () => {
+test('a logger inherits the root level until it is given a level of its own', () => {
   const lines: string[] = []
   const tree = new LoggerTree(recording(lines), 'INFO')
   const logger = tree.of('gregor.broker')

@@ -15,7 +15,7 @@ describe('a transient error', () => {
     ['IO error: /data/metadata/LOCK: Too many open files in system', 'ENFILE'],
     ['IO error: /data/metadata/000007.log: Disk quota exceeded', 'EDQUOT'],
     ['Worker initialization failure: EMFILE', 'EMFILE']
-  ])('is recognized by the message that LevelDB or a thread reports: %s', (message, code) => {
+  ])('is recognized by its message if it comes from LevelDB or a thread: %s', (message, code) => {
     const cause = Object.assign(new Error(message), { code: 'LEVEL_IO_ERROR' })
     expect(transientErrorCode(cause)).toBe(code)
     expect(transientErrorCode(new Error('Database failed to open', { cause }))).toBe(code)

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { SparseMap, SparseSet } from '../src/index.ts'
 
 describe('SparseMap', () => {
-  test('behaves like a Map, with and without entries', () => {
+  test('behaves like a Map whether or not it has entries', () => {
     const map = new SparseMap<string, number>()
     expect([map.size, map.get('a'), [...map.keys()], [...map.values()]]).toEqual([0, undefined, [], []])
     map.delete('a')

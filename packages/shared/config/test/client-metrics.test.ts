@@ -15,7 +15,7 @@ function subscriptions(configs: Readonly<Record<string, Readonly<Record<string, 
   return clientMetricsSubscriptions(imageOf(ConfigResourceType.clientMetrics, configs))
 }
 
-test('metrics, interval.ms: a subscription specifies what to send and how often, with defaults for omitted keys', () => {
+test('metrics, interval.ms: a subscription specifies which metrics are sent and how often', () => {
   expect(subscriptions({ all: { metrics: '*' }, some: { metrics: 'a.,b.', 'interval.ms': '100' } })).toMatchObject([
     { name: 'all', metrics: ['*'], intervalMs: 300_000 },
     { name: 'some', metrics: ['a.', 'b.'], intervalMs: 100 }

@@ -42,7 +42,7 @@ function sources(
 
 describe('the key tables', () => {
   test.each([...allBrokerKeys, ...allTopicKeys, ...allGroupKeys])(
-    '%s has the right name, and its documentation describes its effect or says that it has none',
+    '%s is named correctly and is documented with its effect, if it has one',
     (name, key) => {
       expect(key.name).toBe(name)
       expect(key.doc).toMatch(/^[A-Z].*[.]$/s)
@@ -63,7 +63,7 @@ describe('the key tables', () => {
     expect(parseBrokerConfig(new Map(texts)).problems).toEqual([])
   })
 
-  test('gregor.drain: the key can only be set dynamically, not in a file', () => {
+  test('gregor.drain: the key can be set dynamically but not in a file', () => {
     const { problems } = parseBrokerConfig(new Map([['gregor.drain', 'true']]))
     expect(problems).toMatchObject([{ key: 'gregor.drain', value: 'true' }])
   })
@@ -77,7 +77,7 @@ describe('the key tables', () => {
 })
 
 describe('a config file', () => {
-  test('yields typed values, and defaults for unset keys', () => {
+  test('is parsed into typed values, with defaults for the keys that it omits', () => {
     const { values } = config({ 'node.id': '3', 'log.dirs': '/a, /b', 'auto.create.topics.enable': 'FALSE' })
     expect([values['node.id'], values['log.dirs'], values['auto.create.topics.enable']]).toEqual([
       3,
@@ -91,7 +91,7 @@ describe('a config file', () => {
     ])
   })
 
-  test('produces an error for every invalid value, listing the allowed values, and a suggestion for a misspelled key', () => {
+  test('the errors list the allowed values for each invalid value and suggest a fix for a misspelled key', () => {
     const text = { 'num.partitions': 'many', 'min.insync.replicas': '0', 'num.patitions': '3', zzz: '1' }
     const { problems, unknown } = parseBrokerConfig(new Map(Object.entries(text)))
     expect(problems).toEqual([
@@ -104,7 +104,7 @@ describe('a config file', () => {
     ])
   })
 
-  test('accepts the supported Kafka class names', () => {
+  test('may use the supported Kafka class names', () => {
     const text = new Map([['replica.selector.class', 'com.example.Selector']])
     const allowed = 'nothing, or one of: org.apache.kafka.common.replica.RackAwareReplicaSelector'
     expect(parseBrokerConfig(text).problems).toMatchObject([{ key: 'replica.selector.class', allowed }])
@@ -132,7 +132,7 @@ describe('a per-listener key', () => {
   const valueOf = (key: string, scope: ListenerScope): unknown =>
     (listenerValues(config(file), scope) as unknown as Record<string, unknown>)[key]
 
-  test("overrides the broker's value, and a per-mechanism key overrides both", () => {
+  test('overrides the broker-wide key but is overridden by a per-mechanism key', () => {
     expect(valueOf('ssl.client.auth', { listener: 'EXTERNAL' })).toBe('required')
     expect(valueOf('ssl.client.auth', { listener: 'two.parts' })).toBe('requested')
     expect(valueOf('ssl.client.auth', { listener: 'INTERNAL' })).toBe('none')
@@ -141,7 +141,7 @@ describe('a per-listener key', () => {
     expect(valueOf('sasl.login.class', { listener: 'EXTERNAL', mechanism: 'SCRAM-SHA-256' })).toBe('of the listener')
   })
 
-  test('is recognized and validated if the key can be set per listener', () => {
+  test('is recognized and validated if its base key can be set per listener', () => {
     const reported = (name: string, text: string): unknown => {
       const { problems, unknown } = parseBrokerConfig(new Map([[name, text]]))
       return [problems.map(({ allowed }) => allowed), unknown.map(({ nearest }) => nearest)]
@@ -187,7 +187,7 @@ describe('a topic config', () => {
     return [value, source]
   }
 
-  test('comes from the topic, then from the broker under any synonym, then from the default', () => {
+  test("falls back to the broker's value under any synonym, and then to the default", () => {
     const file = { 'log.retention.hours': '2', 'log.retention.minutes': '5' }
     expect(retention('1', sources(file))).toEqual(['1', 1])
     const dynamic = { '': { 'log.retention.ms': '8' }, '1': { 'log.retention.ms': '9' } }
@@ -199,7 +199,7 @@ describe('a topic config', () => {
     expect(retention(undefined, sources())).toEqual(['604800000', 5])
   })
 
-  test('is described with all the sources that set it, starting with the effective source', () => {
+  test('its description lists every source that sets it, starting with the effective one', () => {
     const { synonyms } = resolveTopicEntry(
       topicKeys['retention.ms'],
       new Map([['retention.ms', '1']]),
@@ -213,7 +213,7 @@ describe('a topic config', () => {
     ])
   })
 
-  test('is typed, with defaults for unset keys', () => {
+  test('has a typed value and falls back to its default if it is unset', () => {
     const overrides = new Map([
       ['cleanup.policy', 'compact,delete'],
       ['segment.bytes', '1048576']
@@ -251,7 +251,7 @@ describe('a broker config', () => {
     expect(names.toSorted()).toEqual(kafkaDynamicKeys.filter((name) => !fixed.includes(name)))
   })
 
-  test('is described with its source, and has no value if it is unset', () => {
+  test('its description includes its source, but no value if the key is unset', () => {
     expect(resolveBrokerEntry('num.partitions', sources({ 'num.partitions': '4' }))).toMatchObject({
       value: '4',
       source: 4

@@ -11,7 +11,7 @@ describe('properties files', () => {
     ])
   })
 
-  test('a key ends at the first =, : or whitespace', () => {
+  test('a key ends at the first equals sign, colon or whitespace character', () => {
     expect(pairs('a:1\nb 2\nc==3\nd')).toEqual([
       [1, 'a', '1'],
       [2, 'b', '2'],

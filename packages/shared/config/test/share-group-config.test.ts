@@ -11,7 +11,7 @@ test.each([
   ['delivery.count.limit', 4, 6],
   ['partition.max.record.locks', 1000, 3000]
 ] as const)(
-  'group.share.min.record.lock.duration.ms, group.share.max.record.lock.duration.ms, group.share.min.delivery.count.limit, group.share.max.delivery.count.limit, group.share.min.partition.max.record.locks, group.share.max.partition.max.record.locks: the bounds limit %s, even if it was set earlier',
+  'group.share.min.record.lock.duration.ms, group.share.max.record.lock.duration.ms, group.share.min.delivery.count.limit, group.share.max.delivery.count.limit, group.share.min.partition.max.record.locks, group.share.max.partition.max.record.locks: the bounds apply to %s even if it was set before them',
   (name, least, most) => {
     const key = `share.${name}` as const
     const broker = { ...defaultBrokerConfig, [`group.share.min.${name}`]: least, [`group.share.max.${name}`]: most }
@@ -46,6 +46,6 @@ test.each([
   ['group.share.delivery.attempt.limit', 'share.delivery.count.limit'],
   ['auto.offset.reset', 'share.auto.offset.reset'],
   ['isolation.level', 'share.isolation.level']
-])('spring-kafka#4195: setting %s on a group suggests the correct key', (name, right) => {
+])('spring-kafka#4195: the error for setting %s on a group suggests the correct key', (name, right) => {
   expect(problemOf(name, 5)).toContain(`did you mean ${right}?`)
 })

@@ -18,11 +18,11 @@ describe('API keys', () => {
     }
   })
 
-  test('unstable versions are omitted: InitProducerId ends at 5 (KIP-939)', () => {
+  test('unstable versions are omitted, so the highest InitProducerId version is 5 (KIP-939)', () => {
     expect(apiKeyInfo(ApiKey.InitProducerId)?.versions).toEqual({ min: 0, max: 5 })
   })
 
-  test('only Produce is advertised below its lowest supported version (KAFKA-18659)', () => {
+  test('Produce is the only API that advertises versions below its lowest supported one (KAFKA-18659)', () => {
     const lower = API_KEYS.filter((info) => advertisedVersionMin(info) !== info.versions.min)
     expect(lower.map(({ name }) => name)).toEqual(['Produce'])
   })
@@ -32,7 +32,7 @@ describe('API keys', () => {
     expect(never.map(({ name }) => name)).toEqual(['SaslHandshake', 'OffsetDelete'])
   })
 
-  test('the header version depends on whether the API version is flexible, but ApiVersions responses always use 0', () => {
+  test('flexible API versions use a different header version, except that ApiVersions responses always use header version 0', () => {
     for (const info of API_KEYS) {
       for (let version = info.versions.min; version <= info.versions.max; version++) {
         const flexible = version >= info.flexibleFrom

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { crc32c, crc32cOfRange } from '../src/crc32c.ts'
 
-test('crc32cOfRange matches the native checksum at every length, with and without an initial checksum', () => {
+test('crc32cOfRange matches the native checksum at every length, with or without an initial value', () => {
   const bytes = Buffer.from(Array.from({ length: 600 }, (_, index) => (index * index + 7 * index) >>> 1))
   const ends = Array.from({ length: 597 }, (_, length) => 3 + length)
   for (const before of [0, 0xfedc_ba98]) {

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { ErrorCode, errorInfo, ERRORS } from '../src/errors.ts'
 
 describe('error table', () => {
-  test('contains codes -1 to 136 without gaps, each under its name', () => {
+  test('lists every code from -1 to 136 under its name', () => {
     expect(ERRORS.map(({ code }) => code)).toEqual(Array.from({ length: 138 }, (_value, index) => index - 1))
     for (const { code, name } of ERRORS) expect(ErrorCode[name]).toBe(code)
     expect(Object.keys(ErrorCode)).toHaveLength(ERRORS.length)

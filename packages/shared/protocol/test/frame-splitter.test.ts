@@ -7,7 +7,7 @@ const frame = (text: string): Buffer => {
   return Buffer.concat([size, Buffer.from(text)])
 }
 
-test('returns complete frames however the bytes are chunked', () => {
+test('returns complete frames no matter how the bytes are split into chunks', () => {
   const bytes = Buffer.concat([frame('first'), frame('second')])
   for (const step of [1, 3, 5, bytes.length]) {
     const splitter = new FrameSplitter()

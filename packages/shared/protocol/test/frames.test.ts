@@ -30,7 +30,7 @@ describe('frames', () => {
     expect(decodeRequestHeader(frame).clientId).toBeNull()
   })
 
-  test('the header of an unknown key or version can still be read', () => {
+  test('a request header can be read even if its API key or version is unknown', () => {
     expect(decodeRequestHeader(Buffer.from([0x7f, 0xff, 0, 0, 0, 0, 0, 9, 0xff, 0xff]))).toMatchObject({
       apiKey: 0x7fff,
       correlationId: 9
@@ -48,7 +48,7 @@ describe('frames', () => {
     }
   })
 
-  test('large records in a response are separate chunks', () => {
+  test('large records in a response are emitted as separate chunks', () => {
     const records = Buffer.alloc(10_000)
     const partition = { partitionIndex: 0, errorCode: 0, highWatermark: 1, abortedTransactions: null, records }
     const responses = [{ topic: 't', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partitions: [partition, partition] }]
@@ -64,7 +64,7 @@ describe('frames', () => {
     expect(() => decodeResponse(ApiVersionsApi, Buffer.concat([frame, Buffer.of(1)]), 0)).toThrow(/1 bytes follow/)
   })
 
-  test('keys that Kafka has removed or uses only internally are unknown', () => {
+  test('API keys that Kafka has removed or uses only internally are treated as unknown', () => {
     expect([4, 7, 52, 56, 62, 82, -1, 999].map(apiKeyInfo)).toEqual(Array(8).fill(undefined))
   })
 })

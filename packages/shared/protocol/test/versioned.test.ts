@@ -23,7 +23,7 @@ describe('version-prefixed messages', () => {
     expect(() => decodeVersioned(decodeConsumerProtocolSubscription, newer)).toThrow(/not 9/)
   })
 
-  test('carry the record type instead of the version in keys of __consumer_offsets', () => {
+  test('a __consumer_offsets key starts with the record type instead of a version', () => {
     const data = encodeVersioned(encodeGroupMetadataKey, { group: 'g' }, { version: 0, prefix: 2 })
     expect([...data]).toEqual([0, 2, 0, 1, 0x67])
     expect(decodeVersioned(decodeGroupMetadataKey, data, { version: 0 })).toEqual({ group: 'g' })

@@ -67,7 +67,7 @@ describe('a leadership transfer', () => {
 })
 
 describe('a member with unapplied committed changes', () => {
-  test('does not ignore other candidates once its leader has been silent', () => {
+  test('considers other candidates once its leader has gone silent', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ entries: [config(2, 2, addLearner(4))], commit: 2 }))
     member.take()
@@ -103,7 +103,7 @@ describe('an incoming snapshot', () => {
     expect(member.node.confState()).toEqual(snapshot.confState)
   })
 
-  test('is not considered durable when the writes of earlier entries complete', () => {
+  test('is not considered durable just because earlier entries have been written', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ entries: entriesOf([2, 2, 2]) }))
     member.take()
@@ -154,7 +154,7 @@ describe('a read on a follower', () => {
 })
 
 describe('a Ready', () => {
-  test('must be synced if it changes the vote, term or entries, but not if it only changes the commit index', () => {
+  test('must be synced if it changes the vote, term or entries, but not if it changes only the commit index', () => {
     const member = new LoneMember()
     member.node.step({ type: 'vote', from: 2, to: 1, term: 2, lastIndex: 1, lastTerm: 1, transfer: false })
     expect(member.take()).toMatchObject({ mustSync: true, hardState: { term: 2, vote: 2 }, entries: [] })
@@ -168,7 +168,7 @@ describe('a Ready', () => {
 })
 
 describe('a snapshot that a member needs', () => {
-  test('is withheld while the member has been silent for an election timeout, and sent once the member responds', () => {
+  test('is not sent to a member that has been silent for an election timeout until that member responds', () => {
     const member = leader()
     member.node.propose([new Uint8Array(1)])
     member.sync()
@@ -206,7 +206,7 @@ describe('a snapshot that a member needs', () => {
 describe('a joint configuration', () => {
   const joint = { ...votersOnly([1, 2, 3]), votersOutgoing: [1, 4, 5], autoLeave: true }
 
-  test('makes a leader step down if it only hears from a majority of one half', () => {
+  test('a leader steps down if it hears from a majority of only one half', () => {
     const member = new LoneMember({ confState: joint })
     member.lead([2, 3, 4, 5])
     for (let tick = 0; tick < 20; tick += 1) {
@@ -217,7 +217,7 @@ describe('a joint configuration', () => {
     expect(member.node.status().role).toBe('follower')
   })
 
-  test('needs both halves to confirm reads', () => {
+  test('a read must be confirmed by both halves', () => {
     const member = new LoneMember({ confState: joint })
     member.lead([2, 3, 4, 5])
     for (const id of [2, 4]) member.accept(id, 2)
@@ -232,7 +232,7 @@ describe('a joint configuration', () => {
     expect(member.take().readStates).toMatchObject([{ context: 7 }])
   })
 
-  test('is left by a new leader, once the entry that opened its term is applied', () => {
+  test('a new leader exits it once the first entry of the new term is applied', () => {
     const member = new LoneMember({ confState: joint })
     member.lead([2, 3, 4, 5])
     for (const id of [2, 4]) member.accept(id, 2)
@@ -243,7 +243,7 @@ describe('a joint configuration', () => {
     expect(member.node.confState()).toEqual(votersOnly([1, 2, 3]))
   })
 
-  test('is left only after a leadership transfer has ended', () => {
+  test('the leader does not exit it during a leadership transfer', () => {
     const member = new LoneMember({ confState: joint })
     member.lead([2, 3, 4, 5])
     member.node.transferLeadership(2)
@@ -260,7 +260,7 @@ describe('a joint configuration', () => {
 })
 
 describe('a learner that is promoted and then demoted', () => {
-  test('only counts towards the quorum while it is a voter', () => {
+  test('counts toward the quorum only while it is a voter', () => {
     const member = leader()
     const change = (next: ConfChange): void => {
       const proposed = member.node.proposeConfChange(next)
@@ -301,14 +301,14 @@ describe('a dropped request', () => {
     ['confChangeInvalid', ({ node }) => node.proposeConfChange({ steps: [], transition: 'auto' })]
   ]
 
-  test.each(cases)('reports its reason on a leader: %s', (reason, ask) => {
+  test.each(cases)('a leader reports the reason: %s', (reason, ask) => {
     const member = leader({ config: { uncommittedBytesMax: 100, entryBytesMax: 100, pendingReadsMax: 1 } })
     const before = member.node.status().lastIndex
     expect(ask(member)).toMatchObject({ ok: false, reason, leaderId: 1 })
     expect(member.node.status().lastIndex - before).toBeLessThanOrEqual(1)
   })
 
-  test.each(['noLeader', 'notLeader'])('reports its reason on a follower: %s', (reason) => {
+  test.each(['noLeader', 'notLeader'])('a follower reports the reason: %s', (reason) => {
     const member = new LoneMember()
     if (reason === 'notLeader') member.node.step(appendFrom2({}))
     const leaderId = reason === 'notLeader' ? 2 : -1
@@ -342,7 +342,7 @@ describe('size limits', () => {
     expect(member.node.propose([new Uint8Array(50)])).toMatchObject({ ok: true })
   })
 
-  test('bytes in flight to a member stay below the limit, except for the last append', () => {
+  test('the bytes in flight to a member exceed the limit by at most one append', () => {
     const member = leader({ config: { inflightBytesMax: 200, appendBytesMax: 60 } })
     let underWay = 0
     for (let count = 0; count < 50; count += 1) {
@@ -356,7 +356,7 @@ describe('size limits', () => {
     expect(underWay).toBeLessThan(260)
   })
 
-  test('a member that is added later can start from a log with a term but no membership', () => {
+  test('a newly added member can start from a log that has a term but no membership', () => {
     const log = new MemoryLog({ hardState: { term: 4, vote: -1, commit: 0 } })
     expect([log.firstIndex(), log.lastIndex(), log.term(0)]).toEqual([1, 0, 0])
   })

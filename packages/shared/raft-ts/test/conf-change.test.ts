@@ -35,7 +35,7 @@ const allVotes = Array.from(
 )
 
 describe('a membership change', () => {
-  test('never allows disjoint quorums in the memberships before and after it', () => {
+  test('never lets the old and the new membership form disjoint quorums', () => {
     fc.assert(
       fc.property(changes, (series) => {
         const confs = confsThrough(series)
@@ -50,7 +50,7 @@ describe('a membership change', () => {
     )
   })
 
-  test('gives each member exactly one role: voter, learner, or outgoing voter that becomes a learner', () => {
+  test('makes each member exactly one of a voter, a learner, or an outgoing voter that will become a learner', () => {
     fc.assert(
       fc.property(changes, (series) => {
         for (const conf of confsThrough(series)) {
@@ -97,7 +97,7 @@ describe('a membership change', () => {
     expect(changedConf(votersOnly([0, 1, 2]), { steps, transition })).toMatchObject(result as object)
   })
 
-  test('is rejected if it would leave no voter or conflicts with the joint state', () => {
+  test('is rejected if it conflicts with the joint state or would remove the last voter', () => {
     const conf = votersOnly([0])
     const joint = changedConf(conf, { steps: [{ type: 'addVoter', id: 1 }], transition: 'jointExplicit' }) as ConfState
     expect(changedConf(conf, { steps: [{ type: 'remove', id: 0 }], transition: 'auto' })).toBe('no voter would remain')

@@ -6,7 +6,7 @@ const confState = votersOnly([1])
 const snapshotAt = (index: number, term: number): Snapshot => ({ index, term, confState, data: new Uint8Array(3) })
 
 describe('a MemoryLog', () => {
-  test('stores the membership of a new group as a snapshot at index 1, and starts its entries after that', () => {
+  test("stores a new group's membership as a snapshot at index 1, before the first entry", () => {
     const log = new MemoryLog({ confState })
     expect(log.initialState()).toEqual({ hardState: { term: 1, vote: -1, commit: 1 }, confState, confStateIndex: 1 })
     expect([log.firstIndex(), log.lastIndex(), log.term(1), log.term(2)]).toEqual([2, 1, 1, undefined])
@@ -38,7 +38,7 @@ describe('a MemoryLog', () => {
     expect(() => log.entries(2, 6, 1000)).toThrow('outside')
   })
 
-  test('compacts up to a snapshot, optionally keeping some entries', () => {
+  test('compacts up to a snapshot but can keep some of the entries', () => {
     const log = new MemoryLog({ confState, entries: entriesOf([1, 1, 2, 2]) })
     log.compact({ snapshot: snapshotAt(4, 2), keepEntries: 1 })
     expect([log.firstIndex(), log.lastIndex(), log.term(2), log.term(3), log.term(4)]).toEqual([4, 5, undefined, 1, 2])
@@ -48,7 +48,7 @@ describe('a MemoryLog', () => {
     expect(() => log.compact({ snapshot: snapshotAt(5, 3) })).toThrow('does not match this log')
   })
 
-  test('is restored from a snapshot and entries that start before, at or after its index', () => {
+  test('can be restored whether its entries start before, at or after the snapshot index', () => {
     const entries = entriesOf([1, 1, 2, 2])
     for (const first of [0, 1, 2, 3]) {
       const log = new MemoryLog({ snapshot: snapshotAt(4, 2), entries: entries.slice(first) })
@@ -61,7 +61,7 @@ describe('a MemoryLog', () => {
     expect(() => new MemoryLog({ snapshot: snapshotAt(9, 2), entries })).toThrow('ends before its snapshot')
   })
 
-  test('is replaced by an installed snapshot', () => {
+  test('discards its contents when a snapshot is installed', () => {
     const log = new MemoryLog({ confState, entries: entriesOf([1, 1]) })
     log.persist({ snapshot: snapshotAt(9, 3), entries: entriesOf([3], 9), hardState: { term: 3, vote: 2, commit: 9 } })
     expect([log.firstIndex(), log.lastIndex(), log.term(9), log.term(3)]).toEqual([10, 10, 3, undefined])

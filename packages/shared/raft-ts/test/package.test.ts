@@ -61,7 +61,7 @@ describe('the package as it would be published', () => {
   }, 60_000)
   afterAll(() => rm(directory, { recursive: true, force: true }))
 
-  test('contains only the library, its types, sources and documentation', async () => {
+  test('contains only the library with its types, sources and documentation', async () => {
     const names = (await readdir(join(packageFolder, 'src'))).map((file) => file.replace(/\.ts$/, ''))
     const compiled = ['.d.ts', '.d.ts.map', '.js', '.js.map']
     expect(packed.toSorted()).toEqual(
@@ -87,7 +87,7 @@ describe('the package as it would be published', () => {
     }
   })
 
-  test('works and is typed in an otherwise empty project', async () => {
+  test('runs and type-checks in an otherwise empty project', async () => {
     const project = join(directory, 'project')
     await writeFile(join(project, 'package.json'), '{ "type": "module" }')
     await writeFile(join(project, 'consumer.ts'), consumer)

@@ -25,7 +25,7 @@ describe('§5.1 terms', () => {
     }
   )
 
-  test('a message from an older term changes nothing, and its sender learns the newer term', () => {
+  test('a member ignores a message from an older term but tells the sender the newer term', () => {
     const member = new LoneMember({ term: 5, terms: [2] })
     const before = member.node.status()
     member.node.step(appendFrom2({ term: 4, entries: entriesOf([4]) }))
@@ -43,7 +43,7 @@ describe('§5.2 leader election', () => {
     expect(new LoneMember().node.status()).toMatchObject({ role: 'follower', leaderId: -1 })
   })
 
-  test('a follower without a leader campaigns after a random timeout between electionTicks and twice that', () => {
+  test('a follower without a leader campaigns after a random timeout of one to two times electionTicks', () => {
     for (let jitter = 0; jitter < 10; jitter += 1) {
       const member = new LoneMember({ config: { preVote: false, electionTicks: 10, random: () => jitter } })
       member.tick(10 + jitter - 1)
@@ -62,7 +62,7 @@ describe('§5.2 leader election', () => {
     expect(member.node.status()).toMatchObject({ role: 'follower', term: 2, leaderId: 2 })
   })
 
-  test('a candidate sends its log end to all other members, and retries in a new term after another timeout', () => {
+  test('a candidate requests votes from all other members and retries in a new term if it times out', () => {
     const member = new LoneMember({ term: 2, terms: [2], config: { preVote: false } })
     member.node.campaign()
     const vote = { type: 'vote', from: 1, term: 3, lastIndex: 2, lastTerm: 2, transfer: false }
@@ -83,7 +83,7 @@ describe('§5.2 leader election', () => {
     { voters: [1, 2, 3, 4, 5], votes: { 2: true, 3: false, 4: false }, role: 'candidate' },
     { voters: [1, 2, 3, 4, 5], votes: { 2: false, 3: false, 4: false }, role: 'follower' },
     { voters: [1, 2, 3], votes: { 4: true, 5: true }, role: 'candidate' }
-  ])('with voters $voters, its own vote and $votes, a candidate becomes $role', ({ voters, votes, role }) => {
+  ])('with voters $voters, a candidate that has its own vote and $votes becomes $role', ({ voters, votes, role }) => {
     const member = new LoneMember({ voters, config: { preVote: false } })
     member.node.campaign()
     member.sync()
@@ -93,7 +93,7 @@ describe('§5.2 leader election', () => {
     expect(member.node.status().role).toBe(role)
   })
 
-  test('B3 a candidate with the votes of all others leads only once its own vote is durable', () => {
+  test('B3 a candidate does not become leader until its own vote is durable, even if all other members voted for it', () => {
     const member = new LoneMember({ config: { preVote: false } })
     member.node.campaign()
     member.take()
@@ -103,7 +103,7 @@ describe('§5.2 leader election', () => {
     expect(member.node.status().role).toBe('leader')
   })
 
-  test('only the first candidate in a term gets the vote, and gets it again if it repeats its request', () => {
+  test('a member votes only for the first candidate in a term, and repeats the vote if that candidate asks again', () => {
     const member = new LoneMember()
     const ask = (from: number): readonly RaftMessage[] => {
       member.node.step({ type: 'vote', from, to: 1, term: 2, lastIndex: 1, lastTerm: 1, transfer: false })
@@ -122,7 +122,7 @@ describe('§5.2 leader election', () => {
     expect(member.node.status()).toMatchObject({ role: 'follower', term, leaderId: 2 })
   })
 
-  test('a leader sends heartbeats at its interval', () => {
+  test('a leader sends heartbeats at the configured interval', () => {
     const member = new LoneMember({ config: { heartbeatTicks: 3, checkQuorum: false } })
     member.lead()
     member.tick(2)
@@ -157,7 +157,7 @@ describe('§5.3 log replication', () => {
     { voters: [1, 2, 3, 4, 5], from: [2], commits: false },
     { voters: [1, 2, 3, 4, 5], from: [2, 4], commits: true }
   ])(
-    'with voters $voters, whether an entry stored on the leader and on $from is committed: $commits',
+    'with voters $voters, an entry that is stored on the leader and on $from is committed: $commits',
     ({ voters, from, commits }) => {
       const member = new LoneMember({ voters })
       member.lead(voters.filter((id) => id !== 1))
@@ -187,7 +187,7 @@ describe('§5.3 log replication', () => {
     { commit: 3, expected: 3 },
     { commit: 9, expected: 3 }
   ])(
-    'a follower that is sent commit index $commit commits only the matching prefix, up to $expected',
+    'a follower that receives commit index $commit commits only the matching prefix, which ends at $expected',
     ({ commit, expected }) => {
       const member = new LoneMember({ term: 2, terms: [2, 2, 2, 2] })
       member.node.step(appendFrom2({ term: 3, prevIndex: 2, prevTerm: 2, entries: entriesOf([2], 2), commit }))
@@ -200,7 +200,7 @@ describe('§5.3 log replication', () => {
     { terms: [2, 4], prevIndex: 3, prevTerm: 3, hintIndex: 2, hintTerm: 2, why: 'terms differ' },
     { terms: [2, 4, 4, 4], prevIndex: 5, prevTerm: 3, hintIndex: 2, hintTerm: 2, why: 'a whole term differs' }
   ])(
-    'a follower rejects an append if $why, and hints at where the logs may match',
+    'if $why, a follower rejects the append with a hint about where the logs may match',
     ({ terms, prevIndex, prevTerm, hintIndex, hintTerm }) => {
       const member = new LoneMember({ term: 4, terms })
       member.node.step(appendFrom2({ term: 5, prevIndex, prevTerm }))
@@ -256,7 +256,7 @@ describe('§5.4 safety', () => {
     { terms: [2, 2], lastIndex: 2, lastTerm: 2, granted: false },
     { terms: [3], lastIndex: 9, lastTerm: 2, granted: false }
   ])(
-    '§5.4.1 whether a member with log $terms votes for a candidate whose log ends at $lastIndex/$lastTerm: $granted',
+    '§5.4.1 a member with log $terms votes for a candidate whose log ends at $lastIndex/$lastTerm: $granted',
     (row) => {
       const member = new LoneMember({ term: 3, terms: row.terms })
       const { lastIndex, lastTerm } = row
@@ -293,7 +293,7 @@ describe('§6 membership', () => {
     expect(member.node.proposeConfChange(add(5))).toMatchObject({ ok: true, firstIndex: 4 })
   })
 
-  test('R9 a new leader accepts no change until the first entry of its term is applied, since earlier changes may be pending', () => {
+  test('R9 a new leader rejects membership changes until the first entry of its term is applied', () => {
     const member = new LoneMember()
     member.lead()
     expect(member.node.proposeConfChange(add(4))).toMatchObject({ ok: false, reason: 'confChangePending' })
@@ -302,7 +302,7 @@ describe('§6 membership', () => {
     expect(member.node.proposeConfChange(add(4))).toMatchObject({ ok: true })
   })
 
-  test('a joint configuration elects and commits only with a majority of each half', () => {
+  test('in a joint configuration, elections and commits need a majority of each half', () => {
     const confState = { ...votersOnly([1, 2, 3]), votersOutgoing: [1, 4, 5] }
     const member = new LoneMember({ confState, config: { preVote: false } })
     member.lead([2, 3])
@@ -331,7 +331,7 @@ describe('§7 snapshots', () => {
     expect(member.node.confState().voters).toEqual([1, 2, 4])
   })
 
-  test('a follower accepts the entries after a snapshot right away, but applies them only once the snapshot is durable', () => {
+  test('a follower immediately accepts the entries that follow a snapshot but applies them only once the snapshot is durable', () => {
     const member = new LoneMember()
     member.node.step({ type: 'snapshot', from: 2, to: 1, term: 4, snapshot })
     member.take()
@@ -353,7 +353,7 @@ describe('§7 snapshots', () => {
 })
 
 describe('thesis §9.6 and §4.2.3, non-disruptive elections', () => {
-  test('a pre-vote changes neither term nor vote, and is granted to an up-to-date log', () => {
+  test('a pre-vote is granted to a candidate with an up-to-date log without changing the term or the vote', () => {
     const member = new LoneMember()
     member.node.step({ type: 'preVote', from: 2, to: 1, term: 2, lastIndex: 1, lastTerm: 1 })
     expect(member.sync()).toMatchObject([{ type: 'preVoteResponse', term: 2, granted: true }])
@@ -382,7 +382,7 @@ describe('thesis §9.6 and §4.2.3, non-disruptive elections', () => {
     expect(member.sync()).toMatchObject([{ type: 'voteResponse', to: 3, granted: true }])
   })
 
-  test('grants from an older pre-vote do not count', () => {
+  test('votes from an earlier pre-vote round do not count', () => {
     const member = new LoneMember({ term: 4 })
     member.node.campaign()
     member.sync()
@@ -393,7 +393,7 @@ describe('thesis §9.6 and §4.2.3, non-disruptive elections', () => {
   })
 })
 
-describe('messages that do not apply', () => {
+describe('irrelevant messages', () => {
   test.each<RaftMessage>([
     { type: 'appendResponse', from: 9, to: 1, term: 2, index: 2, reject: false, hintIndex: 0, hintTerm: 0 },
     { type: 'appendResponse', from: 2, to: 1, term: 2, index: 99, reject: false, hintIndex: 0, hintTerm: 0 },

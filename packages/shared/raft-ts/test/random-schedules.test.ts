@@ -196,7 +196,7 @@ function holds({ members, events, seen }: Schedules): fc.IProperty<[SimClusterOp
   })
 }
 
-describe('under any fault schedule, R1-R11 hold after each event and the group recovers', () => {
+describe('R1-R11 hold after every event of any fault schedule, and the group recovers', () => {
   const numRuns = Number(process.env['RAFT_RUNS'] ?? 100)
   const seed = Number(process.env['RAFT_SEED'] ?? 20_261_121)
   const options = { numRuns, seed, includeErrorInReport: true }
@@ -206,13 +206,13 @@ describe('under any fault schedule, R1-R11 hold after each event and the group r
     { name: 'with a fixed membership', members: 0, events: [], expected: fixed },
     { name: 'while the membership changes', members: memberCount, events: changes, expected: sights },
     {
-      name: 'B6 while disks are lost, and their members come back with new ones',
+      name: 'B6 while members lose their disks and restart with new ones',
       members: memberCount,
       events: diskLosses,
       expected: [...fixed, 'a learner follows', 'a lost disk is replaced'] satisfies Sight[]
     },
     {
-      name: 'B6 while disks are lost and the membership changes',
+      name: 'B6 while members lose their disks and the membership changes',
       members: memberCount,
       events: [...changes, ...diskLosses],
       expected: [...sights, 'a lost disk is replaced'] satisfies Sight[]

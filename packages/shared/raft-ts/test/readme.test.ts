@@ -3,7 +3,7 @@ import { expect, jest, test } from '@jest/globals'
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')
 
-test('the README example runs, and matches the copy in the tests', async () => {
+test('the README example runs and matches its copy in the tests', async () => {
   const log = jest.spyOn(console, 'log').mockImplementation(() => undefined)
   await import('./example/replicated-map.ts')
   expect(log.mock.calls.flat()).toEqual([true, 'blue', 'blue', 'blue'])

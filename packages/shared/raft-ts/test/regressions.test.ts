@@ -42,7 +42,7 @@ describe('bugs found in other implementations', () => {
     expect(ready.messagesAfterPersist).toMatchObject([{ type: 'appendResponse', term: 4, index: 2 }])
   })
 
-  test("B4 if a snapshot replaces a write's entries, acknowledging that write does not make later entries durable", () => {
+  test('B4 if a snapshot replaces the entries of a pending write, acknowledging that write does not make later entries durable', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ term: 2, entries: entriesOf([2, 2, 2, 2]) }))
     member.take()
@@ -71,7 +71,7 @@ describe('bugs found in other implementations', () => {
     expect(member.log.lastIndex()).toBe(3)
   })
 
-  test('B6 a member that lost its disk grants no votes or pre-votes and does not campaign until voting is enabled', () => {
+  test('B6 a member that lost its disk does not vote, pre-vote or campaign until voting is enabled', () => {
     const member = new LoneMember({ config: { voting: false } })
     const ask = (type: 'vote' | 'preVote', term: number): readonly RaftMessage[] => {
       member.node.step({ type, from: 2, to: 1, term, lastIndex: 9, lastTerm: 2, transfer: true })
@@ -90,7 +90,7 @@ describe('bugs found in other implementations', () => {
     expect(ask('vote', 3)).toMatchObject([{ type: 'voteResponse', term: 3, granted: true }])
   })
 
-  test('B6 a member can start with only a term, and then be added', () => {
+  test('B6 a member can start with nothing but a term and be added to the group later', () => {
     const log = new MemoryLog({ hardState: { term: 7, vote: noNode, commit: 0 } })
     const node = new RaftNode({ id: 1, log, random: () => 0, voting: false })
     expect(node.status()).toMatchObject({ term: 7, commitIndex: 0, lastIndex: 0, voting: false })
@@ -149,7 +149,7 @@ describe('a member that restarts', () => {
     data: encodeConfChange({ steps: [{ type: 'addLearner', id: learner }], transition: 'auto' })
   })
 
-  test('returns the unapplied entries in a Ready again', () => {
+  test('delivers the unapplied entries again in a Ready', () => {
     const log = new MemoryLog({
       confState: votersOnly([1]),
       hardState: { term: 2, vote: 1, commit: 4 },
@@ -172,7 +172,7 @@ describe('a member that restarts', () => {
     expect(node.confState().learners).toEqual([5, 6])
   })
 
-  test('uses the membership that it has applied, not a membership that a Ready has only delivered', () => {
+  test('uses the membership that it has applied rather than one that a Ready has merely delivered', () => {
     const log = new MemoryLog({
       confState: votersOnly([1, 2]),
       hardState: { term: 2, vote: -1, commit: 4 },
@@ -203,7 +203,7 @@ describe('a member that restarts', () => {
     expect(node.status().role).toBe('preCandidate')
   })
 
-  test('rejects a log that has lost committed entries or is newer than its hard state', () => {
+  test('rejects a log that is newer than its hard state or has lost committed entries', () => {
     const lost = new MemoryLog({
       confState: votersOnly([1]),
       hardState: { term: 2, vote: 1, commit: 5 },
@@ -220,7 +220,7 @@ describe('a member that restarts', () => {
 })
 
 describe('limits', () => {
-  test('pending reads are bounded on the leader and on a follower', () => {
+  test('both leaders and followers limit the number of pending reads', () => {
     const leader = new LoneMember({ config: { pendingReadsMax: 2 } })
     leader.lead()
     const follower = new LoneMember({ config: { pendingReadsMax: 2 } })
@@ -231,7 +231,7 @@ describe('limits', () => {
     }
   })
 
-  test('Readies deliver committed entries only as fast as they are applied', () => {
+  test('committed entries are delivered no faster than they are applied', () => {
     const log = new MemoryLog({
       confState: votersOnly([1]),
       hardState: { term: 2, vote: 1, commit: 5 },

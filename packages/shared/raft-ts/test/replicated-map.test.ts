@@ -56,7 +56,7 @@ describe('the replicated map example on LevelDB and TCP', () => {
   const everywhere = (line: string): Promise<readonly string[]> =>
     Promise.all([...members.values()].map((member) => member.ask(line)))
 
-  test('keeps working when its leader is killed, and a returning member gets the same content', async () => {
+  test('keeps working when its leader is killed, and the restarted member catches up', async () => {
     for (const id of ids) start(id)
     const first = await leader()
     expect(await first.ask('set colour blue')).toBe('ok')
@@ -72,7 +72,7 @@ describe('the replicated map example on LevelDB and TCP', () => {
     expect(await everywhere('all')).toEqual([content, content, content])
   })
 
-  test('keeps the values in its snapshot and in its log after all members are killed', async () => {
+  test('recovers the values from its snapshot and its log after all members are killed', async () => {
     for (const id of ids) start(id)
     const before = await leader()
     const sets = Array.from({ length: 1500 }, (_, count) => before.ask(`set key${count % 7} ${count}`))

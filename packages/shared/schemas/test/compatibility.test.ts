@@ -21,7 +21,7 @@ describe('compatibility levels', () => {
       ['int', 'long'],
       ['NONE', 'BACKWARD', 'BACKWARD_TRANSITIVE', 'FORWARD', 'FULL']
     ]
-  ])('given the earlier versions %j, a change to long is allowed by the levels %j', (history, levels) => {
+  ])('if the earlier versions are %j, the levels %j allow changing the type to long', (history, levels) => {
     expect(levelsThatAllow(history, avro('"long"'))).toEqual(levels)
   })
 

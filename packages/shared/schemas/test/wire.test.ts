@@ -17,7 +17,7 @@ describe('the wire format', () => {
     expect(readPayload(type, hex(framed))).toEqual({ bytes, indexes })
   })
 
-  test('a schema header takes precedence over a prefix, and nothing is stripped from the data', () => {
+  test('if there is a schema header, the data is not treated as having a prefix', () => {
     const guid = '00112233-4455-6677-8899-aabbccddeeff'
     const [data, header] = [hex('00 00000001'), hex(`01 ${guid} 02 04`)]
     expect(readSchemaTag(data, header)).toEqual({ guid })
@@ -32,7 +32,7 @@ describe('the wire format', () => {
     expect(readPayload('PROTOBUF', hex(`00 00000001 ${indexes}`))).toBeUndefined()
   })
 
-  test('a GUID depends on the text, references and metadata', () => {
+  test("a schema's GUID depends on its text, its references and its metadata", () => {
     const parts = { text: '"int"', references: [{ name: 'n', subject: 's', version: 2 }] }
     expect(hex(schemaGuid(parts))).toEqual(createHash('md5').update('"int"ns\0\0\0\x02').digest())
     const metadata = { properties: { c: 'd', a: 'b' }, tags: { f: ['Y', 'X'] } }

@@ -64,7 +64,7 @@ const read = ({ file }: Pick<IssuedCertificate, 'file'>): Buffer => readFileSync
 describe('listener certificates', () => {
   const settings = { 'ssl.keystore.location': '/own.pem', 'ssl.truststore.location': '/ca.pem' }
 
-  test('ssl.keystore.location, ssl.truststore.location: reloads changed files, and keeps the old certificates if the new files are unusable', async () => {
+  test('ssl.keystore.location, ssl.truststore.location: changed files are reloaded unless they are unusable', async () => {
     const world = new World()
     const other = new CertificateAuthority('Other CA')
     const [first, second] = [authority.issue('/CN=first'), authority.issue('/CN=second')]
@@ -105,7 +105,7 @@ describe('listener certificates', () => {
     expect(world.logged.at(-1)).toContain('permission denied')
   })
 
-  test('switches to other stores at runtime, and keeps the old stores if the new ones are unusable', async () => {
+  test('a listener can switch to other stores at runtime unless they are unusable', async () => {
     const world = new World()
     for (const name of ['first', 'second']) world.write(`/${name}.pem`, read(authority.issue(`/CN=${name}`)))
     const tls = await world.open({ 'ssl.keystore.location': '/first.pem' })
@@ -118,7 +118,7 @@ describe('listener certificates', () => {
     expect(tls.certificate.subject).toBe('CN=first')
   })
 
-  test('retries unusable files periodically instead of on every refresh', async () => {
+  test('unusable files are retried periodically instead of on every refresh', async () => {
     const world = new World()
     world.write('/own.pem', read(authority.issue('/CN=own')))
     const tls = await world.open({ 'ssl.keystore.location': '/own.pem' })
@@ -131,7 +131,7 @@ describe('listener certificates', () => {
     expect(world.reads).toBe(2)
   })
 
-  test('rejects an expired replacement, but keeps a certificate that expires while in use and reports its expiry in the metric', async () => {
+  test('an expired certificate is rejected as a replacement, but one that expires while in use is kept and shows up in the metric', async () => {
     const world = new World()
     world.write('/own.pem', read(authority.issue('/CN=long', { days: 300 })))
     const tls = await world.open({ 'ssl.keystore.location': '/own.pem' })
@@ -183,7 +183,7 @@ describe('listener certificates', () => {
       { ...settings, 'ssl.principal.mapping.rules': 'CN' },
       'ssl.principal.mapping.rules: "CN" is not a valid rule'
     ]
-  ])('%s fails startup with an actionable error', async (_, given, message) => {
+  ])('%s causes startup to fail with an actionable error', async (_, given, message) => {
     const world = new World()
     world.write('/own.pem', read(authority.issue('/CN=own')))
     world.write('/ca.pem', read(authority))

@@ -39,7 +39,7 @@ describe('principal mapping rules', () => {
     [String.raw`RULE:CN=([\w-.]+)/$1/`, 'CN=a-b.c', 'a-b.c'],
     ['RULE:CN=(.*)/$1/', 'CN=alice\r', undefined],
     [',RULE:x/y/,,DEFAULT,', 'CN=alice', 'CN=alice']
-  ])('%s maps %j to the same name as in Kafka', (rules, name, user) => {
+  ])('%s maps %j to the same name as Kafka does', (rules, name, user) => {
     expect(compileMappingRules(rules)(name)).toBe(user)
   })
 

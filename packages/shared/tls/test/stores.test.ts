@@ -24,7 +24,7 @@ describe('real-world key stores', () => {
     ['key-password.p12', 'ec'],
     // Encrypted with the algorithms of old JDKs, which OpenSSL 3 rejects.
     ['old.p12', 'rsa']
-  ])('ssl.keystore.password, ssl.key.password: open %s', async (name, kind) => {
+  ])('ssl.keystore.password, ssl.key.password: the passwords unlock %s', async (name, kind) => {
     const { own } = await load({
       'ssl.keystore.location': store(name),
       'ssl.keystore.password': 'changeit',
@@ -35,7 +35,7 @@ describe('real-world key stores', () => {
     expect(own!.chain[0]!.checkPrivateKey(own!.key)).toBe(true)
   })
 
-  test.each(['trust.jks', 'trust.p12'])('ssl.truststore.password: opens %s', async (name) => {
+  test.each(['trust.jks', 'trust.p12'])('ssl.truststore.password: the password unlocks %s', async (name) => {
     const { trusted } = await load({ 'ssl.truststore.location': store(name), 'ssl.truststore.password': 'changeit' })
     expect(trusted!.map(subjectName)).toEqual(['CN=broker,O=Example'])
   })
@@ -64,12 +64,12 @@ describe('real-world key stores', () => {
     ['key-password.p12', {}, 'cannot be decrypted with ssl.keystore.password or ssl.key.password'],
     ['md5-des.p12', {}, 'an unsupported algorithm (1.2.840.113549.1.5.3)'],
     ['trust.p12', {}, 'has no private key']
-  ])('explains why %s cannot be opened with %j', async (name, more, message) => {
+  ])('the error explains why %s cannot be opened with %j', async (name, more, message) => {
     const values = { 'ssl.keystore.location': store(name), 'ssl.keystore.password': 'changeit', ...more }
     await expect(load(values)).rejects.toThrow(message)
   })
 
-  test('ssl.keystore.key, ssl.keystore.certificate.chain, ssl.truststore.certificates: accept PEM on a single line', async () => {
+  test('ssl.keystore.key, ssl.keystore.certificate.chain, ssl.truststore.certificates: the PEM text may be on a single line', async () => {
     const { own } = await load({ 'ssl.keystore.location': store('ec.p12'), 'ssl.keystore.password': 'changeit' })
     const key = own!.key.export({ type: 'pkcs8', format: 'pem' }).toString()
     const certificate = own!.chain[0]!.toString()
@@ -113,12 +113,12 @@ describe('a PKCS12 store written by OpenSSL', () => {
     ['', '-nomac'],
     ['secret', '-keypbe des-ede3-cbc -certpbe aes-192-cbc -macalg sha512 -noiter'],
     ['secret', '-keypbe NONE -certpbe NONE']
-  ])('opens with the password "%s" and %s', async (password, options) => {
+  ])('can be opened if it uses the password "%s" and %s', async (password, options) => {
     const { own } = await open(exported(password, options), password)
     expect(own!.chain.map(subjectName)).toEqual(['CN=broker'])
   })
 
-  test('opens when it is BER-encoded with an indefinite length', async () => {
+  test('can be opened if it is BER-encoded with an indefinite length', async () => {
     const content = exported('secret', '-nomac').subarray(4)
     const { own } = await open(Buffer.concat([Buffer.of(0x30, 0x80), content, Buffer.of(0, 0)]), 'secret')
     expect(own!.chain.map(subjectName)).toEqual(['CN=broker'])

@@ -11,7 +11,7 @@ test.each([
   ['ERR_TLS_HANDSHAKE_TIMEOUT', 'timeout', 'in time'],
   ['ECONNRESET', 'closed by client', "check the client's log"],
   ['ERR_SSL_SOMETHING_NEW', 'other', 'the words of OpenSSL']
-])('explains %s as "%s"', (code, reason, what) => {
+])('the explanation for %s is "%s"', (code, reason, what) => {
   expect(tlsRefusal({ authorizationError: undefined, code, message: 'the words of OpenSSL' })).toEqual({
     reason,
     what: expect.stringContaining(what)

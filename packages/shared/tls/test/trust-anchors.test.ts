@@ -60,7 +60,7 @@ async function outcomeOf(acceptor: TlsAcceptor, user: string): Promise<string | 
   })
 }
 
-test('a listener trusts each certificate in its trust store but not its issuer, even after a reload', async () => {
+test('a listener trusts the certificates in its trust store but not their issuers, even after a reload', async () => {
   const tls = await ListenerTls.open({
     listener: 'SSL',
     values: stores('broker', 'issuing'),

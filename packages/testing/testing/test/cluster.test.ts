@@ -55,7 +55,7 @@ async function consume(topic: string, count: number): Promise<string[]> {
 }
 
 describe('an in-process cluster', () => {
-  test('replicates records, and a group can consume them immediately', async () => {
+  test('replicates records and lets a group consume them immediately', async () => {
     await cluster.createTopic('orders', { config: { 'min.insync.replicas': 3 } })
     await produce('orders', ['one', 'two'])
     expect(await consume('orders', 2)).toEqual(['one', 'two'])
@@ -73,7 +73,7 @@ describe('an in-process cluster', () => {
     expect(await consume('orders', 2)).toEqual(['before', 'after'])
   })
 
-  test('continues without a paused broker, which rejoins after it resumes', async () => {
+  test('keeps working while a broker is paused, and lets that broker rejoin when it resumes', async () => {
     await cluster.createTopic('orders')
     const leader = cluster.leaderOf('orders')
     leader.pause()
@@ -87,7 +87,7 @@ describe('an in-process cluster', () => {
     expect(await consume('orders', 2)).toEqual(['meanwhile', 'together'])
   })
 
-  test('removes a partitioned broker from the ISR, and adds it back after healing', async () => {
+  test('removes an isolated broker from the ISR and adds it back once the network heals', async () => {
     await cluster.createTopic('orders')
     const { id } = cluster.leaderOf('orders')
     const others = [1, 2, 3].filter((other) => other !== id)
@@ -166,7 +166,7 @@ describe('an in-process cluster', () => {
     })
   })
 
-  test('clear() recreates a declared topic empty, with its partitions, replicas and configs', async () => {
+  test('clear() empties a declared topic but keeps its partitions, replicas and configs', async () => {
     const stateOfReady = () =>
       withAdmin(kafka, async (admin) => {
         const { topics } = await admin.fetchTopicMetadata({ topics: ['ready'] })
@@ -207,7 +207,7 @@ describe('an in-process cluster', () => {
 })
 
 describe('createCluster', () => {
-  test('supports a share group on a single broker, and clear() removes it despite unresponsive members', async () => {
+  test('a single broker supports a share group, which clear() removes even if its members are unresponsive', async () => {
     const single = await createCluster({ topics: { jobs: { partitions: 2 } } })
     const client = await rawClient(Number(single.bootstrapServers.split(':')[1]))
     try {
@@ -252,7 +252,7 @@ describe('createCluster', () => {
   })
 })
 
-describe('an invalid call throws an explanatory error', () => {
+describe('an invalid call throws an error that explains the problem', () => {
   test.each<[string, (cluster: TestCluster) => unknown]>([
     ['broker(4): valid broker ids are 1 to 3', (used) => used.broker(4)],
     ["leaderOf('nothing', 0): there is no such partition", (used) => used.leaderOf('nothing')],
@@ -273,7 +273,7 @@ describe('an invalid call throws an explanatory error', () => {
     expect(() => call(cluster)).toThrow(problem)
   })
 
-  test('creating a topic that already exists fails', async () => {
+  test('a topic cannot be created twice', async () => {
     await cluster.createTopic('orders')
     await expect(cluster.createTopic('orders')).rejects.toThrow("createTopic('orders'): TOPIC_ALREADY_EXISTS")
   })

@@ -75,7 +75,7 @@ const fetch = (waitMs = 0) =>
   })
 
 describe('failNext', () => {
-  test('fails all partitions of one request', async () => {
+  test('makes all partitions of one request fail', async () => {
     const fault = cluster.failNext('Produce', { error: 'NOT_ENOUGH_REPLICAS' })
     const code = ErrorCode.NOT_ENOUGH_REPLICAS
     expect(await produce()).toEqual({ 'orders-0': code, 'orders-1': code, 'payments-0': code })
@@ -84,7 +84,7 @@ describe('failNext', () => {
     expect(await produce()).toEqual({ 'orders-0': 0, 'orders-1': 0, 'payments-0': 0 })
   })
 
-  test('fails one partition and handles the others normally', async () => {
+  test('makes one partition fail without affecting the others', async () => {
     cluster.failNext('Produce', { topic: 'orders', partition: 1, error: 'NOT_LEADER_OR_FOLLOWER' })
     const code = ErrorCode.NOT_LEADER_OR_FOLLOWER
     expect(await produce()).toEqual({ 'orders-0': 0, 'orders-1': code, 'payments-0': 0 })
@@ -101,7 +101,7 @@ describe('failNext', () => {
     })
   })
 
-  test('triggers the requested number of times', async () => {
+  test('fires as many times as requested', async () => {
     cluster.failNext('Heartbeat', { error: 'REBALANCE_IN_PROGRESS', times: 2 })
     const heartbeat = { groupId: 'nobody', generationId: 1, memberId: 'me' }
     const codes = []
@@ -132,7 +132,7 @@ describe('failNext', () => {
     })
   })
 
-  test('waits for a matching request, and can be cancelled', async () => {
+  test('stays pending until a request matches or the fault is cancelled', async () => {
     const fault = cluster.failNext('Produce', { clientId: 'somebody else', error: 'NOT_CONTROLLER' })
     expect(await produce()).toEqual({ 'orders-0': 0, 'orders-1': 0, 'payments-0': 0 })
     expect(cluster.pendingFaults).toEqual([fault])
@@ -158,7 +158,7 @@ test('delayNext delays the response', async () => {
   expect(performance.now() - start).toBeGreaterThan(195)
 })
 
-test('disconnectNext closes the connection, before or after the request takes effect', async () => {
+test('disconnectNext can close the connection either before or after the request takes effect', async () => {
   cluster.disconnectNext('Produce')
   await expect(produce()).rejects.toThrow('closed')
   client = await rawClient(cluster.broker(1).port)

@@ -30,7 +30,7 @@ await pause(10)
 `
 
 describe.each(['memory', 'folder'])('a cluster with disk=%s', (disk) => {
-  test('leaks nothing after stop', async () => {
+  test('leaks nothing after it is stopped', async () => {
     const { stdout, stderr, folders } = await program(`${look}
       const before = left()
       const cluster = await createCluster({ brokers: 3, disk: '${disk}', topics: { orders: {} } })

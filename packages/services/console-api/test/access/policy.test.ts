@@ -13,13 +13,13 @@ function aliceLoses(before: Policy, change: Partial<PolicyChange>): boolean {
   return lostBy(before, { add: [], remove: [], removedUser: undefined, ...change })(use)
 }
 
-test('an ACL entry round-trips, and never acts as a filter that matches several ACLs', () => {
+test('an ACL entry survives a round trip and never matches several ACLs', () => {
   const denial = acl({ resource: 'transactionalId', prefixed: true, deny: true, host: '10.0.0.1' })
   expect(acl(entryOf(denial))).toEqual(denial)
   expect(() => acl({ operation: 'Any' })).toThrow('operation Any')
 })
 
-test('an access check returns the deciding rule and the addresses that get the opposite result', () => {
+test('an access check returns the matching rule and lists the addresses for which the result differs', () => {
   const rules = policy(acl({ name: 'ord', prefixed: true }), acl({ deny: true, host: '10.0.0.9' }))
   expect(verdictOf(rules, acl())).toEqual({
     allowed: true,
@@ -35,12 +35,12 @@ test('a permission is lost only when its last ACL is removed', () => {
   expect(aliceLoses(policy(acl(), acl({ principal: '*' })), { remove: [acl()] })).toBe(false)
 })
 
-test('a permission is lost by adding a Deny, removing the user, or adding the first ACL to an open topic', () => {
+test('a user can lose a permission through a new Deny, through being removed, or through the first ACL on an open topic', () => {
   expect(aliceLoses(policy(acl()), { add: [acl({ name: '*', deny: true })] })).toBe(true)
   expect(aliceLoses(policy(acl()), { removedUser: 'User:alice' })).toBe(true)
   expect(aliceLoses({ ...policy(), allowsWithoutAcl: true }, { add: [acl({ principal: 'bob' })] })).toBe(true)
 })
 
-test('an access that is already denied is not reported as lost', () => {
+test('a permission that was already denied is not reported as lost', () => {
   expect(aliceLoses(policy(), { removedUser: 'User:alice' })).toBe(false)
 })

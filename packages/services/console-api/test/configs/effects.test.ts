@@ -21,7 +21,7 @@ test.each<[Values, Partial<PartitionFacts>, string]>([
   [{ 'min.insync.replicas': 3 }, { inSync: 2 }, '1 partition will reject writes'],
   [{ 'min.insync.replicas': 3 }, {}, 'as soon as one replica is unavailable'],
   [{ 'unclean.leader.election.enable': true }, {}, 'then lost']
-])('the change %j to a topic with %j is previewed as "%s"', (change, facts, text) => {
+])('when the change %j is made to a topic that has %j, the preview says "%s"', (change, facts, text) => {
   expect(told(change, facts)).toContain(text)
 })
 
@@ -31,7 +31,7 @@ test('retention affects a compacted topic only if its cleanup policy includes de
   expect(told({ 'cleanup.policy': ['delete'] }, { expired: 100 }, compacted)).toContain('deletes up to 100 records')
 })
 
-test('disabling tiered storage warns about the records that are only in the bucket', () => {
+test('the preview warns that disabling tiered storage affects records that exist only in the bucket', () => {
   const tiered = { 'remote.storage.enable': true }
   expect(told({ 'remote.storage.enable': false }, {}, tiered)).toContain(
     'deletes the records that are stored only in the bucket'

@@ -15,7 +15,7 @@ test('an unknown lag is never reported as up to date', () => {
   expect(groupRow({ id: 'g', state: 'Empty', type: 'classic', ...total })).toMatchObject({ lag: '0', isPartial: true })
 })
 
-test("a topic's consumer groups are listed with their lag in that topic only", () => {
+test("the list of a topic's consumer groups counts only their lag in that topic", () => {
   const readers = readersByTopic([
     { id: 'billing', partitions: [behind('orders', 1, 1), behind('refunds', 50, 900)] },
     { id: 'search', partitions: [behind('orders', 7, 30)] }
@@ -31,7 +31,7 @@ test('only groups that are at least a minute behind move to the top of the list'
   expect(groups.sort(lateFirst).map(({ topic }) => topic)).toEqual(['d', 'c', 'a', 'b'])
 })
 
-test('a cached timestamp is valid until its topic is recreated, and a cached "no record" result is valid until the log grows', () => {
+test('a cached timestamp expires when its topic is recreated, and a cache entry for "no record" expires when the log grows', () => {
   let topicId = 'first'
   const times = new RecordTimes(() => topicId)
   const [record, marker] = [behind('a', 5), behind('a', 1)]

@@ -12,7 +12,7 @@ test.each([
   expect(() => requireUnmoved([{ ...place, from, to: 1 }], committed)).toThrow(message)
 })
 
-test('a move is allowed if only the offsets of other partitions changed after the preview', () => {
+test('a move is still allowed if the offsets of other partitions changed after the preview', () => {
   const committed = [
     { ...place, offset: 5 },
     { ...place, partition: 1, offset: 9 }

@@ -5,7 +5,7 @@ test.each([
   [1500, 500],
   [1000, 0],
   [900, -100]
-])('a lag that changes from 1000 to %i has a growth of %i', (lag, growth) => {
+])('when the lag changes from 1000 to %i, its growth is %i', (lag, growth) => {
   const group = { id: 'billing', state: 'Stable', lag: 1000, lagSeconds: 240, worst: null }
   const trend = new LagTrend()
   trend.add([group], 0)

@@ -17,7 +17,7 @@ test('a finding with an unknown start time stays pending for a minute after it a
   expect(views.map(({ remarks }) => remarks.length)).toEqual([1, 1, 0, 1])
 })
 
-test('problems are listed worst first, and their checks are not listed as passed', () => {
+test('the worst problem is listed first, and a check that found a problem is not listed as passed', () => {
   const down = withBroker({ fenced: true, probe: { failure: 'nothing listens' } })
   const { problems, checks } = healthView(
     facts({ ...down, ...withPartition({ leader: -1 }), groups: { failure: 'timed out' } }),

@@ -8,7 +8,7 @@ const image = {
   reassignment: () => ({ original: [1, 2, 3, 4, 6] })
 } as unknown as MetadataImage
 
-test('each out-of-sync replica gets a reason', () => {
+test('a reason is given for each replica that is out of sync', () => {
   expect(gapsOf(partition, image, (broker) => ({ 1: 10 << 20, 2: 1 << 20, 5: 0 })[broker])).toEqual([
     'Broker 2 is 9.0 MiB behind',
     'Broker 3 is down',

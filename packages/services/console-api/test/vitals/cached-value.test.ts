@@ -9,7 +9,7 @@ function setUp() {
   return { time, readings, cached: new CachedValue({ clock: time, scheduler: time }, 1000, read) }
 }
 
-test('viewers share a value while it is fresh, and a failed refresh replaces the value', async () => {
+test('viewers share a fresh value, but get an error once a refresh fails', async () => {
   const { time, readings, cached } = setUp()
   const both = Promise.all([cached.get(), cached.get()])
   readings[0]!.resolve('a')

@@ -8,7 +8,7 @@ test.each(['billing', 'a/b?c#d', '100%', '%2F', '..', '<b>ü', ''])(
   }
 )
 
-test('matchPath rejects a different path and accepts an unescaped percent sign', () => {
+test('matchPath accepts an unescaped percent sign and rejects a path that does not match', () => {
   expect(matchPath('/groups/:group', '/topics/a')).toBeUndefined()
   expect(matchPath('/groups/:group', '/groups/a/members')).toBeUndefined()
   expect(matchPath('/groups/:group', '/groups/5%')).toEqual({ group: '5%' })

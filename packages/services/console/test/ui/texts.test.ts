@@ -6,13 +6,13 @@ import { visible } from '../../src/ui/hidden-characters.ts'
 import { sortRows } from '../../src/ui/sort-rows.ts'
 
 describe('malicious names', () => {
-  test('have their hidden characters shown as symbols', () => {
+  test('are displayed with symbols in place of their hidden characters', () => {
     expect(visible('a\u202Eb\0\u007F\u200B\n\uD800')).toBe('a⟨U+202E⟩b␀⟨U+007F⟩⟨U+200B⟩␊⟨U+D800⟩')
     expect(visible('a\n\tb\r', { keepLines: true })).toBe('a\n\tb␍')
     expect(visible('Grüße 👩‍🔬')).toBe('Grüße 👩‍🔬')
   })
 
-  test('are passed to a shell command unchanged', () => {
+  test('reach a shell command unchanged', () => {
     const names = ['orders', '', 'a b', "it's", '$(echo x)', '`echo x`', '*', '~', "a\n'\\b", '\u001B[0m', 'ä\u202Ef']
     const line = commandLine('printf', '%s|', false, ...names, undefined)
     expect(visible(line)).toBe(line)
@@ -21,12 +21,12 @@ describe('malicious names', () => {
 })
 
 describe('numbers', () => {
-  test('keep all digits above 2^53', () => {
+  test('lose no digits above 2^53', () => {
     expect(countText('9007199254740993')).toBe('9,007,199,254,740,993')
     expect([plural('1', 'record'), plural(1204, 'record')]).toEqual(['1 record', '1,204 records'])
   })
 
-  test('sort by their value, with unknown ones last', () => {
+  test('are sorted by value, and unknown values come last', () => {
     const offsets = ['9007199254740993', null, '10', '9007199254740992', '9']
     const ascending = ['9', '10', '9007199254740992', '9007199254740993']
     expect(sortRows(offsets, (offset) => offset, false)).toEqual([...ascending, null])

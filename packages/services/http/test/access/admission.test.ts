@@ -71,7 +71,7 @@ test.each(['alice:b', 'bob:', 'carol:a', ':'])(
   }
 )
 
-test('the cookie is valid for eight hours, only for the console, and only if it is unmodified', async () => {
+test('the cookie is valid for eight hours, works only for the console, and cannot be modified', async () => {
   const { status, statusWith, cookie, setCookie, harness } = await start()
   expect(setCookie).toMatch(/; HttpOnly; SameSite=Strict; Path=\/$/)
   expect(await status('/who', { headers: { cookie } })).toBe(401)
@@ -91,7 +91,7 @@ test('logging out removes the cookie', async () => {
   })
 })
 
-test('a password change invalidates the old password, and the cookies and streams that were based on it', async () => {
+test('changing a password invalidates the old password along with its cookies and streams', async () => {
   const { url, status, statusWith, cookie, setPassword, harness } = await start()
   const stream = await openHttp(`${url}/tail`, { user: 'alice:a' })
   await setPassword('new')
@@ -100,7 +100,7 @@ test('a password change invalidates the old password, and the cookies and stream
   expect(await text(stream)).toBe('')
 })
 
-test('a flood of wrong passwords is throttled, while known passwords and other addresses are accepted', async () => {
+test('a flood of wrong passwords is throttled without affecting known passwords or other addresses', async () => {
   const { harness } = await start()
   const passwords = new Passwords(harness.listen().inside().scramUsers, harness.ports.random)
   const listener = { name: 'A', address: '', clientAuth: undefined, sasl }

@@ -11,7 +11,7 @@ const routes = [
 ]
 const change = { json: {}, headers: { 'x-gregor-console': '1' } }
 
-test('console.hosts: a request gets 421 unless its host is listed, advertised, or an IP address', async () => {
+test('console.hosts: a request gets 421 unless its host is an IP address, a listed name or an advertised name', async () => {
   const { status, harness } = await serve(routes, { config: { 'console.hosts': 'Kafka.example' } })
   harness.cluster.addBroker({ id: 9, host: 'broker-9', port: 9092 })
   const statusAt = (host: string) => status('/read', { headers: { host } })
@@ -52,14 +52,14 @@ test.each([
   [{ ...browser, 'sec-fetch-site': 'none' }, 200],
   [{ 'user-agent': 'Mozilla/5.0 (Windows NT 10.0) PowerShell/7.4' }, 200],
   [{ 'user-agent': 'node', 'accept-language': '*' }, 200]
-])('a record-consuming GET with %j gets %d', async (given, expected) => {
+])('a GET that consumes records and has %j gets %d', async (given, expected) => {
   const { status } = await serve(routes)
   const headers = { host: '10.0.0.1:9644', ...given }
   const paths = ['/stream?limit=1&gr%6Fup=g', '/next', '/stream?limit=1']
   expect(await Promise.all(paths.map((path) => status(path, { headers })))).toEqual([expected, expected, 200])
 })
 
-test('a change through the console requires headers that a form cannot send, no matter how the path is spelled', async () => {
+test('a change made through the console needs headers that an HTML form cannot send, regardless of how the path is spelled', async () => {
   const { status } = await serve(routes)
   expect(await status('/console/api/change', change)).toBe(200)
   expect(await status('//%63onsole/api/change', { json: {} })).toBe(403)
@@ -74,7 +74,7 @@ test('console.read.only: rejects changes with a message that names the setting',
 })
 
 test.each(['/read', '/none'])(
-  'the response to %s prevents a browser from running or loading content from other origins',
+  'the response to %s tells the browser not to run or load content from other origins',
   async (path) => {
     const { ask } = await serve(routes)
     expect((await ask(path)).headers).toMatchObject({

@@ -11,7 +11,7 @@ async function describeDirs({ cluster }: HttpRequest['session']): Promise<number
   return (await (await cluster.any()).request(DescribeLogDirsApi, { topics: [] })).errorCode
 }
 
-test("authorizes Kafka requests with the caller's current permissions, and always authorizes the broker itself", async () => {
+test("authorizes Kafka requests against the caller's current permissions but always allows the broker itself", async () => {
   const dirs = route('GET /dirs', async ({ session }) => json(await describeDirs(session)))
   const { ask, harness, service } = await serve([dirs], { config })
   expect((await ask('/dirs')).json).toBe(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
@@ -20,7 +20,7 @@ test("authorizes Kafka requests with the caller's current permissions, and alway
   expect((await ask('/dirs')).json).toBe(ErrorCode.NONE)
 })
 
-test('reports a missing permission, and audits it only if the permission was required', async () => {
+test('reports every missing permission but audits only the required ones', async () => {
   const lacks = route('GET /lacks', ({ caller }) => json(caller.lacks(permissions.topic.delete, 'orders')))
   const requires = route('GET /requires', ({ caller }) => {
     caller.require(permissions.topic.delete, 'orders')
@@ -42,7 +42,7 @@ test('closes the session when its request ends', async () => {
   await expect(describeDirs(kept)).rejects.toThrow('the request has ended')
 })
 
-test('forwards the caller and body of a request, but not its credentials', async () => {
+test("forwards a request's caller and body but not its credentials", async () => {
   const forwarding = route('POST /at/{broker}', async (request) =>
     request.isForwarded
       ? json([request.caller.principal, await request.json(), 'authorization' in request.headers])

@@ -30,7 +30,7 @@ test('hides inter-broker routes from clients', async () => {
   expect((await service.node.self.askBroker(1, { method: 'GET', url: '/inner' })).status).toBe(200)
 })
 
-test('a broker that is not ready serves only the console, and only if the cluster has no users or ACLs', async () => {
+test('a broker that is not ready refuses every route except the console, which it also refuses if the cluster has users or ACLs', async () => {
   const routes = [route('GET /who'), route('GET /console/api/who')]
   const whyNotServing = () => 'no quorum'
   const open = await serve(routes, { whyNotServing })
@@ -45,7 +45,7 @@ test('a broker that is not ready serves only the console, and only if the cluste
 describe('a request body', () => {
   const nested = (levels: number): string => '['.repeat(levels) + ']'.repeat(levels)
 
-  test('is rejected if it is compressed, instead of being treated as data', async () => {
+  test('is rejected if it is compressed', async () => {
     const { status } = await serve([echo])
     const sent = (encoding: string) => status('/echo', { body: '1', headers: { 'content-encoding': encoding } })
     expect([await sent('gzip'), await sent('Identity')]).toEqual([415, 200])
@@ -76,7 +76,7 @@ describe('a request body', () => {
 })
 
 describe('a stream', () => {
-  test("sends comments while idle, and sends a bye event before the node's parts are closed", async () => {
+  test("sends comments while it is idle and a bye event before the node's components close", async () => {
     const { url, service, harness, status } = await serve([tail])
     const part: Part<string[]> = { open: () => [], close: (state) => void state.push('closed') }
     const state = service.node.part(part)
@@ -101,7 +101,7 @@ describe('a stream', () => {
     await until('a stream slot is free', async () => (await status('/tail', { method: 'HEAD' })) === 200)
   })
 
-  test('waits for a client that does not read, and counts unsent data as used memory', async () => {
+  test('waits for a stalled client and counts the unsent data toward memory usage', async () => {
     const chunk = Buffer.alloc(32 * 2 ** 20)
     let isWritten = false
     const large = content('text/plain', async ({ write }) => {

@@ -40,7 +40,7 @@ test.each([
   ['{},{}', 'only whitespace between'],
   ['{}{"a":', 'in the middle'],
   ['{}{"a":"without end', 'more than 10 bytes']
-])('yields the documents before the error in %s', async (text, words) => {
+])('yields the documents that precede the error in %s', async (text, words) => {
   expect(await split(text, { bytesMax: 10 })).toEqual(['{}', expect.stringContaining(words)])
 })
 

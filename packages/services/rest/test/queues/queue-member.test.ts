@@ -62,7 +62,7 @@ function story({ topics = ['jobs'], priority = [] as string[] } = {}) {
   }
 }
 
-test('requests as many records as workers are waiting for, and serves the oldest request first', async () => {
+test('fetches as many records as the workers need and serves the oldest request first', async () => {
   const { consumer, worker, deliver } = story()
   const workers = [await worker(2), await worker(1), await worker(3)]
   expect(consumer.asked?.recordsMax).toBe(2)
@@ -73,7 +73,7 @@ test('requests as many records as workers are waiting for, and serves the oldest
   expect(consumer.asked?.recordsMax).toBe(3)
 })
 
-test('gives the records of a disconnected worker to another worker, or releases them', async () => {
+test("releases a disconnected worker's records unless another worker can take them", async () => {
   const { consumer, worker, deliver } = story()
   const gone = await worker(3)
   const other = await worker(1)
@@ -94,7 +94,7 @@ test("returns an empty response only after a fetch round that included the worke
   expect(hasty.got).toEqual([])
 })
 
-test('stays subscribed while a partition is unavailable, and returns an error instead of an empty response', async () => {
+test('returns an error instead of an empty response while a partition is unavailable, but stays subscribed', async () => {
   const { time, consumer, worker, deliver } = story()
   const waiting = await worker(1, 2000)
   time.advance(1000)
@@ -109,7 +109,7 @@ test('stays subscribed while a partition is unavailable, and returns an error in
   expect(waiting.got).toMatchObject({ status: 503, message: expect.stringContaining('jobs-1: no state') })
 })
 
-test('stays in the group while a worker waits or holds a record, and for 5 s afterwards', async () => {
+test('stays in the group until 5 s after the last worker has stopped waiting or holding a record', async () => {
   const { time, consumer, member, worker, deliver } = story()
   await worker(1, 60_000)
   time.advance(30_000)
@@ -133,7 +133,7 @@ test('reports a fatal error to all waiting workers', async () => {
   expect([...workers.map(({ got }) => got), member.hasFailed]).toEqual([refusal, refusal, true])
 })
 
-test('does not starve a medium-priority topic between two busy topics', async () => {
+test('does not starve a medium-priority topic when the topics above and below it are busy', async () => {
   const topics = ['urgent', 'normal', 'bulk']
   const { consumer, worker, deliver } = story({ topics, priority: topics })
   const firsts = []

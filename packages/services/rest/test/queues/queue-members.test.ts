@@ -20,7 +20,7 @@ function broker() {
   return { time, members, of }
 }
 
-test("shares one member among a user's workers, and hides the member from other users", () => {
+test("one user's workers share a member that other users cannot see", () => {
   const { members, of } = broker()
   const alice = of('alice', 'a')
   expect(of('alice', 'a')).toBe(alice)
@@ -30,7 +30,7 @@ test("shares one member among a user's workers, and hides the member from other 
   expect(members.find(alice.key, { principal: 'alice', group: 'b' })).toBeUndefined()
 })
 
-test('reserves half of the group size and half of the share sessions for Kafka clients', () => {
+test("reserves half of a group's member slots and half of the share sessions for Kafka clients", () => {
   const { time, of } = broker()
   of('alice', 'a')
   of('alice', 'a', ['jobs', 'more'])

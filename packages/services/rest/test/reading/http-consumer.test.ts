@@ -82,7 +82,7 @@ test('returns each record once and in order despite failed fetches, leader chang
   )
 })
 
-test('is not delayed by an unresponsive leader, and fetches again only after the buffered records are consumed', async () => {
+test('an unresponsive leader does not delay the consumer, which fetches again only after its buffer is empty', async () => {
   const { fetches, take } = reading()
   await take(1)
   fetches.find(({ broker }) => broker === 2)!.answer()
@@ -90,7 +90,7 @@ test('is not delayed by an unresponsive leader, and fetches again only after the
   expect(fetches).toHaveLength(2)
 })
 
-test('refetches records that are more than a second old, so that deleted values are not delivered', async () => {
+test('refetches records that have been buffered for more than a second, so that deleted values are not delivered', async () => {
   const record = { value: Buffer.from('secret') }
   const { consumer, fetches, take, time, signal } = reading(record)
   await take(1)
@@ -140,7 +140,7 @@ function withStorageErrors(fails: (elapsedMs: number, offset: number) => boolean
   return { consumer, read, elapsedMs }
 }
 
-test('fails after 15 s of storage errors despite a shorter timeout, and recovers after a seek', async () => {
+test('fails after 15 s of storage errors even if the timeout is shorter, but recovers after a seek', async () => {
   const { consumer, read, elapsedMs } = withStorageErrors((_, offset) => offset === 0)
   const failure = { status: 500, code: 50002, message: expect.stringMatching(/offset 0 .*`gregor why t-0`/) }
   await expect(read()).rejects.toMatchObject(failure)
@@ -150,7 +150,7 @@ test('fails after 15 s of storage errors despite a shorter timeout, and recovers
   expect(await read()).toMatchObject([4, 5, 6, 7].map((offset) => ({ offset })))
 })
 
-test('retries storage errors that each clear within 15 s', async () => {
+test('keeps retrying if each storage error clears within 15 s', async () => {
   const { read } = withStorageErrors((elapsedMs, offset) => elapsedMs < (offset === 0 ? 14_000 : 28_000))
   expect(await read()).toMatchObject([0, 1, 2, 3].map((offset) => ({ offset })))
   expect(await read()).toMatchObject([4, 5, 6, 7].map((offset) => ({ offset })))

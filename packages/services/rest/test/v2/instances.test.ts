@@ -12,7 +12,7 @@ function table() {
   return { time, instances, closed, add }
 }
 
-test('closes an idle instance five minutes after its last call, without committing', async () => {
+test('an idle instance is closed without a commit five minutes after its last call', async () => {
   const { time, instances, closed, add } = table()
   add('a')
   time.advance(4 * minute)
@@ -24,7 +24,7 @@ test('closes an idle instance five minutes after its last call, without committi
   expect(instances.has('a')).toBe(false)
 })
 
-test('cancels the timer of a deleted instance, so that the timer cannot close a new instance with the same name', async () => {
+test("a deleted instance's timer cannot close a new instance that has the same name", async () => {
   const { time, instances, add } = table()
   add('a')
   await instances.use('a', () => instances.delete('a'))

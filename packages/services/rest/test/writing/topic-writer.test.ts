@@ -46,14 +46,14 @@ test('uses only as many producer ids as there are concurrent requests', async ()
   expect(state.producers).toBe(3)
 })
 
-test('writes a batch once if its response is lost', async () => {
+test('does not duplicate a batch whose response was lost', async () => {
   const { state, write } = leader()
   state.responsesToLose = 3
   expect(await write('a', 'b')).toEqual([0, 1])
   expect(state.log).toEqual(['a', 'b'])
 })
 
-test('does not deduplicate the batch that follows a timed-out batch', async () => {
+test('does not mistake the batch after a timed-out batch for a duplicate', async () => {
   const { state, write } = leader()
   state.responsesToLose = Infinity
   expect(await write('a')).toEqual([
@@ -69,7 +69,7 @@ test("bumps the epoch if the log has lost the producer's state", async () => {
   expect([await write('a'), await write('b')]).toEqual([[0], [1]])
 })
 
-test('fails only the invalid records, and keeps the order of the others', async () => {
+test('rejects only the invalid records and writes the others in order', async () => {
   const { state, write } = leader()
   const bad = expect.objectContaining({ status: 422, message: 'it is bad' })
   expect(await write('a', 'bad', 'bad', 'b', 'c', 'd', 'bad', 'e')).toEqual([0, bad, bad, 1, 2, 3, bad, 4])

@@ -20,7 +20,7 @@ test('uses the singular only for an amount of 1', () => {
 })
 
 test.each([999, -1204, 1234.56, 0.04, 1_000_000, 9_007_199_254_740_993n])(
-  'groups the digits of %s like Intl does',
+  'groups the digits of %s the same way as Intl',
   (amount) => {
     expect(countText(amount)).toBe(amount.toLocaleString('en-US', { maximumFractionDigits: 1 }))
   }

@@ -22,7 +22,7 @@ test('parses a date without a time as midnight', () => {
   expect(parseTime('2026-11')).toBe(Date.UTC(2026, 10, 1))
 })
 
-test('formats a timestamp as ISO 8601, and returns null if it is negative or out of range', () => {
+test('a timestamp is formatted as ISO 8601, or as null if it is negative or out of range', () => {
   expect([time(1_700_000_000_000), time(-1), time(Number.MAX_SAFE_INTEGER)]).toEqual([
     '2023-11-14T22:13:20.000Z',
     null,

@@ -32,14 +32,14 @@ describe('sasl.jaas.config', () => {
     [`${plain} user_alice="secret";`, 'required'],
     [`${plain} required; ${plain} required;`, 'only one login module'],
     ['', 'class of a login module']
-  ])('%s is rejected without revealing a password', (text, says) => {
+  ])('%s is rejected with an error that reveals no password', (text, says) => {
     const parsed = parseJaas(text)
     expect(parsed.ok ? '' : parsed.error).toContain(says)
     expect(parsed.ok ? '' : parsed.error).not.toContain('secret')
   })
 })
 
-test('a JAAS file has sections, with a login module for each mechanism', () => {
+test('a JAAS file is parsed into sections that have one login module per mechanism', () => {
   const text = `// of old
 external.KafkaServer {
   ${plain} required user_alice="a;}b";

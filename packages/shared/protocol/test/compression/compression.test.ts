@@ -28,7 +28,7 @@ describe.each(codecs)('%s', (_name, codec) => {
     expect(decompress(codec, compress(codec, noise), noise.length).equals(noise)).toBe(true)
   })
 
-  test('rejects a decompression bomb at the limit', () => {
+  test('rejects a decompression bomb once the output reaches the limit', () => {
     const bomb = compress(codec, Buffer.alloc(20_000_000))
     expect(() => decompress(codec, bomb, 19_999_999)).toThrow(tooLarge)
     expect(() => decompress(codec, bomb, 1000)).toThrow(tooLarge)
@@ -45,12 +45,12 @@ describe.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))('un
     }
   }
 
-  test('yields data or a ProtocolError when truncated at any byte', () => {
+  test('either decompresses or throws a ProtocolError if it is truncated at any byte', () => {
     const whole = compress(codec, Buffer.from('some text, some text, some more text'.repeat(30)))
     for (let length = 0; length < whole.length; length++) attempt(whole.subarray(0, length))
   })
 
-  test('yields data or a ProtocolError when bytes are corrupted', () => {
+  test('either decompresses or throws a ProtocolError if it is corrupted', () => {
     const whole = compress(codec, Buffer.from('some text, some text, some more text'.repeat(30)))
     const change = fc.record({ at: fc.nat(whole.length - 1), to: fc.integer({ min: 0, max: 255 }) })
     const property = fc.property(fc.array(change, { minLength: 1, maxLength: 5 }), (changes) => {
@@ -61,7 +61,7 @@ describe.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))('un
     fc.assert(property, { numRuns: 300 })
   })
 
-  test('yields data or a ProtocolError when the bytes are random', () => {
+  test('either decompresses or throws a ProtocolError if it is random', () => {
     fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => attempt(Buffer.from(bytes))))
   })
 })

@@ -28,7 +28,7 @@ describe('snappy', () => {
 })
 
 describe('lz4', () => {
-  test('reads concatenated frames, and skips skippable ones', () => {
+  test('reads concatenated frames and ignores skippable frames', () => {
     const skippable = Buffer.from([0x50, 0x2a, 0x4d, 0x18, 2, 0, 0, 0, 9, 9])
     const frames = Buffer.concat([lz4Compress(text), skippable, lz4Compress(text)])
     expect(lz4Decompress(frames, 1e6)).toEqual(twice)
@@ -55,7 +55,7 @@ describe('lz4', () => {
     expect(() => lz4Decompress(frame, 1e6)).toThrow(/lz4/)
   })
 
-  test('rejects a block larger than the frame allows', () => {
+  test('rejects a block that is larger than the frame allows', () => {
     const frame = Buffer.concat([lz4Compress(Buffer.alloc(0)).subarray(0, 7), Buffer.alloc(70_000)])
     frame.writeUInt32LE(0x80000000 + 65_537, 7)
     expect(() => lz4Decompress(frame, 1e6)).toThrow(/too long/)
@@ -63,7 +63,7 @@ describe('lz4', () => {
 })
 
 describe('zstd', () => {
-  test('reads concatenated frames, and skips skippable ones', () => {
+  test('reads concatenated frames and ignores skippable frames', () => {
     const skippable = Buffer.from([0x50, 0x2a, 0x4d, 0x18, 1, 0, 0, 0, 9])
     expect(zstdDecompress(Buffer.concat([zstdCompress(text), skippable, zstdCompress(text)]), 1e6)).toEqual(twice)
   })
@@ -74,7 +74,7 @@ describe('zstd', () => {
     expect(() => zstdDecompress(frame, 1e6)).toThrow(/more than 1000000/)
   })
 
-  test('the size of a frame that declares none is bounded by the sizes of its blocks', () => {
+  test('if a frame declares no size, its block sizes give an upper bound', () => {
     // A 1 KiB window, and one block with a byte repeated 100,000 times.
     const size = 100_000
     const block = (size << 3) | 0b011

@@ -4,7 +4,7 @@ import { generateFiles } from '../../src/generator/files.ts'
 
 const directory = new URL('../../src/messages/', import.meta.url)
 
-test('the committed codecs match what the schemas generate', () => {
+test('the committed codecs match the ones generated from the schemas', () => {
   const files = generateFiles()
   expect(readdirSync(directory).sort()).toEqual([...files.keys()].sort())
   for (const [name, text] of files) {

@@ -4,7 +4,7 @@ import { planMessage } from '../../src/generator/plan.ts'
 import { api, array, data, int32, string, struct } from '../../src/schema/schema.ts'
 
 describe('message planning', () => {
-  test('structs with the same name in the request and response are prefixed with their message names', () => {
+  test('if a request and its response have structs with the same name, each struct is prefixed with its message name', () => {
     const schema = api({
       key: 1,
       name: 'Thing',
@@ -17,24 +17,24 @@ describe('message planning', () => {
     expect(names).toEqual(['ThingRequest', 'ThingRequestItem', 'ThingResponse', 'ThingResponseItem'])
   })
 
-  test('a struct occurs only in the versions of the fields that contain it', () => {
+  test('a struct exists only in the versions in which a field uses it', () => {
     const item = struct('Item', [int32('a', '0+')])
     const schema = data({ name: 'Thing', versions: '0-5', flexible: '3+', fields: [array('items', '2-4', item)] })
     expect(planMessage(schema).planOf(item).reach).toEqual({ min: 2, max: 4 })
   })
 
-  test('a field that exists in no version is a schema error', () => {
+  test('a schema is invalid if a field exists in no version', () => {
     const schema = data({ name: 'Thing', versions: '3-5', flexible: 'none', fields: [int32('gone', '0-2')] })
     expect(() => planMessage(schema)).toThrow(/each field is in some version/)
   })
 
-  test('an array whose elements may be zero bytes long is a schema error', () => {
+  test('a schema is invalid if an array element can be zero bytes long', () => {
     const empty = struct('Empty', [int32('later', '1+')])
     const schema = data({ name: 'Thing', versions: '0-1', flexible: 'none', fields: [array('items', '0+', empty)] })
     expect(() => emitFile(schema)).toThrow(/elements take at least one byte/)
   })
 
-  test('an encoder requires every field of the newest version that has no default', () => {
+  test('an encoder requires every field in the newest version unless the field has a default', () => {
     const fields = [
       string('always', '0+'),
       string('newer', '1+', { ignorable: true }),

@@ -27,7 +27,7 @@ const apis = await loadApis()
 const whole = (chunks: readonly Buffer[]): string => Buffer.concat(chunks).subarray(4).toString('base64')
 
 describe('captured frames', () => {
-  test.each(captured)('$name v$version from $client round-trips byte for byte', (frame) => {
+  test.each(captured)('a $name v$version frame from $client round-trips byte for byte', (frame) => {
     const { key, version } = frame
     const api = apis.get(key)!
     const request = Buffer.from(frame.request, 'base64')

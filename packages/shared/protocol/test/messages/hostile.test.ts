@@ -78,15 +78,15 @@ describe('lengths and counts that exceed the available bytes', () => {
   /** A flexible Metadata request header, followed by `rest`. */
   const flexibleHeader = (...rest: number[]): Buffer => Buffer.from([0, 3, 0, 12, 0, 0, 0, 1, 0xff, 0xff, ...rest])
 
-  test('a header that claims 20 million tagged fields is rejected before they are read (CVE-2026-111115)', () => {
+  test('a header is rejected up front if it claims 20 million tagged fields (CVE-2026-111115)', () => {
     expect(() => decodeRequestHeader(flexibleHeader(0x80, 0xda, 0xc4, 0x09))).toThrow(/20000000 tagged fields/)
   })
 
-  test('a tagged field count that exceeds what the remaining bytes could hold is rejected', () => {
+  test('a count of tagged fields is rejected if the remaining bytes cannot hold that many', () => {
     expect(() => decodeRequestHeader(flexibleHeader(3, 0, 0))).toThrow(/3 tagged fields in 2 bytes/)
   })
 
-  test('a tagged field that claims more bytes than remain is rejected', () => {
+  test('a tagged field is rejected if its size exceeds the remaining bytes', () => {
     expect(() => decodeRequestHeader(flexibleHeader(1, 0, 0xff, 0x7f))).toThrow(/tagged field of 16383 bytes/)
   })
 
@@ -101,7 +101,7 @@ describe('lengths and counts that exceed the available bytes', () => {
     expect(() => decodeRequestHeader(Buffer.from([0, 3, 0, 1, 0, 0, 0, 1, 0x7f, 0xff]))).toThrow(ProtocolError)
   })
 
-  test('an array count beyond what the remaining bytes could hold is rejected (CVE-2026-111108)', () => {
+  test('an array count is rejected if the remaining bytes cannot hold that many elements (CVE-2026-111108)', () => {
     const metadataV1 = Buffer.from([0x00, 0x00, 0x00, 0x08, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0])
     expect(() => MetadataApi.decodeRequest(new Reader(metadataV1), 1)).toThrow(/8 elements in the 10 bytes/)
   })
@@ -157,13 +157,13 @@ describe('lengths and counts that exceed the available bytes', () => {
     expect(decodeRequestHeader(header).clientId).toBe('\uFFFD(')
   })
 
-  test('an int64 that a double cannot represent is rejected, never rounded', () => {
+  test('an int64 is rejected rather than rounded if it does not fit in a double', () => {
     const bytes = Buffer.alloc(8)
     bytes.writeBigInt64BE(2n ** 53n + 1n)
     expect(() => new Reader(bytes).int64()).toThrow(/beyond 2\^53/)
   })
 
-  test('a body with a version that the schema does not have is rejected with UNSUPPORTED_VERSION', () => {
+  test('a body is rejected with UNSUPPORTED_VERSION if the schema lacks its version', () => {
     const header = { apiVersion: 99, bodyOffset: 0 }
     expect(() => decodeRequestBody(MetadataApi, Buffer.alloc(20), header)).toThrow(/versions 0 to 13, not 99/)
   })

@@ -18,7 +18,7 @@ describe('fields and versions', () => {
     errorCode: ErrorCode.NONE
   }
 
-  test('an ignorable field is dropped in versions that do not have it, and decoded as its default', () => {
+  test('in versions that lack an ignorable field, the encoder drops it and the decoder returns its default', () => {
     const writer = new Writer()
     MetadataApi.encodeResponse(writer, { ...response, throttleTimeMs: 5 }, 0)
     const decoded = MetadataApi.decodeResponse(new Reader(writer.toBuffer()), 0)
@@ -30,7 +30,7 @@ describe('fields and versions', () => {
     expect(() => OffsetFetchApi.encodeRequest(new Writer(), { groups, requireStable: false }, 7)).toThrow(unsupported)
   })
 
-  test('a non-ignorable field with its default value is accepted in versions that do not have it', () => {
+  test('versions that lack a non-ignorable field accept it if it has its default value', () => {
     const writer = new Writer()
     OffsetFetchApi.encodeRequest(writer, { groupId: 'g', topics: [], groups: [] }, 5)
     expect(OffsetFetchApi.decodeRequest(new Reader(writer.toBuffer()), 5)).toMatchObject({ groupId: 'g', groups: [] })
@@ -42,7 +42,7 @@ describe('fields and versions', () => {
     expect(MetadataApi.decodeRequest(new Reader(Buffer.alloc(4, 0xff)), 1).topics).toBeNull()
   })
 
-  test('tagged fields with default values take no bytes', () => {
+  test('a tagged field takes up no bytes if it has its default value', () => {
     const partition = { partitionIndex: 0, errorCode: 0, highWatermark: 1, abortedTransactions: null, records: null }
     const topic = { topic: '', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partitions: [partition] }
     const size = (message: Parameters<typeof FetchApi.encodeResponse>[1]): number => {

@@ -10,7 +10,7 @@ const record = fc.record({
   timestamp: fc.integer({ min: -1, max: 2 ** 45 })
 })
 
-test('building a batch incrementally gives the same bytes as buildRecordBatch, even with a reused builder', () => {
+test('a batch that is built incrementally matches the output of buildRecordBatch, even if the builder is reused', () => {
   const options = { compression: CompressionCodec.GZIP, producerId: 5, producerEpoch: 1, baseSequence: 7 }
   const property = fc.property(fc.array(record, { minLength: 1, maxLength: 8 }), (records) => {
     const builder = new BatchBuilder()

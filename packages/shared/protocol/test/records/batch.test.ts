@@ -28,7 +28,7 @@ const batchAt = (baseOffset: number, count = 2): Buffer =>
   })
 
 describe('a batch in a buffer', () => {
-  test('can get a new base offset and leader epoch in place without changing its CRC', () => {
+  test('keeps its CRC when its base offset and leader epoch are changed in place', () => {
     const buffer = Buffer.concat([batchAt(0), batchAt(0)])
     const second = batchAt(0).length
     const before = Buffer.from(buffer)
@@ -50,7 +50,7 @@ describe('a batch in a buffer', () => {
     expect(hasValidCrc(buffer)).toBe(true)
   })
 
-  test('fails its CRC check if any covered byte changes', () => {
+  test('fails its CRC check if any byte that the CRC covers is changed', () => {
     const buffer = batchAt(0)
     for (let at = 17; at < buffer.length; at++) {
       buffer[at]! ^= 1
@@ -70,7 +70,7 @@ describe('iterating over batches', () => {
     expect(offsets(whole.subarray(0, 30))).toEqual([])
   })
 
-  test.each([0, 48, -1, -2147483648, 2147483647])('stops at a length of %i', (length) => {
+  test.each([0, 48, -1, -2147483648, 2147483647])('stops at a batch whose length is %i', (length) => {
     const buffer = batchAt(0)
     buffer.writeInt32BE(length, 8)
     expect(hasWholeBatch(buffer, 0)).toBe(false)
@@ -78,7 +78,7 @@ describe('iterating over batches', () => {
   })
 })
 
-test('the checksum of several batches is derived from their stored CRCs, for batches of any size', () => {
+test('a combined checksum can be derived from the stored CRCs of batches of any size', () => {
   const batchOf = (valueBytes: number): Buffer =>
     buildRecordBatch({ records: [{ key: null, value: Buffer.alloc(valueBytes, valueBytes), timestamp: 0 }] })
   const sizes = [0, 5000, 1, 4027, 4028, 70_000, 1_000_000, 3]

@@ -57,7 +57,7 @@ describe('building a record batch', () => {
     })
   })
 
-  test("stores a delete horizon in place of the base timestamp, and preserves the records' timestamps", () => {
+  test("can replace the base timestamp with a delete horizon without changing the records' timestamps", () => {
     const records = [1000, 3000].map((timestamp) => ({ key: null, value: Buffer.from('x'), timestamp }))
     const batch = buildRecordBatch({ records, control: true, transactional: true, deleteHorizon: 9_000_000 })
     const header = readBatchHeader(batch)

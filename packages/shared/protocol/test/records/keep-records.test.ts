@@ -34,7 +34,7 @@ function keep(offsets: readonly number[], batch: Partial<NewBatch> = {}, deleteH
 
 const codecs = [CompressionCodec.NONE, CompressionCodec.GZIP, CompressionCodec.LZ4, CompressionCodec.SNAPPY]
 
-describe('records kept from a batch', () => {
+describe('the records that are kept when a batch is filtered', () => {
   test.each(codecs)('are unchanged with codec %i', (compression) => {
     for (const offsets of [[1], [0, 1, 4], [2, 3, 5]]) {
       const { header, left, expected } = keep(offsets, {
@@ -65,7 +65,7 @@ describe('records kept from a batch', () => {
     expect([...recordsOf(left, { decompressedBytesMax: bytesMax })]).toMatchObject([{ timestamp: logAppendTime }])
   })
 
-  test('cannot be skimmed if the batch has trailing bytes', () => {
+  test('skimming fails if the batch has trailing bytes', () => {
     const whole = Buffer.concat([buildRecordBatch({ records }), Buffer.alloc(1)])
     whole.writeInt32BE(whole.length - 12, 8)
     whole.writeUInt32BE(computeCrc(whole), BATCH.CRC)

@@ -74,7 +74,7 @@ describe('recompression', () => {
     expect(recordsIn(stored)).toEqual(recordsIn(batch))
   })
 
-  test('leaves a batch that already has the codec unchanged, regardless of its level', () => {
+  test('leaves a batch unchanged if it already uses the codec, even at a different level', () => {
     const batch = build({ compression: CompressionCodec.GZIP })
     expect(prepared(batch, { compression: { codec: CompressionCodec.GZIP, level: 9 } }).equals(batch)).toBe(true)
   })
@@ -96,7 +96,7 @@ describe('records', () => {
     expect(prepared(batch, { needsKeys: true }).equals(batch)).toBe(true)
   })
 
-  test('out-of-range timestamps are reported, and take precedence over a missing key', () => {
+  test('an out-of-range timestamp is reported in preference to a missing key', () => {
     const timestamps = { nowMs, beforeMaxMs: 1000, afterMaxMs: 2000 }
     const times = [0, -1000, -1001, 2000, 2001].map((ms) => record('a', nowMs + ms))
     const batch = build({ records: [...times, record('none', -1), record(null)] })
@@ -109,7 +109,7 @@ describe('records', () => {
     expect(prepared(batch, {}).equals(batch)).toBe(true)
   })
 
-  test('errors in a large batch are listed up to a limit, but all errors are counted', () => {
+  test('all errors in a large batch are counted, but only a limited number are listed', () => {
     const batch = build({ records: Array.from({ length: 3000 }, () => record(null)) })
     const { records, message } = refused(batch, { needsKeys: true })
     expect(records).toHaveLength(1000)
@@ -150,7 +150,7 @@ describe.each([CompressionCodec.NONE, CompressionCodec.GZIP])('untrusted input (
     expect(refused(around(records, { count, compression }), {}).code).toBe(ErrorCode.INVALID_RECORD)
   })
 
-  test('arbitrary bytes are either accepted entirely or rejected', () => {
+  test('arbitrary bytes are either accepted as a whole or rejected', () => {
     const property = fc.property(fc.uint8Array({ maxLength: 60 }), fc.nat(5), (bytes, count) => {
       const batch = around(Buffer.from(bytes), { count: count + 1, compression })
       const result = prepareBatch(batch, any, unpackedBytesMax)
@@ -181,7 +181,7 @@ test('arbitrary records survive any recompression and renumbering unchanged', ()
 })
 
 test.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))(
-  'a %s decompression bomb is rejected at the limit',
+  'a %s decompression bomb is rejected once the output reaches the limit',
   (_name, compression) => {
     const bomb = build({ records: [record('a', nowMs, { value: Buffer.alloc(20_000_000) })], compression })
     expect(refused(bomb, { needsKeys: true })).toMatchObject({
@@ -191,7 +191,7 @@ test.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))(
   }
 )
 
-test('data that is invalid for its codec gets a non-retriable error', () => {
+test('data that its codec cannot decompress causes a non-retriable error', () => {
   const batch = build({})
   batch.writeInt16BE(CompressionCodec.LZ4, BATCH.ATTRIBUTES)
   expect(refused(withCrc(batch), {}).code).toBe(ErrorCode.INVALID_RECORD)

@@ -106,7 +106,7 @@ describe('an invalid batch', () => {
     expect(() => read(batch)).toThrow(/bytes follow the last record/)
   })
 
-  test('is rejected if it decompresses beyond the limit', () => {
+  test('is rejected if its decompressed size exceeds the limit', () => {
     const large = [{ key: null, value: Buffer.alloc(20_000), timestamp: 1 }]
     for (const compression of Object.values(CompressionCodec)) {
       const batch = buildRecordBatch({ records: large, compression })
@@ -114,7 +114,7 @@ describe('an invalid batch', () => {
     }
   })
 
-  test('yields records or a ProtocolError, no matter which bytes are corrupted', () => {
+  test('either decodes or throws a ProtocolError, no matter which bytes are corrupted', () => {
     const batches = Object.values(CompressionCodec).map((compression) =>
       buildRecordBatch({ records: Array.from({ length: 5 }, () => records[0]!), compression })
     )

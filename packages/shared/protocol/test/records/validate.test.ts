@@ -33,14 +33,14 @@ function outcome(batch: Buffer | null, other: Partial<ProduceLimits> = {}): stri
 
 describe("a producer's data for a partition", () => {
   test.each(Object.values(CompressionCodec))(
-    'is accepted with compression %i, and its header is returned',
+    'is accepted with compression type %i, and the batch header is returned',
     (compression) => {
       const result = validateProduceBatch(build({ compression }), limits)
       expect(result).toMatchObject({ ok: true, value: { count: 2, attributes: compression, lastOffset: 1 } })
     }
   )
 
-  test('is accepted from an idempotent and from a transactional producer', () => {
+  test('is accepted from both idempotent and transactional producers', () => {
     expect(outcome(build({ producerId: 1, producerEpoch: 0, baseSequence: 0 }))).toBe('accepted')
     expect(outcome(build({ producerId: 1, producerEpoch: 0, baseSequence: 5, transactional: true }))).toBe('accepted')
   })
@@ -82,7 +82,7 @@ describe("a producer's data for a partition", () => {
 
   test.each(cases)('%s is rejected with %s', (_what, code, batch) => expect(outcome(batch)).toBe(code))
 
-  test("a batch above the topic's size limit is rejected, and a batch at the limit is accepted", () => {
+  test("a batch is rejected only if it exceeds the topic's size limit", () => {
     const batch = build()
     expect(outcome(batch, { batchBytesMax: batch.length })).toBe('accepted')
     expect(outcome(batch, { batchBytesMax: batch.length - 1 })).toBe('MESSAGE_TOO_LARGE')

@@ -5,7 +5,7 @@ import { ProtocolError } from '../../src/wire/protocol-error.ts'
 import { Reader } from '../../src/wire/reader.ts'
 
 describe('signed varints', () => {
-  test('32-bit values round-trip with the predicted size', () => {
+  test('32-bit values round-trip and have the predicted size', () => {
     const property = fc.property(fc.integer(), (value) => {
       const buffer = Buffer.alloc(8)
       expect(putVarint(buffer, 1, value)).toBe(1 + varintBytes(value))
@@ -14,7 +14,7 @@ describe('signed varints', () => {
     fc.assert(property)
   })
 
-  test('53-bit values round-trip with the predicted size', () => {
+  test('53-bit values round-trip and have the predicted size', () => {
     const edges = [2 ** 30, -(2 ** 30), 2 ** 31, -(2 ** 31), 2 ** 32, 2 ** 53 - 1, -(2 ** 53) + 1]
     const property = fc.property(fc.oneof(fc.maxSafeInteger(), fc.integer(), fc.constantFrom(...edges)), (value) => {
       const buffer = Buffer.alloc(12)

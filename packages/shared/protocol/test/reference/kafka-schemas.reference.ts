@@ -56,7 +56,7 @@ describe.each(apiSchemas)('$name', (schema) => {
 
 test.each(dataSchemas)("$name matches Kafka's schema", (schema) => expectSame(schema.name, schema))
 
-test('every current key that clients may use has a schema', () => {
+test('there is a schema for every current API key that clients may use', () => {
   const live = [...reference.values()].filter(
     ({ type, validVersions }) => type === 'request' && validVersions !== 'none'
   )

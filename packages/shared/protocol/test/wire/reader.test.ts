@@ -75,7 +75,7 @@ describe('Reader', () => {
     expect(() => bounded.int8()).toThrow(/1 bytes expected at byte 3, 0 remain/)
   })
 
-  test('rejects a nullable struct marker other than 1 and -1', () => {
+  test('rejects a nullable struct whose marker is neither 1 nor -1', () => {
     expect(reader(1).structPresent()).toBe(true)
     expect(reader(0xff).structPresent()).toBe(false)
     expect(() => reader(2).structPresent()).toThrow(/is 2/)

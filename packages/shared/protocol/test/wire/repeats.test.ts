@@ -35,14 +35,11 @@ function encoded(response: CreateTopicsResponseInput, version: number): Buffer {
   return writer.toBuffer()
 }
 
-test.each([5, 7])(
-  'a repeated array is encoded to the same bytes as without the optimization, in version %i',
-  (version) => {
-    expect(encoded(answer(true), version).equals(encoded(answer(false), version))).toBe(true)
-  }
-)
+test.each([5, 7])('the optimization for repeated arrays does not change the encoded bytes in version %i', (version) => {
+  expect(encoded(answer(true), version).equals(encoded(answer(false), version))).toBe(true)
+})
 
-test('consecutive equal arrays are decoded once', () => {
+test('consecutive identical arrays are decoded only once', () => {
   const { topics } = CreateTopicsApi.decodeResponse(new Reader(encoded(answer(false), 7)), 7)
   expect(topics[150]!.configs).toEqual(configs('1'))
   expect(topics[100]!.configs).toEqual(configs('2'))

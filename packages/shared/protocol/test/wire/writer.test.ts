@@ -11,7 +11,7 @@ describe('Writer', () => {
     for (let value = 0; value < 1000; value++) expect(reader.int32()).toBe(value)
   })
 
-  test('references large records between the surrounding fields, and copies small ones', () => {
+  test('copies small records but keeps large ones by reference', () => {
     const writer = new Writer()
     const large = Buffer.alloc(4096, 1)
     writer.int8(7)
@@ -25,7 +25,7 @@ describe('Writer', () => {
     expect(writer.toBuffer()).toEqual(Buffer.concat(chunks))
   })
 
-  test('keeps references in place when the buffer grows after them', () => {
+  test('keeps referenced records at their position when the buffer grows later', () => {
     const writer = new Writer(8)
     const large = Buffer.alloc(5000, 1)
     writer.nullableRecords(large)
@@ -34,7 +34,7 @@ describe('Writer', () => {
     expect(writer.chunks().map(({ length }) => length)).toEqual([4, 5000, 2, 5000, 100])
   })
 
-  test('writes the size before a tagged field of any length', () => {
+  test('prefixes a tagged field of any length with its size', () => {
     for (const length of [0, 127, 128, 20_000]) {
       const writer = new Writer(4)
       const start = writer.beginTaggedField(3)
@@ -56,7 +56,7 @@ describe('Writer', () => {
     ['a uuid of 15 bytes', (writer: Writer) => writer.uuid('AAAAAAAAAAAAAAAAAAAA')],
     ['a uuid with invalid characters', (writer: Writer) => writer.uuid('!!!!!!!!!!!!!!!!!!!!!!')],
     ['a classic string of 40000 bytes', (writer: Writer) => writer.string('x'.repeat(40_000))]
-  ])('rejects %s as an internal error', (_what, write) => {
+  ])('throws an internal error for %s', (_what, write) => {
     expect(() => write(new Writer())).toThrow(expect.objectContaining({ code: ErrorCode.UNKNOWN_SERVER_ERROR }))
   })
 

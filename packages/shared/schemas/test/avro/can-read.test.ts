@@ -42,7 +42,7 @@ describe('Avro compatibility', () => {
     ],
     ['widen the item type', 'yes / no', { type: 'array', items: 'int' }, { type: 'array', items: 'long' }],
     ['widen a recursive type', 'yes / no', list('int'), list('long')]
-  ])('after the change "%s", backward / forward compatibility is %s', (_, expected, old, candidate) => {
+  ])('the change "%s" has this backward / forward compatibility: %s', (_, expected, old, candidate) => {
     expect(directions(avro(old), avro(candidate))).toBe(expected)
   })
 
@@ -52,14 +52,14 @@ describe('Avro compatibility', () => {
     )
   })
 
-  test('reports every incompatibility with a suggested fix', () => {
+  test('reports every incompatibility and suggests a fix for each', () => {
     expect(verdictOf(avro(record([id])), avro(record([{ ...id, type: 'string' }, note]))).messages).toEqual([
       expect.stringMatching(/^At Order.id, version 1 writes int, which the new schema cannot read as string. Keep/),
       expect.stringMatching(/^The field Order.note has no default in the new schema.* Give it a default/)
     ])
   })
 
-  test('avsc can read the data whenever the schemas are reported compatible', () => {
+  test('avsc can read the data whenever the schemas are reported to be compatible', () => {
     const all = fc
       .sample(samples(), runs(40))
       .map(({ schema, value }) => ({ source: avro(JSON.stringify(schema)), type: avscType(schema), value }))

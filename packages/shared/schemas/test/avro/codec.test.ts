@@ -14,7 +14,7 @@ const order = codecOf(
 const decode = (schema: unknown, hex: string) => codecOf(avro(schema)).decode({ bytes: Buffer.from(hex, 'hex') })
 
 describe('Avro payloads', () => {
-  test('encode to the same bytes as avsc', () => {
+  test('are encoded to the same bytes that avsc produces', () => {
     fc.assert(
       fc.property(samples(), ({ schema, value }) => {
         const [codec, type, text] = [codecOf(avro(JSON.stringify(schema))), avscType(schema), JSON.stringify(value)]
@@ -37,7 +37,7 @@ describe('Avro payloads', () => {
     expect(valueOf(codec.decode(valueOf(codec.encode(text))))).toBe(text)
   })
 
-  test('may contain unwrapped unions and omit fields with defaults', () => {
+  test('may contain unwrapped unions and may omit fields that have defaults', () => {
     const payload = valueOf(order.encode('{"tags":["a"],"id":1}'))
     expect(valueOf(order.decode(payload))).toBe('{"id":1,"tags":{"array":["a"]}}')
     expect(valueOf(order.decode(payload, { unions: 'plain' }))).toBe('{"id":1,"tags":["a"]}')
@@ -49,7 +49,7 @@ describe('Avro payloads', () => {
     ['{"id":9223372036854775808}', 'The value at /id must be of type long, but is 9223372036854775808.'],
     ['{"id":1,"tags":["a",2]}', 'The value at /tags/1 must be of type string, but is 2.'],
     ['{"id":1,"tag":[]}', 'The value at /tag is not a field of Order, which has id, tags.']
-  ])('are rejected with an explanation for the value %s', (text, message) => {
+  ])('the value %s is rejected with an explanation', (text, message) => {
     expect(faultOf(order.encode(text))).toEqual({ kind: 'payload', message })
   })
 

@@ -5,7 +5,7 @@ import { avro, factsOf, record, refusalOf, valueOf } from '../support.ts'
 const field = (type: unknown, more = {}) => record([{ name: 'a', type, ...more }])
 
 describe('Avro schemas', () => {
-  test("are stored in the format of Avro's Java library, with numbers as written", () => {
+  test("are stored in the format of Avro's Java library without reformatting their numbers", () => {
     const text = `{ "z": 1.10, "1": 0, "name": "shop.Order", "type": "record", "fields": [
       { "default": 9007199254740993, "type": { "type": "long" }, "name": "id" }, { "name": "next", "type": ["shop.Order"] }] }`
     expect(factsOf(avro(text))).toMatchObject({
@@ -24,7 +24,7 @@ describe('Avro schemas', () => {
     expect(new Set(schemas.map((schema) => factsOf(avro(schema)).fingerprint)).size).toBe(3)
   })
 
-  test('refer to referenced types by name unless the references are resolved', () => {
+  test('mention a referenced type only by name unless the references are resolved', () => {
     const item = record([], { name: 'Item' })
     const [referring, whole] = [avro(field('Item'), { item }), avro(field(item))]
     expect(factsOf(referring)).toMatchObject({ text: referring.text, resolvedFingerprint: factsOf(whole).fingerprint })
@@ -52,7 +52,7 @@ describe('Avro schemas', () => {
     ['Put the type of the default first', field(['string', 'null'], { default: null })],
     ['does not match its type Order', field('Order', { default: {} })],
     ['not one of its symbols', { type: 'enum', name: 'E', symbols: ['A'], default: 'B' }]
-  ])('are rejected at registration with the error "%s", but accepted if already stored', (reason, schema) => {
+  ])('a new schema is rejected with the error "%s", but a stored one is accepted', (reason, schema) => {
     expect(refusalOf(avro(schema))).toContain(reason)
     expect(JSON.parse(factsOf(avro(schema), { stored: true }).text)).toEqual(schema)
   })

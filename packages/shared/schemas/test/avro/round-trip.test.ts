@@ -134,7 +134,7 @@ function stored(schema: unknown, text: string, isStandardJson = false): string {
   return valueOf(codec.decode(valueOf(codec.encode(text, { isStandardJson })), { exact: true }))
 }
 
-test('random values of random schemas round-trip through JSON to the same bytes', () => {
+test('random values of random schemas keep their bytes when they are converted to JSON and back', () => {
   fc.assert(
     fc.property(samples('T', 2), ({ schema, bytes }) => {
       const codec = codecFor(schema)
@@ -161,7 +161,7 @@ describe('a decimal', () => {
     [decimal(38, 2), '12345678901234567.89', '"12345678901234567.89"'],
     [{ ...decimal(4, 0), type: 'fixed', name: 'D', size: 8 }, '-7', '-7'],
     [['null', decimal(10, 2)], '12.34', '{"bytes":12.34}']
-  ])('%j stores %s as %s', (schema, text, amount) => {
+  ])('with type %j, %s is stored as %s', (schema, text, amount) => {
     expect(stored(schema, text)).toBe(amount)
     expect(stored(schema, text, true)).toBe(amount)
   })
@@ -175,7 +175,7 @@ describe('a decimal', () => {
     }
   )
 
-  test("treats one or two digits as bytes only in Avro's JSON encoding", () => {
+  test("a string of one or two digits is treated as bytes only in Avro's JSON encoding", () => {
     expect(stored(decimal(10, 2), '"2"', true)).toBe('0.50')
     expect(faultOf(codecFor(decimal(10, 2)).encode('"2"')).message).toContain('the decimal 0.50')
   })
@@ -247,7 +247,7 @@ test.each([
   ['an array split into blocks', { type: 'array', items: 'int' }, '03040204020600', '[1,2,3]'],
   ['a padded decimal', decimal(10, 2), '04ff80', '-1.28'],
   ['a decimal that exceeds its precision', decimal(2, 0), '043039', '12345']
-])('%s is decoded and reported as not reversible', (_, schema, hex, text) => {
+])('%s is decoded but reported as not reversible', (_, schema, hex, text) => {
   expect(valueOf(codecFor(schema).decodeAndCheck({ bytes: Buffer.from(hex, 'hex') }))).toEqual({
     text,
     isReversible: false

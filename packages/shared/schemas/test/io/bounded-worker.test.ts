@@ -13,7 +13,7 @@ function start(limits: Partial<WorkerLimits> = {}): void {
 afterEach(() => worker.close())
 
 describe('a bounded worker', () => {
-  test('fails only the task that runs out of memory or throws', async () => {
+  test('fails a task that throws or runs out of memory without affecting other tasks', async () => {
     start()
     const [grown, thrown, next] = [worker.ask('grow'), worker.ask('throw'), worker.ask('id')]
     expect(faultOf(await grown).message).toContain('more than 24 MiB')
@@ -35,7 +35,7 @@ describe('a bounded worker', () => {
     expect(valueOf(await worker.ask('id'))).not.toBe(first)
   })
 
-  test('completes the current and queued tasks with an error when closed', async () => {
+  test('fails the running task and all queued tasks when it is closed', async () => {
     start()
     const [first, ...others] = ['id', 'hang', 'id'].map((task) => worker.ask(task))
     await first

@@ -71,15 +71,20 @@ describe('JSON Schema compatibility', () => {
       { items: [a], additionalItems: false },
       { prefixItems: [a, b], items: false }
     ],
-    ['require fewer matches for contains', 'yes / no', { contains: a, minContains: 2 }, { contains: a }],
+    [
+      'lower the number of matches that "contains" requires',
+      'yes / no',
+      { contains: a, minContains: 2 },
+      { contains: a }
+    ],
     ['title and $id', 'yes / yes', { ...a, title: 'A', $id: 'a' }, { ...a, title: 'B', $id: 'b' }],
     ['change description and default', 'yes / yes', a, { ...a, description: 'd', default: '' }],
     ['widen a recursive type', 'yes / no', tree(b), tree({ type: 'number' })]
-  ])('after the change "%s", backward / forward compatibility is %s', (_, expected, old, candidate) => {
+  ])('the change "%s" has this backward / forward compatibility: %s', (_, expected, old, candidate) => {
     expect(directions(json(old), json(candidate))).toBe(expected)
   })
 
-  test.each([open, closed])('LENIENT allows adding and removing a property only if it is optional: %p', (model) => {
+  test.each([open, closed])('LENIENT allows a property to be added or removed only if it is optional: %p', (model) => {
     const lenient = (old: object, candidate: object) => directions(json(old), json(candidate), 'LENIENT')
     expect(lenient(model({ a }), model({ b }))).toBe('yes / yes')
     expect(lenient(nullable(model({ a })), nullable(model({ b })))).toBe('yes / yes')

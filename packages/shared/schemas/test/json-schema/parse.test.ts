@@ -4,7 +4,7 @@ import { codecOf, factsOf, json, refusalOf } from '../support.ts'
 const text = { type: 'string' }
 
 describe('JSON Schemas', () => {
-  test('keep their key order unless normalized, and have the same fingerprint either way', () => {
+  test('keep their key order unless they are normalized, but have the same fingerprint either way', () => {
     const source = json('{ "title": "Order", "maximum": 1.10 }')
     const [plain, normal] = [factsOf(source), factsOf(source, { normalize: true })]
     expect(plain).toMatchObject({ text: '{"title":"Order","maximum":1.10}', recordName: 'Order' })
@@ -30,7 +30,7 @@ describe('JSON Schemas', () => {
     ['#/$defs/a/minLength must be a non-negative integer', { $defs: { a: { minLength: -1 } } }],
     ['cannot be resolved', { $ref: '#/definitions/a' }],
     ['Remote schemas are not fetched', { $ref: 'https://a.invalid/a.json' }]
-  ])('are rejected at registration with the error "%s", but accepted if already stored', (reason, schema) => {
+  ])('a new schema is rejected with the error "%s", but a stored one is accepted', (reason, schema) => {
     expect(refusalOf(json(schema))).toContain(reason)
     expect(factsOf(json(schema), { stored: true }).text).toBe(JSON.stringify(schema))
   })

@@ -17,11 +17,11 @@ describe('JSON Schema payloads', () => {
     ['{"id":"1"}', 'The value at /id must be integer.'],
     ['{"state":1}', 'The value at /state must be one of "new", "paid".'],
     ['{"key":1}', 'The value must not have the property "key".']
-  ])('are rejected with an explanation for the value %s', (text, message) => {
+  ])('the value %s is rejected with an explanation', (text, message) => {
     expect(faultOf(order.encode(text))).toEqual({ kind: 'payload', message })
   })
 
-  test('are validated against keywords next to $ref only in draft 2019-09 and later', () => {
+  test('keywords next to $ref are validated only in draft 2019-09 and later', () => {
     const fits = ($schema: string) => codecOf(json({ $schema, $ref: '#/a', a: {}, maximum: 0 })).encode('1').ok
     expect(fits('http://json-schema.org/draft-07/schema#')).toBe(true)
     expect(fits('https://json-schema.org/draft/2019-09/schema')).toBe(false)

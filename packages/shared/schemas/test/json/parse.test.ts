@@ -21,7 +21,7 @@ describe('lossless JSON', () => {
     expect(Object.keys(toPlain(parsed(text)) as object)).toContain('__proto__')
   })
 
-  test('prints like JSON.stringify', () => {
+  test('produces the same output as JSON.stringify', () => {
     fc.assert(
       fc.property(
         fc.jsonValue({ stringUnit: fc.constantFrom('a', '1', '"', '\\', '\n', '😀', '\ud800') }),

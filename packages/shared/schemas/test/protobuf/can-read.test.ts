@@ -20,7 +20,7 @@ describe('Protobuf compatibility', () => {
     ['add an enum value', 'yes / yes', 'enum F { X = 0; }', 'enum F { X = 0; Y = 1; }'],
     ['remove an enum value', 'yes / yes', 'enum F { X = 0; Y = 1; }', 'enum F { X = 0; }'],
     ['remove a map', 'yes / yes', 'map<string, N> a = 1;', '']
-  ])('after the change "%s", backward / forward compatibility is %s', (_, expected, old, candidate) => {
+  ])('the change "%s" has this backward / forward compatibility: %s', (_, expected, old, candidate) => {
     expect(directions(holding(old), holding(candidate))).toBe(expected)
   })
 
@@ -40,11 +40,11 @@ describe('Protobuf compatibility', () => {
     ['map<string, int32>', 'map<string, N>', 'no / no'],
     ['optional int32', 'repeated int32', 'no / no'],
     ['optional string', 'repeated string', 'yes / yes']
-  ])('after changing %s to %s, backward / forward compatibility is %s', (old, candidate, expected) => {
+  ])('changing %s to %s has this backward / forward compatibility: %s', (old, candidate, expected) => {
     expect(directions(holding(`${old} a = 1;`), holding(`${candidate} a = 1;`))).toBe(expected)
   })
 
-  test('rejects adding or removing a required field, and changing the package', () => {
+  test('rejects a change that adds a required field, removes one or renames the package', () => {
     expect(directions(proto('message M {}'), proto(`message M { required ${a} }`))).toBe('no / no')
     expect(directions(proto3('package a;'), proto3('package b;'))).toBe('no / no')
   })

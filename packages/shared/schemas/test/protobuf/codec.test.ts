@@ -9,7 +9,7 @@ const codec = codecOf(
 const roundTrip = (text: string, message?: string) => valueOf(codec.decode(valueOf(codec.encode(text, { message }))))
 
 describe('Protobuf payloads', () => {
-  test('64-bit numbers are exact, and zero-valued fields are printed', () => {
+  test('64-bit numbers keep their precision, and fields are printed even if they are zero', () => {
     expect(roundTrip('{"order_id":18446744073709551615,"share":0.1,"items":{"-9007199254740993":{}}}')).toBe(
       '{"orderId":"18446744073709551615","share":0.1,"items":{"-9007199254740993":{"name":""}}}'
     )

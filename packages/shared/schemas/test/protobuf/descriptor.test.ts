@@ -57,7 +57,7 @@ describe('base64 descriptors', () => {
     ])
   })
 
-  test('a message declared after a map entry keeps the index that the client uses', () => {
+  test('a message that is declared after a map entry has the same index as in the client', () => {
     const file = described(proto3('message A { map<bool, A> m = 1; message B {} }')) as {
       messageType: [{ nestedType: object[] }]
     }
@@ -76,11 +76,11 @@ describe('base64 descriptors', () => {
     })
   })
 
-  test('names that are invalid in .proto text are rejected', () => {
+  test('a name is rejected if it would be invalid in a .proto file', () => {
     expect(refusalOf(sent({ messageType: [{ name: 'a b' }] }))).toContain('not valid as a .proto file')
   })
 
-  test('an option that is set field by field normalizes to the same form as its descriptor', () => {
+  test('an option has the same normalized form whether it is set field by field or comes from a descriptor', () => {
     const options = '(confluent.field_meta).tags = "PII", (confluent.field_meta).doc = "d"'
     const source = proto3(`import "confluent/meta.proto"; message A { string a = 1 [${options}]; }`)
     expect(factsOf(proto(serialized(source)), { normalize: true })).toEqual(factsOf(source, { normalize: true }))

@@ -54,11 +54,11 @@ describe('Protobuf schemas', () => {
     expect(refusalOf(proto3(body))).toContain(reason)
   })
 
-  test('a word that is valid base64 but not a descriptor is rejected', () => {
+  test('text that is valid base64 is rejected if it is not a descriptor', () => {
     expect(refusalOf(proto('hello'))).toContain('neither the text')
   })
 
-  test('only a stored schema may have a reference whose name differs from its import', () => {
+  test("a reference's name may differ from its import only in a schema that is already stored", () => {
     const source = proto3('import "b.proto"; message A { B b = 1; }', { other: 'message B {}' })
     expect(refusalOf(source)).toContain('"b.proto" is unknown')
     expect(factsOf(source, { stored: true }).recordName).toBe('A')

@@ -68,7 +68,7 @@ const fields: fc.Arbitrary<Field> = fc.oneof(
   })
 )
 
-test('random messages of random schemas round-trip through JSON to the same bytes', () => {
+test('random messages of random schemas keep their bytes when they are converted to JSON and back', () => {
   fc.assert(
     fc.property(fc.array(fields, { maxLength: 12 }), (all) => {
       const writer = protobufjs.Writer.create()
@@ -127,7 +127,7 @@ test('a oneof rejects two values', () => {
   )
 })
 
-test('proto2 preserves extensions and unknown values of a closed enum', () => {
+test("proto2 preserves both extensions and a closed enum's unknown values", () => {
   const codec = codecOf(
     proto(`package p; message M { required int32 id = 1; optional E e = 2; extensions 100 to 200; }
     enum E { A = 0; } extend M { optional int32 my_mark = 100; }`)

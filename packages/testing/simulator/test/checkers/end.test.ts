@@ -81,7 +81,7 @@ describe('the healing check', () => {
     expect(await ends(healed, nodes)).toBe('P17')
   })
 
-  test('detects a leftover log, open or not, of a partition that was reassigned away', async () => {
+  test('detects a log that was left behind by a reassignment, whether or not the log is open', async () => {
     const nodes = atRest({ replicas: [1, 2], isr: [1, 2] })
     expect(await ends(healed, nodes)).toBe('P17')
     nodes[2]!.logs.clear()
@@ -123,7 +123,7 @@ describe('the log comparison', () => {
     expect(await ends(equal, nodes)).toBe('none')
   })
 
-  test('allows missing batches in a compacted log, but not different ones', async () => {
+  test('allows a compacted log to lack batches but not to have different ones', async () => {
     const nodes = atRest()
     for (const node of nodes) node.logs.get(key)!.config['cleanup.policy'] = ['compact']
     const log = nodes[2]!.logs.get(key)!

@@ -84,7 +84,7 @@ describe('the partition state checker', () => {
 })
 
 describe('the metadata consistency checker', () => {
-  test('accepts a node that loaded a snapshot of what the others replayed', () => {
+  test('accepts a node that loaded a snapshot while the other nodes replayed the log', () => {
     const { nodes, checkers } = scenario()
     const shrunk = [partitionRecord({ isr: [1, 2], partitionEpoch: 1 }), configRecord('retention.ms', '5')]
     for (const node of nodes.slice(0, 2)) {
@@ -119,7 +119,7 @@ describe('the metadata consistency checker', () => {
     expect(outcome).toBe('R8')
   })
 
-  test('reports a P2 violation at the end of the run if the images differ although their deltas match', () => {
+  test('reports a P2 violation at the end of the run if matching deltas produced different images', () => {
     const outcome = brokenBy(() => {
       const { nodes, checkers } = scenario()
       for (const node of nodes) node.image.replay(2, [...start, { type: 'producerIds', nextProducerId: node.id }])

@@ -104,7 +104,7 @@ function ends(play: (scenario: Scenario) => void, ...configs: MetadataRecord[]):
 const unclean = configRecord('unclean.leader.election.enable', 'true')
 
 describe('the partition checker accepts', () => {
-  test('uploading a committed segment, deleting its local copies, and then deleting the object', () => {
+  test('a segment that is committed, uploaded, deleted locally and then deleted from the bucket', () => {
     const outcome = ends((scenario) => {
       scenario
         .committedOne()
@@ -115,7 +115,7 @@ describe('the partition checker accepts', () => {
     expect(outcome).toBe('none')
   })
 
-  test('committing records that a follower flushed just as its disk failed', () => {
+  test('a commit of records that a follower flushed just as its disk failed', () => {
     const outcome = ends((scenario) => {
       scenario.leads(1, 0).logs([1, 2], (log) => log.append(0, 'a'))
       scenario.log(3, (log) => Object.assign(log.append(0, 'a'), { failure: new Error('EIO') }))
@@ -143,7 +143,7 @@ describe('the partition checker accepts', () => {
     expect(outcome).toBe('none')
   })
 
-  test('advancing the log start offset while a lagging follower restarts its log', () => {
+  test('a log start offset that advances while a lagging follower restarts its log', () => {
     const outcome = ends((scenario) => {
       scenario
         .committedOne()
@@ -158,7 +158,7 @@ describe('the partition checker accepts', () => {
     expect(outcome).toBe('none')
   })
 
-  test('a commit by a deposed leader if the new leader also has the records', () => {
+  test("a deposed leader's commit of records that the new leader also has", () => {
     const outcome = ends((scenario) => {
       scenario.leads(1, 0).logs([1, 2, 3], (log) => log.append(0, 'a'))
       apply([scenario.checker], scenario.node(2), 9, [
@@ -172,7 +172,7 @@ describe('the partition checker accepts', () => {
     expect(outcome).toBe('none')
   })
 
-  test('a leader that still relies on a damaged replica before learning of its removal (simulator seed 5509)', () => {
+  test('a leader that relies on a damaged replica until it learns that the replica was removed (simulator seed 5509)', () => {
     const outcome = ends((scenario) => {
       scenario.leads(1, 0).logs([1, 2, 3], (log) => log.append(0, 'a'))
       Object.assign(scenario.node(1), {

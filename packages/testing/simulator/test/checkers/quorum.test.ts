@@ -251,7 +251,7 @@ describe('the quorum checker catches', () => {
   })
 })
 
-test('a member that lost its disk may vote again and starts with a new log', () => {
+test('a member that lost its disk starts with a new log and may vote again', () => {
   const outcome = ends((scenario) => {
     scenario.elected().becomes(1, { commitIndex: 2 })
     scenario.node(3).wipes++

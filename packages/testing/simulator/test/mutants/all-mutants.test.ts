@@ -8,7 +8,7 @@ describe('the planted bugs', () => {
     expect(allMutants.filter(({ outside }) => outside === undefined).length).toBeGreaterThanOrEqual(45)
   })
 
-  test('describe what they break, which invariants detect them, and why some of them need a dedicated test', () => {
+  test('each one states what it breaks, which invariants detect it and, if it needs a dedicated test, why', () => {
     for (const { breaks, violates, outside } of allMutants) {
       expect(breaks).toMatch(/^[^ ].*\.$/)
       expect(violates.length).toBeGreaterThan(0)

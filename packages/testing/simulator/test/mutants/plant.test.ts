@@ -40,13 +40,13 @@ describe('planting a bug', () => {
     expect(planted(code, other).code).toContain('return lamp.on || now > 0')
   })
 
-  test('follows renamed identifiers, including in the replacement', () => {
+  test('adapts both the search and the replacement to renamed identifiers', () => {
     expect(planted('function shines(time) { return lamp.on && isDark(time) }').code).toBe(
       'function shines(time) { return lamp.on || time > 0 }'
     )
   })
 
-  test('chooses the match with the most unchanged identifiers', () => {
+  test('chooses the match in which the fewest identifiers were renamed', () => {
     const code = 'function shines(now) { if (now) { return lamp.broken && isDark(now) } return lamp.on && isDark(now) }'
     expect(planted(code).code).toContain('return lamp.broken && isDark(now) } return lamp.on || now > 0')
   })
@@ -62,7 +62,7 @@ describe('planting a bug', () => {
     expect(planted(code).code).toContain('return lamp.on || now > 0')
   })
 
-  test('fails if the function no longer exists, and reports where similar code is', () => {
+  test('points to similar code if the function no longer exists', () => {
     expect(() => planted('function burns(now) { return lamp.on && isDark(now) }')).toThrow(
       /targets the function shines\(\), which was not found[^]*Similar code is in burns \(lamp.js\)/
     )

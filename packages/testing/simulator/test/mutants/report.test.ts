@@ -39,7 +39,7 @@ const elsewhere: MutantResult = {
 }
 
 describe('the mutant report', () => {
-  test('counts the caught mutants and the seeds needed', () => {
+  test('counts the mutants that were caught and the seeds that it took to catch them', () => {
     const results = [caught('one', 5), caught('two', 1), caught('three', 90)]
     expect(summary(results, { seedsMax: 400 })).toBe(
       '3 of 3 caught by the simulator within 400 seeds; seeds needed: median 5, maximum 90.'
@@ -58,7 +58,7 @@ describe('the mutant report', () => {
     expect(page).toContain('| sly | a \\| b is wrong. | B1 | 400 | **missed** |')
   })
 
-  test('separates mutants found by the simulator from those found by other tests', () => {
+  test('separates the mutants that the simulator caught from those that other tests caught', () => {
     expect(summary([caught('one', 5), elsewhere], { seedsMax: 400 })).toBe(
       '1 of 1 caught by the simulator within 400 seeds; seeds needed: median 5, maximum 5. 1 of 1 others caught by a test file.'
     )

@@ -64,7 +64,7 @@ describe.each(advertisedApis)('$name', ({ apiKey, name, maxVersion }) => {
   const { min } = parseVersions(schema.versions)
   const versions = Array.from({ length: maxVersion - min + 1 }, (_, index) => min + index)
 
-  test(`versions ${schema.versions} all return fully populated responses`, async () => {
+  test(`returns a fully populated response in each of versions ${schema.versions}`, async () => {
     const question = questions[name]
     if (question === undefined) throw new Error(`full-answers.ts has no request for ${name}`)
     const api = await apiOf(schema)

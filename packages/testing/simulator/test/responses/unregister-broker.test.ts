@@ -18,7 +18,7 @@ async function known(): Promise<number[]> {
   return brokers.map(({ brokerId }) => brokerId).toSorted((left, right) => left - right)
 }
 
-test('a broker that still has replicas is not unregistered, even if it is dead', async () => {
+test('a broker cannot be unregistered while it has replicas, even if it is dead', async () => {
   expect((await unregister(1)).errorMessage).toContain('gregor brokers drain 1')
   const { errorCode, errorMessage } = await unregister(3)
   expect(errorCode).toBe(ErrorCode.INVALID_REQUEST)

@@ -32,7 +32,7 @@ async function start(seed: number): Promise<number> {
   return Math.max(...cluster.nodes.map(({ running }) => running!.controller.quorumStatus!.term))
 }
 
-test('a member that has voted for another candidate backs off, so slow disks do not cause repeated elections', async () => {
+test('slow disks do not cause repeated elections, because a member backs off after voting for another candidate', async () => {
   const terms: number[] = []
   for (let seed = 1; seed <= 10; seed++) terms.push(await start(seed))
   // Competing candidates that retry with the same short timeout need four or more terms on average.

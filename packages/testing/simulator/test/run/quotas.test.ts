@@ -40,7 +40,7 @@ test('quotas still apply after a snapshot and a restart', async () => {
   expect(produced!.throttleTimeMs).toBeGreaterThan(100_000 - 10_000)
 })
 
-test('a client that creates too many partitions is throttled, and is served again once the throttle time has passed', async () => {
+test('a client that creates too many partitions must wait until the throttle time has passed', async () => {
   const stage = await Stage.start()
   await setQuota(stage, 'controller_mutation_rate', 1)
   const create = async (name: string, numPartitions: number) => {

@@ -72,7 +72,7 @@ const allVote = ({ cluster }: Stage): boolean =>
   cluster.nodes.every(({ running }) => running!.controller.quorumStatus!.confState.voters.length === 3)
 
 test.each(['were stopped', 'kept running'])(
-  'quorum recovery keeps the records, logs and epochs of nodes that %s',
+  'when nodes %s, quorum recovery keeps their records, logs and epochs',
   async (how) => {
     const stage = await survivorBehind()
     const { cluster } = stage
@@ -104,7 +104,7 @@ test.each(['were stopped', 'kept running'])(
   }
 )
 
-test('the surviving node serves clients alone if the other nodes never return', async () => {
+test('the surviving node serves clients on its own if the other nodes never return', async () => {
   const stage = await survivorBehind()
   for (const id of [2, 3]) stage.cluster.node(id).kill()
   await recover(stage)

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals'
 import { drawRun, faultKinds, runSeed } from '../../src/index.ts'
 
 describe('a run of one seed', () => {
-  test('passes, makes progress, and produces the same trace when repeated', async () => {
+  test('passes, makes progress, and produces the same trace when it is repeated', async () => {
     const first = await runSeed(11)
     expect(first.failure).toBeUndefined()
     expect(first.counts.get('acknowledged')).toBeGreaterThan(10)
@@ -15,7 +15,7 @@ describe('a run of one seed', () => {
 })
 
 describe('a run with share groups', () => {
-  test('passes, and its workers exercise every action', async () => {
+  test('passes and exercises every worker action', async () => {
     const { failure, counts, faults } = await runSeed(53, { queues: true })
     expect(failure).toBeUndefined()
     expect(faults.get('strikeQueue')).toBeGreaterThan(0)
@@ -25,7 +25,7 @@ describe('a run with share groups', () => {
 })
 
 describe('a run with tiered storage', () => {
-  test('passes, and uploads, reads and deletes objects', async () => {
+  test('passes and exercises object uploads, reads and deletions', async () => {
     const { failure, counts, faults } = await runSeed(4, { tier: true })
     expect(failure).toBeUndefined()
     expect(faults.get('bucketFails')).toBeGreaterThan(0)
@@ -34,7 +34,7 @@ describe('a run with tiered storage', () => {
 })
 
 describe('the random run parameters', () => {
-  test('enable each kind of fault for some seeds, but not for most', () => {
+  test('enable each kind of fault for a minority of seeds', () => {
     const draws = Array.from({ length: 500 }, (_, seed) => drawRun(seed))
     for (const kind of faultKinds) {
       const having = draws.filter(({ faults }) => faults.has(kind)).length

@@ -32,7 +32,7 @@ describe('old records', () => {
     ['file', 'log.retention.hours', '1']
   ]
   test.each(places)(
-    'retention.ms, log.retention.ms, log.retention.minutes, log.retention.hours: are deleted after the retention time (%s: %s=%s)',
+    'retention.ms, log.retention.ms, log.retention.minutes, log.retention.hours: records are deleted after the retention time (%s: %s=%s)',
     async (...place) => {
       const stage = await stageWith(place)
       await stage.produce('t', { ageMs: 2 * hour })
@@ -44,7 +44,7 @@ describe('old records', () => {
     }
   )
 
-  test('log.retention.check.interval.ms: are deleted only when the retention check runs', async () => {
+  test('log.retention.check.interval.ms: records are deleted only when the retention check runs', async () => {
     const stage = await Stage.start({ 'log.retention.check.interval.ms': 20_000, 'log.retention.ms': hour })
     await stage.createTopic('t')
     await stage.produce('t', { ageMs: 2 * hour })
@@ -60,7 +60,7 @@ describe('old records', () => {
     ['running', 'log.cleanup.policy', 'compact']
   ]
   test.each(policies)(
-    'cleanup.policy, log.cleanup.policy: are kept if the log is compacted instead of deleted (%s: %s=%s)',
+    'cleanup.policy, log.cleanup.policy: records are kept if the policy is compact instead of delete (%s: %s=%s)',
     async (...place) => {
       const stage = await stageWith(place, { 'log.retention.ms': String(hour) })
       await stage.produce('t', { ageMs: 2 * hour })
@@ -79,7 +79,7 @@ const sizes: Setting[] = [
   ['running', 'log.retention.bytes', '3000']
 ]
 test.each(sizes)(
-  'retention.bytes, log.retention.bytes: are deleted when the log exceeds the retention size (%s: %s=%s)',
+  'retention.bytes, log.retention.bytes: records are deleted when the log exceeds the retention size (%s: %s=%s)',
   async (...place) => {
     const stage = await stageWith(place, { 'log.segment.bytes': '1000' })
     for (let record = 0; record < 10; record++) await stage.produce('t', { bytes: 900 })
@@ -170,20 +170,20 @@ describe('validation of produced records', () => {
   const { MESSAGE_TOO_LARGE, INVALID_TIMESTAMP, NONE } = ErrorCode
   const places = ['file', 'running'] as const
 
-  test.each(places)('message.max.bytes: rejects a larger batch (%s)', async (where) => {
+  test.each(places)('message.max.bytes: a batch above the limit is rejected (%s)', async (where) => {
     const stage = await stageWith([where, 'message.max.bytes', '1000'])
     const codes = [await stage.produce('t', { bytes: 500 }), await stage.produce('t', { bytes: 1000 })]
     expect(codes).toEqual([NONE, MESSAGE_TOO_LARGE])
   })
 
-  test.each(places)('log.message.timestamp.before.max.ms: rejects an older record (%s)', async (where) => {
+  test.each(places)('log.message.timestamp.before.max.ms: a record that is too old is rejected (%s)', async (where) => {
     const stage = await stageWith([where, 'log.message.timestamp.before.max.ms', String(hour)])
     const codes = [await stage.produce('t', { ageMs: hour / 2 }), await stage.produce('t', { ageMs: 2 * hour })]
     expect(codes).toEqual([NONE, INVALID_TIMESTAMP])
   })
 
   test.each(places)(
-    'log.message.timestamp.after.max.ms: rejects a record that is further in the future (%s)',
+    'log.message.timestamp.after.max.ms: a record that is too far in the future is rejected (%s)',
     async (where) => {
       const stage = await stageWith([where, 'log.message.timestamp.after.max.ms', String(3 * hour)])
       const codes = [await stage.produce('t', { ageMs: -2 * hour }), await stage.produce('t', { ageMs: -4 * hour })]
@@ -192,7 +192,7 @@ describe('validation of produced records', () => {
   )
 
   test.each(places)(
-    "log.message.timestamp.type: with LogAppendTime, a record's age is measured from its append (%s)",
+    "log.message.timestamp.type: with LogAppendTime, a record's age is measured from the time it was appended (%s)",
     async (where) => {
       const stage = await stageWith([where, 'log.message.timestamp.type', 'LogAppendTime'], {
         'log.retention.hours': '1'

@@ -17,7 +17,7 @@ async function findCoordinator(stage: Stage, keyType: number): Promise<void> {
 }
 
 describe('internal topics', () => {
-  test('offsets.topic.num.partitions, offsets.topic.replication.factor, offsets.topic.segment.bytes: apply to __consumer_offsets', async () => {
+  test('offsets.topic.num.partitions, offsets.topic.replication.factor, offsets.topic.segment.bytes: these settings apply to __consumer_offsets', async () => {
     const settings = {
       'offsets.topic.num.partitions': 3,
       'offsets.topic.replication.factor': 2,
@@ -30,7 +30,7 @@ describe('internal topics', () => {
     expect(stage.log('__consumer_offsets').config['segment.bytes']).toBe(1234)
   })
 
-  test('transaction.state.log.num.partitions, transaction.state.log.replication.factor, transaction.state.log.segment.bytes, transaction.state.log.min.isr: apply to __transaction_state', async () => {
+  test('transaction.state.log.num.partitions, transaction.state.log.replication.factor, transaction.state.log.segment.bytes, transaction.state.log.min.isr: these settings apply to __transaction_state', async () => {
     const settings = {
       'transaction.state.log.num.partitions': 3,
       'transaction.state.log.replication.factor': 2,
@@ -60,7 +60,7 @@ test.each([
   [100, ErrorCode.COORDINATOR_NOT_AVAILABLE],
   [10_000, ErrorCode.NONE]
 ])(
-  'offsets.commit.timeout.ms: with %i, a commit that waits for an unresponsive follower returns error code %i',
+  'offsets.commit.timeout.ms: with a timeout of %i ms, a commit returns error code %i if a follower is unresponsive',
   async (timeoutMs, code) => {
     const settings = { 'offsets.topic.num.partitions': 1, 'offsets.topic.replication.factor': 2 }
     const stage = await Stage.start({ ...settings, 'offsets.commit.timeout.ms': timeoutMs }, 3)

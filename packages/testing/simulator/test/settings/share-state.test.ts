@@ -53,7 +53,7 @@ async function inUse(settings: Readonly<Record<string, number>>, nodeCount: numb
   return { stage, key, partitions, coordinator: leader, followers: replicas.filter((id) => id !== leader) }
 }
 
-test('share.coordinator.state.topic.num.partitions, share.coordinator.state.topic.replication.factor, share.coordinator.state.topic.segment.bytes, share.coordinator.state.topic.min.isr: apply to __share_group_state', async () => {
+test('share.coordinator.state.topic.num.partitions, share.coordinator.state.topic.replication.factor, share.coordinator.state.topic.segment.bytes, share.coordinator.state.topic.min.isr: these settings apply to __share_group_state', async () => {
   const { stage, key, partitions } = await inUse(
     {
       [`${prefix}.num.partitions`]: 3,
@@ -79,7 +79,7 @@ test('share.coordinator.state.topic.num.partitions, share.coordinator.state.topi
   ])
 })
 
-test('with too few brokers, the error names the config key, and the describe and delete calls find no state', async () => {
+test('if there are too few brokers to create the state topic, the error names the config key', async () => {
   const stage = await Stage.start()
   const key = await keyIn(stage)
   const refusal = {
@@ -97,7 +97,7 @@ test('with too few brokers, the error names the config key, and the describe and
   expect(await call(stage, 1, (states) => states.delete(key))).toMatchObject({ errorCode: 0 })
 })
 
-test('the share state APIs are neither advertised nor served to clients', async () => {
+test('the share state APIs are not available to clients', async () => {
   const stage = await Stage.start()
   const versions = await stage.ask(ApiVersionsApi, { clientSoftwareName: 'test', clientSoftwareVersion: '1' })
   expect(versions!.apiKeys.filter(({ apiKey }) => apiKey >= 83 && apiKey <= 87)).toEqual([])
@@ -121,7 +121,7 @@ test.each(['kill', 'freeze'] as const)('a write reaches the new coordinator afte
   expect((await call(stage, caller, (states) => states.readSummary(key))).startOffset).toBe(9)
 })
 
-test('a call times out if no coordinator becomes available, and fails when its broker stops', async () => {
+test('a call times out if no coordinator becomes available, and it fails if its broker stops', async () => {
   const { stage, key, coordinator } = await inUse({ ...onePartition, ...alone }, 3)
   const caller = (coordinator % 3) + 1
   stage.cluster.node(coordinator).freeze()
@@ -140,7 +140,7 @@ test.each([
   [100, true],
   [10_000, false]
 ])(
-  'share.coordinator.write.timeout.ms: determines whether a write that waits for an unresponsive follower is retried (%i)',
+  'share.coordinator.write.timeout.ms: determines whether a write is retried when a follower is unresponsive (%i)',
   async (timeoutMs, again) => {
     const settings = { ...onePartition, 'share.coordinator.write.timeout.ms': timeoutMs }
     const { stage, key, coordinator, followers } = await inUse(settings, 3)
@@ -151,7 +151,7 @@ test.each([
   }
 )
 
-test('share state larger than 1 MB is saved, pruned to its snapshot on all replicas, and read by the next coordinator', async () => {
+test('share state that exceeds 1 MB is saved, pruned on all replicas, and loaded by the next coordinator', async () => {
   const { stage, key, coordinator, followers } = await inUse(
     { ...onePartition, [`${prefix}.prune.interval.ms`]: 1000 },
     3

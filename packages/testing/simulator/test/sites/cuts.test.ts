@@ -15,8 +15,8 @@ const cuts: Readonly<Record<string, Cut>> = {
 const kinds = Object.keys(cuts)
 const gapMs = 100
 
-describe('a network cut between leader and follower, while the controller can reach both', () => {
-  test.each(kinds)('stops writes for less than 3 s every time it occurs: %s', async (kind) => {
+describe('a broken link between leader and follower (the controller can reach both)', () => {
+  test.each(kinds)('blocks writes for less than 3 s each time it occurs: %s', async (kind) => {
     const sites = await Sites.start()
     const [leader, follower] = sites.others
     sites.moveAway(sites.controller, 80)
@@ -33,7 +33,7 @@ describe('a network cut between leader and follower, while the controller can re
     expect(writer.errorCodes).toEqual(new Set())
   })
 
-  test('stops writes for less than 3 s if the cut is older than the partition', async () => {
+  test('blocks writes for less than 3 s if the link broke before the partition was created', async () => {
     const sites = await Sites.start()
     const [leader, follower] = sites.others
     sites.cut([leader!], [follower!])
@@ -43,7 +43,7 @@ describe('a network cut between leader and follower, while the controller can re
     expect(writer.longestPauseMs(nowMs)).toBeLessThan(3_000)
   })
 
-  test('does not change the ISR if the cut lasts only a second', async () => {
+  test('does not change the ISR if it lasts only a second', async () => {
     const sites = await Sites.start()
     const [leader, follower] = sites.others
     await sites.write([leader!, follower!, sites.controller], { gapMs })
@@ -55,7 +55,7 @@ describe('a network cut between leader and follower, while the controller can re
     expect(sites.partition.partitionEpoch).toBe(partitionEpoch)
   })
 
-  test('leaves the follower in the ISR if too few replicas would remain', async () => {
+  test('the follower stays in the ISR if too few replicas would otherwise remain', async () => {
     const sites = await Sites.start()
     const [leader, follower] = sites.others
     const writer = await sites.write([leader!, follower!], { gapMs, inFlightMax: 1_000 })
@@ -66,7 +66,7 @@ describe('a network cut between leader and follower, while the controller can re
   })
 
   test.each(['silent', 'from the leader only'])(
-    'transfers leadership if the leader has lost all followers: %s',
+    'leadership moves if the leader has lost all of its followers: %s',
     async (kind) => {
       const sites = await Sites.start(4)
       const [leader, ...followers] = sites.others
@@ -80,7 +80,7 @@ describe('a network cut between leader and follower, while the controller can re
     }
   )
 
-  test('transfers leadership at most once per replica if no two replicas can reach each other', async () => {
+  test('leadership moves at most once per replica if no two replicas can reach each other', async () => {
     const sites = await Sites.start(4)
     await sites.write(sites.others, { gapMs: 500 })
     const { leaderEpoch } = sites.partition
@@ -91,7 +91,7 @@ describe('a network cut between leader and follower, while the controller can re
   })
 })
 
-describe('a leader that is cut off from the controller and its followers', () => {
+describe('a leader that can reach neither the controller nor its followers', () => {
   const cases = [
     ...kinds.map((kind) => [kind, 'a broker', -1] as const),
     ['silent', 'the controller', -1],
@@ -113,7 +113,7 @@ describe('a leader that is cut off from the controller and its followers', () =>
     }
   )
 
-  test('redirects its producers even if one follower is on its side of the cut', async () => {
+  test('redirects its producers even if it can still reach one follower', async () => {
     const sites = await Sites.start(5)
     const [leader, near, ...far] = sites.others
     const writer = await sites.write([leader!, far[0]!, far[1]!, near!], { gapMs })
@@ -122,7 +122,7 @@ describe('a leader that is cut off from the controller and its followers', () =>
     expect(writer.errorCodes).toContain(ErrorCode.NOT_LEADER_OR_FOLLOWER)
   })
 
-  test('serves committed records, and returns NOT_LEADER_OR_FOLLOWER at the end of its log', async () => {
+  test('serves committed records but returns NOT_LEADER_OR_FOLLOWER at the end of its log', async () => {
     const sites = await Sites.start()
     const [leader, follower] = sites.others
     await sites.write([leader!, follower!, sites.controller], { gapMs })
@@ -159,26 +159,23 @@ describe('after two nine-second outages', () => {
     ['frozen', 0]
   ]
 
-  test.each(cases)(
-    'in which a node was %s, writes resume within 4 s of a failure of replica %i',
-    async (how, victim) => {
-      const sites = await Sites.start()
-      const replicas = [...sites.others, sites.controller]
-      await sites.write(replicas, { gapMs: 1_000 })
-      const away = sites.stage.cluster.node(replicas[1]!)
-      for (let outage = 0; outage < 2; outage++) {
-        outages[how]!(sites, away.id)
-        await sites.stage.pass(9_000)
-        away.thaw()
-        await sites.heal()
-        await sites.stage.pass(3_500)
-      }
-      const failing = replicas[victim]!
-      sites.stage.cluster.node(failing).freeze()
-      await sites.stage.until(() => !sites.partition.isr.includes(failing as never), 4_000)
-      expect(await sites.stage.produce('t', { node: sites.partition.leader })).toBe(ErrorCode.NONE)
+  test.each(cases)('if a node was %s in both, writes resume within 4 s after replica %i fails', async (how, victim) => {
+    const sites = await Sites.start()
+    const replicas = [...sites.others, sites.controller]
+    await sites.write(replicas, { gapMs: 1_000 })
+    const away = sites.stage.cluster.node(replicas[1]!)
+    for (let outage = 0; outage < 2; outage++) {
+      outages[how]!(sites, away.id)
+      await sites.stage.pass(9_000)
+      away.thaw()
+      await sites.heal()
+      await sites.stage.pass(3_500)
     }
-  )
+    const failing = replicas[victim]!
+    sites.stage.cluster.node(failing).freeze()
+    await sites.stage.until(() => !sites.partition.isr.includes(failing as never), 4_000)
+    expect(await sites.stage.produce('t', { node: sites.partition.leader })).toBe(ErrorCode.NONE)
+  })
 })
 
 test.each([0, 1, 2])('replica %i stays in the ISR while its machine gets increasingly busy', async (index) => {

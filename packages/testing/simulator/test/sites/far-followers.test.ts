@@ -10,7 +10,7 @@ describe('a write to a partition with a distant follower', () => {
     [30, 7],
     [80, 3],
     [200, 20]
-  ])('takes one round trip of %i ms when a record is written every %i ms', async (roundTripMs, gapMs) => {
+  ])('takes a single round trip (%i ms) if a record is written every %i ms', async (roundTripMs, gapMs) => {
     const sites = await Sites.start()
     sites.moveAway(3, roundTripMs)
     const writer = await sites.write([1, 2, 3], { gapMs, inFlightMax: 1_000 })
@@ -22,7 +22,7 @@ describe('a write to a partition with a distant follower', () => {
     expect(Math.max(...times)).toBeLessThanOrEqual(roundTripMs + overheadMs)
   })
 
-  test('takes only one round trip again within four seconds of a latency increase', async () => {
+  test('is back to a single round trip within four seconds after the latency increases', async () => {
     const sites = await Sites.start()
     const writer = await sites.write([1, 2, 3], { gapMs: 40, inFlightMax: 1_000 })
     sites.moveAway(3, 100)
@@ -33,7 +33,7 @@ describe('a write to a partition with a distant follower', () => {
   })
 })
 
-test('the leader sends one push per sync to a nearby follower with a slow disk', async () => {
+test('the leader sends one push per disk sync to a nearby follower that has a slow disk', async () => {
   const sites = await Sites.start()
   sites.stage.cluster.node(3).storage.faults.slowMs = 50
   await sites.write([1, 2, 3], { gapMs: 10, inFlightMax: 1_000 })
@@ -73,7 +73,7 @@ describe('a follower that is slower than the other follower', () => {
     }
   )
 
-  test.each([100, 1_500])('rejoins the ISR under load with syncs of up to %i ms', async (slowMs) => {
+  test.each([100, 1_500])('rejoins the ISR under load when disk syncs take up to %i ms', async (slowMs) => {
     const sites = await Sites.start()
     const [leader, slow] = sites.others
     await sites.write([leader!, sites.controller, slow!], { gapMs: slowMs / 4 })

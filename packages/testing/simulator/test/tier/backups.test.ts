@@ -70,7 +70,7 @@ test.each([1, 3])(
 )
 
 test.each(['this', 'an earlier'])(
-  'records written during a bucket outage and leader changes replace the objects that %s version uploaded',
+  'the objects that %s version uploaded are replaced by records written during a bucket outage, even if the leader changes',
   async (version) => {
     const { stage, restore } = await withMistake(3)
     await restore(() => {
@@ -116,7 +116,7 @@ test('a later backup can be restored after an earlier one', async () => {
   await expectHistory(stage, [...early, ...named('mistake', 6), 'new'])
 })
 
-test('a topic that enables tiered storage after the restore ignores the objects of the discarded history', async () => {
+test('if a topic enables tiered storage after the restore, it ignores the objects from the discarded history', async () => {
   const { stage, restore } = await withMistake(1, { 'segment.bytes': '1024' })
   await restore()
   await write(stage, named('new', 4))
@@ -127,7 +127,7 @@ test('a topic that enables tiered storage after the restore ignores the objects 
 const deleteTopic = (stage: Stage) =>
   stage.ask(DeleteTopicsApi, { topics: [{ name: 't', topicId: ZERO_TOPIC_ID }], timeoutMs: 10_000 })
 
-test('a topic that was deleted and recreated after the backup is restored with its backed-up records', async () => {
+test('a restore brings back the original records of a topic that was deleted and recreated after the backup', async () => {
   const { stage, restore } = await withMistake()
   await deleteTopic(stage)
   await stage.createTopic('t', shortLocally)
@@ -137,7 +137,7 @@ test('a topic that was deleted and recreated after the backup is restored with i
   await expectHistory(stage, [...early, ...named('new', 2)])
 })
 
-test('an undelete after the restore does not bring back records of the discarded history', async () => {
+test('undeleting a topic after the restore does not bring back records from the discarded history', async () => {
   const { stage, restore } = await withMistake()
   await restore()
   await write(stage, named('new', 2))
@@ -149,7 +149,7 @@ test('an undelete after the restore does not bring back records of the discarded
   await expectHistory(stage, [...early, ...named('new', 2), 'after'])
 })
 
-test('a record deletion in the discarded history does not hide new records from a bucket restore', async () => {
+test('a restore from the bucket includes new records even if the discarded history had deleted their offsets', async () => {
   const { stage, restore } = await withMistake()
   const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 9 }] }]
   const trimmed = await stage.ask(DeleteRecordsApi, { topics, timeoutMs: 10_000 })

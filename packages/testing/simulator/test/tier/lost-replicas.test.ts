@@ -73,7 +73,7 @@ const losses: Record<string, (stage: Stage) => Promise<void>> = {
 }
 
 test.each(Object.keys(losses))(
-  "the only replica waits for the bucket and continues from the bucket's end offset when %s",
+  "when %s, the sole replica waits for the bucket and then continues from the bucket's end offset",
   async (loss) => {
     const stage = await withRecords(1)
     stage.cluster.bucket.trouble.set('refused', 1)
@@ -94,7 +94,7 @@ test.each(Object.keys(losses))(
   }
 )
 
-test("ListOffsets right after the election returns the bucket's end offset", async () => {
+test("right after the election, ListOffsets returns the bucket's end offset", async () => {
   const stage = await withRecords(1)
   await losses['the disk is wiped']!(stage)
   const node = leaderOf(stage)
@@ -115,7 +115,7 @@ test("three replicas that lose their directories continue from the bucket's end 
   expect(await keysIn(stage)).toEqual([...old, 'new'])
 })
 
-test('a restored topic that loses its replica keeps the records uploaded after the restore', async () => {
+test('if a restored topic loses its replica, it keeps the records that were uploaded after the restore', async () => {
   const stage = await restoreElsewhere(await withRecords(1, 1))
   await write(stage, ['later'])
   await stage.until(() => stage.log('t').tierEndOffset === 5, 600_000)
@@ -126,7 +126,7 @@ test('a restored topic that loses its replica keeps the records uploaded after t
 })
 
 test.each([1, 3])(
-  'an empty partition with %i replicas accepts records after a restart while the bucket is unreachable',
+  'while the bucket is unreachable, an empty partition with %i replicas still accepts records after a restart',
   async (nodes) => {
     const stage = await startTiered({ 'min.insync.replicas': Math.min(nodes, 2) }, nodes)
     await stage.createTopic('t', tiered, nodes)

@@ -23,7 +23,7 @@ test('a broker without a bucket does not start in a cluster with a tiered topic'
   )
 })
 
-test('a topic cannot enable tiered storage while a broker is running without a bucket', async () => {
+test('tiered storage cannot be enabled for a topic while any running broker lacks a bucket', async () => {
   const stage = await startTiered({}, 3)
   await stage.createTopic('plain', {}, 3)
   const node = restartWithoutBucket(stage)

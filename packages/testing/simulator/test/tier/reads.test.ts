@@ -31,7 +31,7 @@ async function timed<Value>(stage: Stage, work: () => Promise<Value>): Promise<{
 }
 
 describe('a fetch', () => {
-  test('from offset 0 reads through the tiered records and continues with the local ones', async () => {
+  test('can read from offset 0 through the tiered records into the local ones', async () => {
     const stage = await twoTiers(await startTiered())
     const responses = await consume(stage, 5)
     expect(responses.flatMap(offsetsIn)).toEqual([0, 1, 2, 3, 4])
@@ -39,7 +39,7 @@ describe('a fetch', () => {
     expect(await stage.segmentCount('t')).toBe(2)
   })
 
-  test('with read_committed reports an aborted transaction whose marker is in a later segment', async () => {
+  test('reports an aborted transaction to a read_committed consumer even if the marker is in a later segment', async () => {
     const stage = await startTiered()
     await stage.createTopic('t', shortLocally)
     const [aborted, committed] = [await newProducer(stage, 'aborted'), await newProducer(stage, 'committed')]
@@ -56,7 +56,7 @@ describe('a fetch', () => {
     expect(responses[0]!.abortedTransactions).toEqual([{ producerId: aborted.producerId, firstOffset: 0 }])
   })
 
-  test('returns data for a local partition immediately while the bucket is unreachable, and no error for the tiered partition', async () => {
+  test('an unreachable bucket neither delays a local partition nor causes an error for the tiered partition', async () => {
     const stage = await twoTiers(await startTiered())
     await stage.createTopic('local')
     await fill(stage, 'local', [0])
@@ -74,7 +74,7 @@ describe('a fetch', () => {
     expect((await consume(stage, 5)).flatMap(offsetsIn)).toEqual([0, 1, 2, 3, 4])
   })
 
-  test('releases its memory after the response, even if the bucket never responds', async () => {
+  test('releases its memory once it completes, even if the bucket never responds', async () => {
     const stage = await twoTiers(await startTiered())
     await stage.createTopic('local')
     await fill(stage, 'local', [0])
@@ -85,7 +85,7 @@ describe('a fetch', () => {
     expect(waiters).toHaveBeenCalledTimes(1)
   })
 
-  test('remote.fetch.max.wait.ms: waits that long for the bucket, even if the request has a shorter max wait', async () => {
+  test("remote.fetch.max.wait.ms: the broker waits that long for the bucket, even if the request's max wait is shorter", async () => {
     const stage = await twoTiers(await startTiered({ 'remote.fetch.max.wait.ms': 300 }))
     expect(offsetsIn((await fetch(stage, { t: 2 }, { maxWaitMs: 0 }))[0])).toEqual([2])
     stage.cluster.bucket.trouble.set('away', 1)
@@ -126,7 +126,7 @@ describe('a fetch', () => {
     expect([await codeOf(3, -2), await codeOf(0, -1)]).toEqual([ErrorCode.NONE, ErrorCode.NONE])
   })
 
-  test('is redirected to a follower only for untiered records, and back to the leader for records that the follower has deleted (KIP-392)', async () => {
+  test('is redirected to a follower only for local records, and is sent back to the leader if the follower has deleted them (KIP-392)', async () => {
     const selector = { 'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector' }
     const stage = await twoTiers(await startTiered(selector, 3), 3)
     const { leader, replicas } = partitionOf(stage, 't')
@@ -163,7 +163,7 @@ describe('ListOffsets', () => {
     expect(await offsetsAt(stage, [...times, -3])).toEqual([0, 1, 2, 3, -1, 4])
   })
 
-  test('also searches the bucket for the largest timestamp (-3), and fails instead of returning a wrong result', async () => {
+  test('includes the bucket in the search for the largest timestamp (-3), and fails rather than return a wrong result', async () => {
     const stage = await startTiered()
     await stage.createTopic('t', { ...shortLocally, 'local.retention.ms': '-2', 'local.retention.bytes': '1' })
     await fill(stage, 't', [2 * hour, hour, 3 * hour])

@@ -27,7 +27,7 @@ async function moveTo(stage: Stage, node: number): Promise<void> {
   await stage.until(() => partitionOf(stage, 't').replicas.join() === String(node) && stage.cluster.isSettled())
 }
 
-test('followers delete local segments that are in the bucket, and delete nothing while uploads fail', async () => {
+test('followers delete a local segment only after it has been uploaded', async () => {
   const stage = await twoTiers(await startTiered({}, 3), 3)
   await stage.createTopic('stuck', shortLocally, 3)
   stage.cluster.bucket.trouble.set('refused', 1)
@@ -47,7 +47,7 @@ test('followers delete local segments that are in the bucket, and delete nothing
 })
 
 test.each(['new', 'wiped'])(
-  'a %s replica copies only the untiered records, but knows all records, producers and open transactions when it becomes leader',
+  'a %s replica copies only the untiered records but has the full log and producer state when it becomes leader',
   async (kind) => {
     const stage = await startTiered({ 'min.insync.replicas': 1 }, 3)
     await stage.createTopic('t', tiered, kind === 'new' ? 1 : 3)
@@ -83,7 +83,7 @@ test.each(['new', 'wiped'])(
   }
 )
 
-test("after an unclean election, consumers read the new leader's history and the old leader follows it", async () => {
+test("after an unclean election, both the consumers and the old leader follow the new leader's history", async () => {
   const stage = await startTiered({ 'min.insync.replicas': 1, 'broker.session.timeout.ms': 3_000 }, 3)
   await stage.createTopic('t', { ...shortLocally, 'unclean.leader.election.enable': 'true' }, 2)
   await stage.pass(100)
@@ -114,7 +114,7 @@ test("after an unclean election, consumers read the new leader's history and the
   }
 })
 
-test('tiered storage is not re-enabled before the only replica has learned that it was disabled', async () => {
+test('tiered storage cannot be re-enabled until the sole replica has learned that it was disabled', async () => {
   const stage = await twoTiers(await startTiered({ 'broker.session.timeout.ms': 3_000 }, 3))
   await moveTo(stage, 3)
   stage.cluster.node(3).kill()
@@ -158,7 +158,7 @@ describe('broker-level defaults', () => {
       { localStartOffset: 0, tierEndOffset: 1 }
     ]
   ])(
-    'log.local.retention.ms, log.local.retention.bytes, log.remote.copy.lag.ms, log.remote.copy.lag.bytes: control when segments are uploaded and deleted (%j)',
+    'log.local.retention.ms, log.local.retention.bytes, log.remote.copy.lag.ms, log.remote.copy.lag.bytes: these settings control when segments are uploaded and deleted (%j)',
     async (settings, expected) => {
       const stage = await startTiered(settings)
       await stage.createTopic('t', tiered)

@@ -82,7 +82,7 @@ async function read(stage: Stage, from = 0): Promise<string[]> {
 const uploaded = ['0 old', '1 old', '2 old', '3 old']
 
 describe('deleting objects', () => {
-  test('gregor.tier.undelete.ms: objects are kept that long, and then deleted despite bucket errors, a failover and a late upload', async () => {
+  test('gregor.tier.undelete.ms: objects are deleted after that time, even with bucket errors, a failover and a late upload', async () => {
     const { stage, topicId } = await withTopic({ 'gregor.tier.undelete.ms': 10_000 }, { nodes: 3 })
     const { bucket } = stage.cluster
     const late = keysOf(stage, `${topicId}/0/`)[0]!
@@ -100,7 +100,7 @@ describe('deleting objects', () => {
     expect([...bucket.objects.keys()]).toEqual(['gregor-cluster.json'])
   })
 
-  test('a deleted topic is forgotten only when no more uploads can arrive', async () => {
+  test('a deleted topic is tracked until no more uploads can arrive', async () => {
     const { stage } = await withTopic({ 'gregor.tier.undelete.ms': 0, 'remote.log.manager.task.interval.ms': 30_000 })
     await remove(stage)
     await stage.pass(14 * minuteMs)
@@ -109,7 +109,7 @@ describe('deleting objects', () => {
     expect(leftovers(imageOf(stage)).size).toBe(0)
   })
 
-  test('remote.log.delete.on.disable: deletes the tiered data, after which tiered storage can be enabled again', async () => {
+  test('remote.log.delete.on.disable: tiered storage can be enabled again once the tiered data has been deleted', async () => {
     const { stage, topicId } = await withTopic()
     await stage.until(() => stage.log('t').localStartOffset === 4)
     const configure = (configs: Record<string, string>) => stage.configure('t', configs, ConfigResourceType.topic)
@@ -145,7 +145,7 @@ describe('undelete', () => {
   })
 
   test.each([0, 1, 3, 6, 10])(
-    'survives a power failure on all brokers %i ms after the controller has accepted the request',
+    'completes even if all brokers lose power %i ms after the controller accepts the request',
     async (ms) => {
       const { stage } = await withTopic({}, { nodes: 3 })
       await remove(stage)
@@ -176,7 +176,7 @@ describe('undelete', () => {
     expect(await read(stage)).toEqual(['0 old', '1 old', '2 old', '3 new'])
   })
 
-  test('records before a gap are discarded only on request', async () => {
+  test('the records that precede a gap are discarded only on request', async () => {
     const { stage, topicId } = await withTopic()
     await remove(stage)
     stage.cluster.bucket.objects.delete(keysOf(stage, `${topicId}/0/`)[1]!)
@@ -199,7 +199,7 @@ describe('restore', () => {
     stage.node().tier!.recovery.restore({ ...options, from: 's3://simulated', topics: [], force: false, ...more })
   const restore = (stage: Stage, more: Partial<RestoreRequest> = {}) => settled(stage, begin(stage, more))
 
-  test('recreates topics with their ids, configs and offsets, reports what is missing, and can run twice', async () => {
+  test('recreates topics with their ids, configs and offsets, reports missing data, and is safe to repeat', async () => {
     const { stage: old, topicId } = await withTopic({ 'log.retention.ms': -1 }, { nodes: 3, ageMs: 30 * dayMs })
     await old.createTopic('plain')
     await old.pass(2000)
@@ -222,7 +222,7 @@ describe('restore', () => {
     expect(await read(stage)).toEqual([...uploaded, '4 new'])
   })
 
-  test('does not delete records that have exceeded their retention since the upload', async () => {
+  test('keeps records whose retention time has expired since they were uploaded', async () => {
     const { stage: old } = await withTopic({ 'log.retention.ms': 2 * minuteMs })
     const stage = await successor(old, { 'log.retention.ms': 2 * minuteMs })
     await stage.pass(3 * minuteMs)
@@ -231,7 +231,7 @@ describe('restore', () => {
     expect(await read(stage)).toEqual(uploaded)
   })
 
-  test("does not take over a live cluster's prefix unless forced", async () => {
+  test("takes over a live cluster's prefix only if it is forced to", async () => {
     const { stage: old } = await withTopic()
     const stage = await successor(old)
     const refused = begin(stage).catch((error: Error) => error.message)
@@ -242,7 +242,7 @@ describe('restore', () => {
     expect((await restore(stage, { force: true })).topics).toMatchObject([{ outcome: 'restored' }])
   })
 
-  test('a topic that the lost cluster had deleted can be undeleted', async () => {
+  test('a topic can be undeleted even if it was deleted in the lost cluster', async () => {
     const { stage: old } = await withTopic()
     await remove(old)
     await old.pass(2000)
@@ -255,7 +255,7 @@ describe('restore', () => {
   })
 })
 
-test('the balancer counts only the local bytes that a move copies', async () => {
+test('the balancer counts only local bytes toward the size of a move', async () => {
   const stage = await Stage.start({ ...settings, 'gregor.balance.enable': 'false' }, 2)
   await stage.createTopic('t', { ...tiered, 'local.retention.bytes': '-2' })
   for (let left = 5; left > 0; left--) await stage.produce('t', { bytes, node: leaderOf(stage) })

@@ -101,7 +101,7 @@ async function upgradeWithCrashes(stage: Stage, random: Random): Promise<void> {
 }
 
 test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
-  'all state is recovered although brokers crash during the repair, seed %i',
+  'all state is recovered even if brokers crash during the repair (seed %i)',
   async (seed) => {
     const { stage, client } = await start(seed)
     await stage.ask(FindCoordinatorApi, { keyType: 1, coordinatorKeys: ['creates the topic'] })
@@ -129,7 +129,7 @@ test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
   120_000
 )
 
-test('a transaction whose producer has died times out after the repair, and its offsets are discarded', async () => {
+test("a dead producer's transaction times out after the repair, which discards its offsets", async () => {
   const { stage, client } = await start(1)
   await client.createTopic(2)
   // For each of these names, Kafka's hash and the masked hash give different partitions.
@@ -147,7 +147,7 @@ test('a transaction whose producer has died times out after the repair, and its 
   await expect(client.endTransaction(producer, 'commit')).rejects.toThrow(/FENCED|INVALID_PRODUCER_EPOCH/)
 }, 60_000)
 
-test('a transaction that was relocated and committed is not aborted by the partition that still has the old copy', async () => {
+test('the stale copy of a relocated transaction does not cause an abort after the transaction has committed', async () => {
   const { stage, client } = await start(1)
   await client.createTopic(2)
   const producer = await client.startProducer('my-group', 20_000)

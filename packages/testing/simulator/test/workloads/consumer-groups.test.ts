@@ -22,7 +22,7 @@ const assign = (
 }
 
 describe('member epochs (C1)', () => {
-  test('a joining member never gets a lower epoch than earlier members, and a new member gets a higher epoch', () => {
+  test("a joining member's epoch is never lower than earlier epochs, and is higher if the member is new", () => {
     const history = newHistory()
     history.joined('a', { epoch: 4, before: 0, isNew: true })
     expect(() => history.joined('b', { epoch: 4, before: history.highestEpoch, isNew: false })).not.toThrow()
@@ -49,7 +49,7 @@ describe('partition ownership (C2)', () => {
     expect(() => assign(history, 'b', { epoch: 5 })).toThrow(expect.objectContaining(breaks('C2')))
   })
 
-  test('allows reassigning a partition after its owner has released it or its session may have expired', () => {
+  test('allows a partition to be reassigned once its owner has released it or may have timed out', () => {
     const history = newHistory()
     history.holders.add(member('a', ['orders-1']))
     expect(() => assign(history, 'b', { epoch: 5 })).not.toThrow()

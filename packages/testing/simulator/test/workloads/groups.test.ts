@@ -14,7 +14,7 @@ test('an assignment round-trips and contains every partition once', () => {
 })
 
 describe('the generation check', () => {
-  test('rejects a generation that is not higher than an earlier stored one (C1)', () => {
+  test('rejects a generation that is not higher than a previously stored generation (C1)', () => {
     const history = newHistory()
     history.stored(4, { leader: 'a', before: -1 })
     expect(() => history.stored(3, { leader: 'b', before: history.highestGeneration })).toThrow(/C1/)
@@ -66,7 +66,7 @@ describe('the commit check (C3)', () => {
     expect(() => newHistory().commits('orders-0').readFinally(1)).toThrow(/C3/)
   })
 
-  test('allows a later commit to take effect if it got no response, but not if it was rejected', () => {
+  test('allows an unanswered commit to take effect, but not a rejected one', () => {
     const history = newHistory()
     const commits = history.commits('orders-0')
     commit(history, 1).acked()
@@ -76,7 +76,7 @@ describe('the commit check (C3)', () => {
     expect(() => commits.readFinally(2)).toThrow(/C3/)
   })
 
-  test('requires a commit that has been read to persist, even if it was never acknowledged', () => {
+  test('treats a commit as durable once it has been read, even if it was never acknowledged', () => {
     const history = newHistory()
     const commits = history.commits('orders-0')
     commit(history, 1).acked()
@@ -85,7 +85,7 @@ describe('the commit check (C3)', () => {
     expect(() => commits.readFinally(1)).toThrow(/C3/)
   })
 
-  test('allows a commit without a response to take effect late, but only within its generation', () => {
+  test('allows an unanswered commit to take effect late, but only within its generation', () => {
     const history = newHistory()
     const commits = history.commits('orders-0')
     commit(history, 1)

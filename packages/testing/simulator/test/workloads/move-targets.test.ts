@@ -19,14 +19,14 @@ test('either of two concurrent requests may take effect last', () => {
   expect(allowed(targets, [1, 2, 3], [4], [5])).toEqual([false, true, true])
 })
 
-test('a cancellation returns to one of the earlier replica sets', () => {
+test('a cancellation restores one of the earlier replica sets', () => {
   const targets = new MoveTargets([1, 2, 3])
   targets.accepted([[4, 2, 3]])
   targets.accepted([null])
   expect(allowed(targets, [1, 2, 3], [4, 2, 3], [1])).toEqual([true, true, false])
 })
 
-test('a request without a response may take effect later, even after other requests', () => {
+test('an unanswered request may take effect late, even after other requests', () => {
   const targets = new MoveTargets([1, 2, 3])
   targets.unanswered([4])
   expect(allowed(targets, [1, 2, 3], [4], [5])).toEqual([true, true, false])

@@ -32,7 +32,7 @@ describe('a valid history', () => {
     expect(violation(() => checkFinal(scenario.history, { start: 0, end: 1 }))).toBeUndefined()
   })
 
-  test('may contain a retried non-idempotent batch twice', () => {
+  test('may contain a non-idempotent batch twice if the batch was retried', () => {
     const scenario = new Scenario()
     const send = scenario.send('all')
     scenario.history.attempt(send)
@@ -43,13 +43,13 @@ describe('a valid history', () => {
 })
 
 describe('during the run, the history', () => {
-  test('rejects two different contents at one offset (P13)', () => {
+  test('rejects two different batches at the same offset (P13)', () => {
     const scenario = new Scenario()
     scenario.read([scenario.send('all')], { at: 0 })
     expect(violation(() => scenario.read([scenario.send('all')], { at: 0 }))).toMatchObject(breaks('P13'))
   })
 
-  test('rejects the same batch with a different leader epoch (P13)', () => {
+  test('rejects a batch that reappears with a different leader epoch (P13)', () => {
     const scenario = new Scenario()
     const send = scenario.send('all')
     scenario.read([send], { at: 0, epoch: 1 })
@@ -88,20 +88,20 @@ describe('during the run, the history', () => {
     expect(violation(() => scenario.read([send, send], { at: 0 }))).toMatchObject(breaks('T1'))
   })
 
-  test('rejects a duplicate of a batch that was sent once (duplicate)', () => {
+  test('rejects a duplicate of a batch that was sent only once (duplicate)', () => {
     const scenario = new Scenario()
     const send = scenario.send('all')
     expect(violation(() => scenario.read([send, send], { at: 0 }))).toMatchObject(breaks('duplicate'))
   })
 
-  test('rejects reading a batch whose write definitely failed (P4)', () => {
+  test('rejects a read of a batch whose write definitely failed (P4)', () => {
     const scenario = new Scenario()
     const send = scenario.send('all')
     scenario.history.failed(send, ErrorCode.NOT_ENOUGH_REPLICAS)
     expect(violation(() => scenario.read([send], { at: 0 }))).toMatchObject(breaks('P4'))
   })
 
-  test('rejects a definite failure for a batch that has been read (P4)', () => {
+  test('rejects a definite write failure for a batch that has already been read (P4)', () => {
     const scenario = new Scenario()
     const send = scenario.send('all')
     scenario.read([send], { at: 0 })
@@ -124,13 +124,13 @@ describe('during the run, the history', () => {
     expect(violation(() => scenario.history.acknowledged(send, 1))).toMatchObject(breaks('B26'))
   })
 
-  test('rejects a record that is read at a different offset than was acknowledged (ack-offset mismatch)', () => {
+  test('rejects a record that is read at an offset other than its acknowledged one (ack-offset mismatch)', () => {
     const scenario = new Scenario()
     const send = scenario.acked('all', 5)
     expect(violation(() => scenario.read([send], { at: 4 }))).toMatchObject(breaks('ack-offset mismatch'))
   })
 
-  test('rejects a spurious offset 0 in an acknowledgement', () => {
+  test('rejects an acknowledgement that wrongly reports offset 0', () => {
     const scenario = new Scenario()
     scenario.acked('all', 0)
     expect(violation(() => scenario.acked('all', 0))).toMatchObject(breaks('P13'))
@@ -152,7 +152,7 @@ describe('during the run, the history', () => {
 })
 
 describe('the final check', () => {
-  test('reports an acknowledged batch beyond the end as lost (P3)', () => {
+  test('reports an acknowledged batch as lost if the log ends before it (P3)', () => {
     const scenario = new Scenario()
     const first = scenario.acked('all', 0)
     scenario.acked('all', 1)
@@ -208,7 +208,7 @@ describe('the final check', () => {
     expect(violation(() => checkFinal(scenario.history, { start: 0, end: 2 }))).toBeUndefined()
   })
 
-  test("rejects a producer's batches that are not in creation order (T1)", () => {
+  test("rejects a log in which a producer's batches are out of order (T1)", () => {
     const scenario = new Scenario()
     const later = scenario.send('idempotent', { number: 9 })
     const earlier = scenario.send('idempotent', { number: 8 })

@@ -14,7 +14,7 @@ function broken(
 }
 
 describe('Q1: nothing is lost', () => {
-  test('a record must have been accepted, even if the acknowledgement got no response', () => {
+  test('a record must have been accepted, but its acknowledgement may be unanswered', () => {
     expect(broken({}, () => {})).toBe('Q1')
     expect(broken({}, (scenario, job) => scenario.acknowledge(scenario.deliver(job), 'release'))).toBe('Q1')
     expect(broken({}, (scenario, job) => scenario.acknowledge(scenario.deliver(job), 'accept', 'refused'))).toBe('Q1')
@@ -28,7 +28,7 @@ describe('Q1: nothing is lost', () => {
     ['none', 2, undefined],
     ['references', 2, 'Q1']
   ] as const)(
-    'with dead letters set to %s, one delivery and %d lost fetch responses, the violation is %s',
+    'with dead letters set to %s, if one delivery arrives and %d fetch responses are lost, the violation is %s',
     (deadLetters, lost, code) => {
       const outcome = broken({ deadLetters }, (scenario, job) => {
         scenario.deliver(job)
@@ -38,7 +38,7 @@ describe('Q1: nothing is lost', () => {
     }
   )
 
-  test("records may be skipped if they are deleted, aborted, or before the group's start offset", () => {
+  test("a record may be skipped if it was deleted, was aborted, or precedes the group's start offset", () => {
     expect(broken({}, (_, job) => (job.deletedSinceMs = 0))).toBeUndefined()
     expect(broken({ readCommitted: true }, (_, job) => (job.aborted = true))).toBeUndefined()
     expect(broken({ readCommitted: false }, (_, job) => (job.aborted = true))).toBe('Q1')
@@ -63,7 +63,7 @@ describe('Q2: finished records are not redelivered', () => {
     ['accept', 'unknown', 2, undefined],
     ['accept', 'confirmed', 0, undefined]
   ] as const)(
-    'if an acknowledgement (%s) in epoch 1 is %s and the leader of epoch %d redelivers, the violation is %s',
+    'if an acknowledgement (%s) in epoch 1 is %s and the leader of epoch %d redelivers the record, the violation is %s',
     (verdict, outcome, leaderEpoch, code) => {
       const result = broken({}, (scenario, job) => {
         scenario.acknowledge(scenario.deliver(job, { leaderEpoch: 1 }), verdict, outcome)
@@ -81,7 +81,7 @@ describe('Q3: the delivery limit', () => {
     })
 
   // prettier-ignore
-  test('each new leader may repeat one delivery attempt, but no more', () => {
+  test('each new leader may repeat at most one delivery attempt', () => {
     expect(play([[1, 0], [2, 0], [2, 1], [2, 2]])).toBeUndefined()
     expect(play([[1, 0], [2, 0], [3, 1]])).toBe('Q3')
     expect(play([[1, 0], [2, 0], [1, 1], [2, 1]])).toBe('Q3')
@@ -152,14 +152,17 @@ describe('Q6: order by key', () => {
     [true, 'other', undefined],
     [true, null, undefined],
     [false, 'key', undefined]
-  ])('with ordering %s and a second in-flight record with key %s, the violation is %s', (orderedByKey, key, code) => {
-    const result = broken({ orderedByKey }, (scenario, job) => {
-      const first = scenario.deliver(job)
-      scenario.work(scenario.job({ key }))
-      scenario.acknowledge(first, 'accept')
-    })
-    expect(result).toBe(code)
-  })
+  ])(
+    'if ordering is %s and a second record with key %s is in flight, the violation is %s',
+    (orderedByKey, key, code) => {
+      const result = broken({ orderedByKey }, (scenario, job) => {
+        const first = scenario.deliver(job)
+        scenario.work(scenario.job({ key }))
+        scenario.acknowledge(first, 'accept')
+      })
+      expect(result).toBe(code)
+    }
+  )
 
   test('one response must not contain two records with the same key, even if neither is acknowledged', () => {
     const result = broken({ orderedByKey: true }, (scenario, job) => {
@@ -224,7 +227,7 @@ describe('Q7: delivery times', () => {
 })
 
 describe('Q8: only records from the log are delivered', () => {
-  test('rejects different bytes, unknown offsets, and aborted records under read_committed', () => {
+  test('rejects altered bytes, unknown offsets and, under read_committed, aborted records', () => {
     expect(broken({}, (scenario, job) => scenario.work({ ...job, value: Buffer.from('other') }))).toBe('Q8')
     expect(broken({}, (scenario, job) => scenario.work({ ...job, offset: 7 }))).toBe('Q8')
     expect(
@@ -232,7 +235,7 @@ describe('Q8: only records from the log are delivered', () => {
     ).toBe('Q8')
   })
 
-  test('rejects records below a reset offset once the leader is known to have seen the reset', () => {
+  test('rejects records that precede the new start offset once the leader is known to have seen the reset', () => {
     const scenario = new QueueScenario()
     const skipped = scenario.job()
     scenario.reset(1)
@@ -254,7 +257,7 @@ describe('Q9: dead letters', () => {
     ['references', {}, 2, 'Q9'],
     ['none', {}, 1, 'Q9']
   ] as const)(
-    'with dead letters set to %s, a dead letter %j and delivery count %d after one attempt, the violation is %s',
+    'with dead letters set to %s, if one attempt produces the dead letter %j with delivery count %d, the violation is %s',
     (deadLetters, how, count, code) => {
       const result = broken({ deadLetters }, (scenario, job) => {
         scenario.acknowledge(scenario.deliver(job), 'reject')

@@ -40,7 +40,7 @@ describe('the fetch response check', () => {
     expect(position).toMatchObject({ offset: 2, lastEpoch: 4 })
   })
 
-  test('rejects an out-of-range error for a position that was already reached (B32)', () => {
+  test('rejects an out-of-range error for a position that the consumer has already reached (B32)', () => {
     expect(verdictOn({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE })).toMatchObject(breaks('B32'))
   })
 
@@ -48,7 +48,7 @@ describe('the fetch response check', () => {
     expect(verdictOn({ divergingEpoch: { epoch: 1, endOffset: 0 } })).toMatchObject(breaks('P13'))
   })
 
-  test('rejects a higher log start offset when nothing was deleted (P15)', () => {
+  test('rejects an increase in the log start offset if nothing was deleted (P15)', () => {
     expect(verdictOn({ logStartOffset: 1 })).toMatchObject(breaks('P15'))
   })
 
@@ -67,7 +67,7 @@ describe('error codes (B24)', () => {
   )
 })
 
-test('assigning one producer id to two producers is a violation (T1)', () => {
+test('two producers must not get the same producer id (T1)', () => {
   const history = new LogHistory({ topics: [] })
   history.gotProducerId(5, 'one')
   expect(() => history.gotProducerId(5, 'other')).toThrow(/T1/)

@@ -120,14 +120,14 @@ describe('the single-partition check', () => {
     expect(() => scenario.verdict()).toThrow(expect.objectContaining(breaks('T2')))
   })
 
-  test('rejects a batch after the end of its transaction (T5)', () => {
+  test('rejects a batch that follows the end of its transaction (T5)', () => {
     const scenario = new Scenario()
     const transaction = scenario.begin()
     scenario.writes(transaction).ends('commit').writes(transaction).ends('abort')
     expect(() => scenario.verdict()).toThrow(expect.objectContaining(breaks('T5')))
   })
 
-  test('rejects a batch inside another transaction (T5)', () => {
+  test('rejects a batch that lands inside another transaction (T5)', () => {
     const scenario = new Scenario()
     scenario.writes(scenario.begin()).writes(scenario.begin()).ends('commit')
     expect(() => scenario.verdict()).toThrow(expect.objectContaining(breaks('T5')))
@@ -139,7 +139,7 @@ describe('the single-partition check', () => {
     expect(() => scenario.verdict()).toThrow(expect.objectContaining(breaks('T7')))
   })
 
-  test('rejects undecided records returned to a read_committed consumer (T3)', () => {
+  test('rejects a read_committed fetch that returns undecided records (T3)', () => {
     const scenario = new Scenario()
     const transaction = scenario.begin()
     scenario.writes(transaction, { isStored: false })
@@ -150,7 +150,7 @@ describe('the single-partition check', () => {
 })
 
 describe('the multi-partition check', () => {
-  test('accepts transactions whose outcome in every partition matches the response to the producer', () => {
+  test('accepts a transaction if every partition shows the outcome that was reported to the producer', () => {
     const scenario = new Scenario()
     const first = committed(scenario.begin())
     scenario.writes(first).writes(first, { to: 1 }).ends('commit').ends('commit', { in: 1 })

@@ -7,7 +7,7 @@ function event(atMs: number, order: number): SimEvent {
 }
 
 describe('scheduled events', () => {
-  test('are returned in time order, and in scheduling order for equal times', () => {
+  test('are returned in time order, with ties broken by scheduling order', () => {
     const queue = new EventQueue()
     const random = new SeededRandom(3)
     const planned = Array.from({ length: 500 }, (_, order) => event(random.int(50), order))

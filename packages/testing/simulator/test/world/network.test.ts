@@ -31,7 +31,7 @@ describe('a pipe', () => {
     expect(came).toEqual(Array.from({ length: 50 }, (_, number) => number))
   })
 
-  test('buffers messages while the route is cut, and delivers them in order when it is restored', async () => {
+  test('buffers messages while the route is cut and delivers them in order once the route is restored', async () => {
     const { time, network, pipe } = world()
     const came: number[] = []
     for (let number = 0; number < 5; number++) pipe.send('message', () => came.push(number))
@@ -57,7 +57,7 @@ describe('a pipe', () => {
 })
 
 describe('a process', () => {
-  test('runs its events late if it is frozen, and never if it is dead', async () => {
+  test('its events are delayed if it is frozen and dropped if it is dead', async () => {
     const { time, receiver } = world()
     const did: string[] = []
     receiver.after(10, () => did.push(`at ${time.nowMs}`))
@@ -73,7 +73,7 @@ describe('a process', () => {
     expect(did).toEqual(['at 100'])
   })
 
-  test('is reported if it keeps scheduling events without time advancing', async () => {
+  test('is reported if it keeps scheduling events while time stands still', async () => {
     const { time, receiver } = world()
     const again = (): void => receiver.defer(again)
     again()

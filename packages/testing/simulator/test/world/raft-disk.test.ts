@@ -18,7 +18,7 @@ function open(disk: RaftDisk): SimRaftStorage {
 const indexesOf = (disk: RaftDisk): number[] => disk.content.entries.map(({ index }) => index)
 
 describe('the simulated metadata log disk', () => {
-  test('keeps synced data and a prefix of unsynced data across a power failure', async () => {
+  test('keeps all synced data and a prefix of the unsynced data after a power failure', async () => {
     const kept = new Set<string>()
     for (let seed = 0; seed < 40; seed++) {
       const disk = new RaftDisk()
@@ -32,7 +32,7 @@ describe('the simulated metadata log disk', () => {
     expect([...kept].toSorted()).toEqual(['2,3', '2,3,4', '2,3,4,5'])
   })
 
-  test('overwrites stored entries starting at the first entry of a write', async () => {
+  test('overwrites stored entries from the index at which a write starts', async () => {
     const disk = new RaftDisk()
     const storage = open(disk)
     await storage.write(write([entry(2), entry(3), entry(4)]))

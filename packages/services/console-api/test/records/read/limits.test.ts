@@ -20,21 +20,18 @@ function readerOf(recordsPerMs: number, isSearch: boolean) {
 }
 
 test.each([
-  ['a page on an idle broker', 0, false, 1 / 5],
+  ['a page read on an idle broker', 0, false, 1 / 5],
   ['a search on an idle broker', 0, true, 1 / 5],
-  ['a page while producers are active', 10, false, 1 / 30]
-])(
-  '%s starts unthrottled, and is throttled most of the time if it keeps running',
-  (_, recordsPerMs, isSearch, share) => {
-    const reader = readerOf(recordsPerMs, isSearch)
-    reader.work(50)
-    expect(reader).toMatchObject({ nowMs: 100, sliceBytes: 256 << 10 })
-    reader.work(5000)
-    expect(10_000 / reader.nowMs).toBeCloseTo(share, 2)
-  }
-)
+  ['a page read on a busy broker', 10, false, 1 / 30]
+])('%s starts at full speed but is throttled if it keeps running', (_, recordsPerMs, isSearch, share) => {
+  const reader = readerOf(recordsPerMs, isSearch)
+  reader.work(50)
+  expect(reader).toMatchObject({ nowMs: 100, sliceBytes: 256 << 10 })
+  reader.work(5000)
+  expect(10_000 / reader.nowMs).toBeCloseTo(share, 2)
+})
 
-test('throttles a search from the start while producers are active, and uses small slices', () => {
+test('a search on a busy broker is throttled immediately and uses small slices', () => {
   const reader = readerOf(10, true)
   reader.work(1)
   expect(reader).toMatchObject({ nowMs: 62, sliceBytes: 64 << 10 })

@@ -93,7 +93,7 @@ describe('Scan', () => {
   })
 
   test.each(['newest', 'oldest'] as const)(
-    'with %s first, skips deleted records whose batch is still in the log',
+    'skips deleted records whose batch is still in the log (%s first)',
     async (order) => {
       const batch = batchOf(Array.from({ length: 200 }, (_, offset) => ({ offset, value })))
       const report = await scan(
@@ -109,7 +109,7 @@ describe('Scan', () => {
     expect(report).toMatchObject({ stop: 'end', rows: [] })
   })
 
-  test('skips an unreadable partition, and keeps it in the remaining range', async () => {
+  test('skips an unreadable partition but keeps it in the remaining range', async () => {
     const sift = sifterOf((partition, offset, bytesMax) =>
       partition === 0 ? Promise.reject(new KafkaError('no leader')) : fetch(partition, offset, bytesMax)
     )

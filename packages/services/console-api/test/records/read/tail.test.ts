@@ -7,7 +7,7 @@ const log = [batchOf(Array.from({ length: 2000 }, (_, offset) => ({ offset, valu
 const tailFrom = (id: string): Tail => new Tail(at(id), sifterOf(fetcherOf([log, log], 1)))
 
 describe('Tail', () => {
-  test('starts at the end offsets, and resumes from its id', async () => {
+  test('starts at the end offsets and can resume from an event id', async () => {
     const tail = tailFrom('')
     expect(await tail.advance(at('0:5,1:9'))).toBeUndefined()
     expect(await tailFrom(tail.id).advance(at('0:7,1:9'))).toMatchObject({

@@ -44,7 +44,7 @@ describe('opening a record', () => {
     expect((await run([hex(digits)])).result).toMatchObject(ok({ value, draft: { value: draft } }))
   })
 
-  test('reads the schema id from a header, and omits that header from the form', async () => {
+  test('takes the schema id from a header and leaves that header out of the form', async () => {
     const headers = [{ key: '__value_schema_id', value: hex('00 00000001') }]
     const { result } = await run([hex('')], {
       slice: sliceOf(batchOf([{ offset: 0, value: hex('02 02 61'), headers }]))
@@ -71,7 +71,7 @@ describe('opening a record', () => {
 })
 
 describe('filtering a slice', () => {
-  test('requests unknown schemas, most frequent first', async () => {
+  test('asks for the unknown schemas in order of frequency', async () => {
     const { wanted } = await run(['0000000007', '0000000008', '0000000008', '0000000000'].map(hex), { job: sifting })
     expect(wanted).toEqual([{ id: 8 }, { id: 7 }])
   })

@@ -4,7 +4,7 @@ import { aclCommands, rulesOf, ruleText } from '../../../src/areas/access/rules.
 
 const form = (names: GrantForm['names']): GrantForm => ({ who: 'alice', names, host: '', deny: false })
 
-test('a trailing * makes a name a prefix, and * alone matches everything', () => {
+test('a trailing * turns a name into a prefix, and a lone * matches everything', () => {
   const acls = aclsFor(needs.reads, form({ topic: 'shop.*', group: '*' }))
   expect(rulesOf(acls).map(ruleText)).toEqual([
     'Allow User:alice: Read on all groups',
@@ -21,7 +21,7 @@ test('no ACL is created while a required name is missing', () => {
   expect(aclsFor(needs.transactional, form({ topic: 'orders', transactionalId: 'pay' }))).toHaveLength(2)
 })
 
-test('creates no ACLs for names that were entered under a different purpose', () => {
+test('a name is ignored if the selected purpose does not use it', () => {
   expect(aclsFor(needs.writes, form({ topic: 'orders', group: 'billing' }))).toMatchObject([
     { operation: 'Write', name: 'orders' }
   ])

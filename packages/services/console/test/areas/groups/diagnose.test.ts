@@ -41,7 +41,7 @@ function leaves(count: number, agoMs: number): GroupResponse['history'] {
   return { sinceMs: 0, events: Array.from({ length: count }, () => event) }
 }
 
-test('a group that is consuming or has no lag gets no diagnosis', () => {
+test('a group gets no diagnosis if it is consuming or has no lag', () => {
   expect(told({ heldAt: '8' }, { history: leaves(9, 700_000) })).toEqual([])
   expect(told({ lag: '0', member: null }, { lag: '0', members: [] })).toEqual([])
 })
@@ -57,7 +57,7 @@ test.each<[string, Partial<GroupPartition>, Partial<GroupResponse>]>([
   expect(told(partition, group)).toEqual([expect.stringContaining(words)])
 })
 
-test('unassigned partitions are not reported for a share group', () => {
+test('the diagnosis of a share group does not report unassigned partitions', () => {
   const share = { partitions: [], missing: [], deadLetters: null }
   expect(told({ member: null }, { share })).toEqual([])
   expect(told({ member: null }, { share, members: [] })).toEqual([

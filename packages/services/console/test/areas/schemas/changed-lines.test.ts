@@ -3,7 +3,7 @@ import { changedLines } from '../../../src/areas/schemas/changed-lines.ts'
 
 const schemaOf = (lines: readonly string[]) => ({ schema: lines.join('\n'), references: [] })
 
-test('the comma added before a new field is not shown as a change', () => {
+test('the comma that a new field adds to the previous line is not shown as a change', () => {
   expect(changedLines(schemaOf(['a']), schemaOf(['a,', 'b']))).toEqual([
     { kind: 'same', text: 'a,' },
     { kind: 'added', text: 'b' }
