@@ -1,5 +1,5 @@
-// Kills brokers with SIGKILL under load. No acknowledged record may be lost or duplicated, and writes and reads must
-// continue.
+// Kills brokers with SIGKILL under load. Acknowledged records must not be lost or duplicated. Producers and consumers
+// must keep working.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import type { Kafka } from 'kafkajs'

@@ -18,9 +18,12 @@ import { until } from '../support/until.ts'
 
 const topic = 'moving'
 const partitions = 6
-/** The default of `broker.session.timeout.ms`. A failover that waited for a session to expire would pause writes this long. */
+/**
+ * The default of `broker.session.timeout.ms`. If a failover waited for the session to expire, writes would pause for
+ * this long.
+ */
 const SESSION_TIMEOUT_MS = 9000
-/** With exponential backoff, the client could wait up to twice as long as the failover takes. */
+/** Retries use a fixed delay. Exponential backoff could make the client wait twice as long as the failover. */
 const steadyRetries = { retries: 800, initialRetryTime: 25, maxRetryTime: 25 }
 
 let cluster: TestCluster

@@ -1,5 +1,5 @@
-// Runs the simulator's queue workers and checks rules Q1 to Q10 while real leaders and coordinators are killed with
-// SIGKILL.
+// Runs the simulator's queue workers against real brokers and checks rules Q1 to Q10. The test kills leaders and
+// coordinators with SIGKILL.
 import { CompressionCodec } from '@gregor/protocol'
 import {
   createQueuesWorkload,
@@ -46,8 +46,8 @@ const settings: QueueSettings = {
 const coordinatorTopics = { group: '__consumer_offsets', share: '__share_group_state' }
 
 /**
- * The points in a worker's cycle at which a broker is killed. If `leaderOf` is set, the leader of that topic is killed.
- * Otherwise the broker that the worker is calling is killed.
+ * The points in a worker's cycle at which the test kills a broker. If `leaderOf` is set, the test kills that topic's
+ * leader. Otherwise, it kills the broker that the worker is calling.
  */
 const kills: readonly { readonly step: QueueStep; readonly leaderOf?: string }[] = [
   { step: 'delivered' },

@@ -1,4 +1,4 @@
-// Tests brokers whose configs contain no IP address, as in deploy/kubernetes, on IPv4-only and IPv6-only networks.
+// Tests brokers on IPv4-only and IPv6-only networks. As in deploy/kubernetes, the configs contain no IP address.
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -310,7 +310,7 @@ describe('operations', () => {
     await until('broker 3 is fenced', async () =>
       (await call('brokers remove preview', { id: 3 })).text.includes('"up":false')
     )
-    // A broker that is down still exists.
+    // The broker is down but still registered.
     await run('configs describe', { name: '3' }, 503)
     for (const name of ['brokers remove preview', 'brokers remove accept-loss']) await run(name)
     await until('broker 3 is removed', async () => (await call('brokers remove', { id: 3 })).status === 200)

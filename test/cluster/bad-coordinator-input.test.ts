@@ -38,10 +38,7 @@ let client: RawClient
 let member: { readonly memberId: string; readonly generationId: number }
 /** The only member of the consumer group (KIP-848). */
 let consumer: { readonly memberId: string; readonly memberEpoch: number }
-/**
- * Four producers: one without a transaction, one with an open transaction, one that has committed, and one whose
- * transaction timed out.
- */
+/** Four producers in different states: no transaction, open, committed and timed out. */
 let idle: Producer
 let busy: Producer
 let done: Producer
@@ -213,7 +210,7 @@ async function addOffsets(producer: Producer): Promise<number> {
   return (await client.request(AddOffsetsToTxnApi, 4, { ...producer, groupId: 'classic' })).errorCode
 }
 
-/** Version 5 is used by clients that get a new epoch after every transaction. */
+/** Clients use version 5 if they get a new epoch after every transaction. */
 async function end(producer: Producer, version = 4, committed = true): Promise<number> {
   return (await client.request(EndTxnApi, version, { ...producer, committed })).errorCode
 }
@@ -357,7 +354,7 @@ const ofTransactions: Wrongs = {
   'an empty transactional id': [async () => (await initialize('')).errorCode, 'INVALID_REQUEST']
 }
 
-/** Requests from a producer that does not yet know that its transaction was aborted and its epoch was bumped. */
+/** Requests from a producer that is not yet aware of the abort and the epoch bump. */
 const ofLateProducers: Wrongs = {
   'the commit': [() => end(late), 'PRODUCER_FENCED'],
   'the commit with an epoch bump': [() => end(late, 5), 'INVALID_TXN_STATE'],

@@ -33,7 +33,7 @@ async function dial(): Promise<RawClient> {
   return client
 }
 
-/** A frame with a request header v1 and a body of zeros. */
+/** Builds a frame with a v1 request header. By default, the body is all zeros. */
 function frame(apiKey: number, version: number, body = Buffer.alloc(8)): Buffer {
   const header = Buffer.alloc(14)
   header.writeInt32BE(10 + body.length, 0)

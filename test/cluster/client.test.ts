@@ -1,5 +1,5 @@
-// Tests Producer and Consumer against three broker processes. The clients run both over a socket and inside a fourth,
-// in-process broker.
+// Tests Producer and Consumer against three broker processes. The tests run twice: once over a socket, and once inside
+// a fourth broker that runs in the test process.
 import { randomBytes } from 'node:crypto'
 import { setTimeout as wait } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
@@ -57,9 +57,7 @@ afterAll(async () => {
   await cluster?.dispose()
 })
 
-/**
- * Starts broker 4, and returns the `Caller` that its HTTP services use to send requests with the broker's own identity.
- */
+/** Starts broker 4 and returns the `Caller` of its HTTP services. That caller uses the broker's own identity. */
 async function startEmbedded(): Promise<Caller> {
   const { kafkaPort, rpcPort, adminPort, dataFolder } = cluster.layout.brokers[3]!
   const callers = jest.spyOn(Callers.prototype, 'of')

@@ -66,8 +66,8 @@ function follow(topic: string, group: string): Consumer {
     lines,
     remarks,
     async stop() {
-      // The signal is sent repeatedly, because npm and `timeout` forward a signal that the terminal has already
-      // delivered.
+      // Send the signal several times. In real use, the terminal delivers it, and npm or `timeout` then forwards it
+      // again.
       for (let times = 0; times < 5 && child.exitCode === null; times++) {
         child.kill('SIGINT')
         await new Promise((resolve) => setImmediate(resolve))
@@ -88,9 +88,7 @@ function linesOf(stream: NodeJS.ReadableStream): string[] {
   return lines
 }
 
-/**
- * Waits for a notice on stderr. Stderr is a separate pipe, so a notice can arrive after records that were read later.
- */
+/** Waits for a notice on stderr. Because stderr is a separate pipe, the notice can arrive after later records. */
 const remarked = (consumer: Consumer, remark: RegExp): Promise<boolean> =>
   until(`it says ${remark}`, () => consumer.remarks.some((line) => remark.test(line)))
 
@@ -146,7 +144,7 @@ test('members read each record once, even across a rebalance and a restart', asy
   await remarked(first, /^group sharing: now reading shared-\d, shared-\d$/)
 
   expect(await first.stop()).toBe(0)
-  // The member left explicitly, before its session could time out.
+  // The member left the group explicitly. Its session has not had time to expire.
   expect((await describeGroup('sharing')).members).toHaveLength(1)
   await produce('shared', 400, 500)
   await until('the second has read the rest', () => first.lines.length + second.lines.length === 500)
@@ -180,7 +178,8 @@ test('a killed member is replaced after its session times out, and a removed mem
     heir,
     /^this member was removed from group fragile-readers: .*; rejoining, so records since its last commit may be delivered again$/
   )
-  // Records that the member fetched before it learned of its removal may be repeated, but committed records may not.
+  // The removed member may have kept fetching for a while, so some records may be read twice. Committed records must
+  // not be read twice.
   const distinct = (): string[] => [...new Set(values(heir.lines))].toSorted()
   await until('it has read the rest', () => distinct().length === 100)
   expect(distinct()).toEqual(expected(100))

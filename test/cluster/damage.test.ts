@@ -59,7 +59,7 @@ async function flip(id: number, batch: number): Promise<Buffer> {
   return content
 }
 
-/** Simulates a journal that has rolled over to new files, and therefore no longer has the batches. */
+/** Simulates a journal that no longer contains the batches because it has rolled over to new files. */
 async function dropJournal(id: number): Promise<void> {
   const journals = (await readdir(folderOf(id))).filter((name) => name.endsWith('.journal'))
   for (const name of journals) await rm(join(folderOf(id), name))

@@ -31,7 +31,7 @@ async function produce(...values: readonly string[]): Promise<void> {
   await producer.disconnect()
 }
 
-/** Returns the size of a file that may be deleted at any moment. */
+/** Returns the size of a file. The file may be deleted at any moment. */
 async function sizeOf(path: string): Promise<number> {
   try {
     return (await stat(path)).size
@@ -41,7 +41,7 @@ async function sizeOf(path: string): Promise<number> {
   }
 }
 
-/** Returns the bytes of record batches that each broker stores for the partition. */
+/** Returns how many bytes of record batches each broker stores for the partition. */
 function bytesOnDisk(): Promise<number[]> {
   return Promise.all(
     directories.map(async (logDir) => {

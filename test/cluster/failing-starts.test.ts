@@ -57,7 +57,7 @@ afterAll(async () => {
   await rm(root, { recursive: true, force: true })
 }, 60_000)
 
-/** Returns all files except locks in the log directories under `at`, keyed by path. */
+/** Returns the files in the log directories under `at`, keyed by path. Lock files are omitted. */
 async function contentOf(at: string): Promise<ReadonlyMap<string, string>> {
   const content = new Map<string, string>()
   for (const dir of ['data', 'more']) {

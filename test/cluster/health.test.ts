@@ -33,7 +33,7 @@ async function get<Body>(path: string): Promise<Body> {
   return (await response.json()) as Body
 }
 
-/** Omits the detail text, because a connection error names the transport that was used. */
+/** Omits the detail text, because the text of a connection error depends on the transport. */
 const comparable = (findings: readonly HealthFinding[]) =>
   findings
     .filter(({ condition }) => condition !== 'not-checked')

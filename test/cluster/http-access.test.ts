@@ -1,5 +1,5 @@
-// Tests HTTP access in a cluster with authentication, ACLs and quotas. Requests go to broker 1, and broker 2 has the
-// records.
+// Tests HTTP access in a cluster with authentication, ACLs and quotas. Requests go to broker 1, but the records are on
+// broker 2.
 import { readFileSync } from 'node:fs'
 import { text as readText } from 'node:stream/consumers'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -174,7 +174,7 @@ test("the leader's quota applies across HTTP requests", async () => {
   await admin.request(AlterClientQuotasApi, { entries: [{ entity, ops }], validateOnly: false })
   const alice = await byToken({ sub: 'alice' })
   const startMs = performance.now()
-  // The first ten seconds' worth of quota is not throttled.
+  // A client can use ten seconds' worth of quota before it is throttled.
   expect([await write({ ...alice, json: 'a'.repeat(12_500) }), await write(alice)]).toEqual([200, 200])
   expect(performance.now() - startMs).toBeGreaterThan(1000)
 })

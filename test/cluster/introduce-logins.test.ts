@@ -13,7 +13,7 @@ const authority = new CertificateAuthority()
 const keyStore = authority.issue('/CN=broker').file
 const login = 'org.apache.kafka.common.security.plain.PlainLoginModule'
 
-/** Which listeners a broker gets at its next start. */
+/** The listeners that a broker will have after its next start. */
 let listeners: readonly ('PLAINTEXT' | 'SECURED')[] = ['PLAINTEXT']
 let securedPorts: number[]
 let cluster: TestCluster

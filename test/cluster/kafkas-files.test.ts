@@ -1,4 +1,5 @@
-// Uses the config files of a Kafka 4 distribution, changing only the settings that two nodes on one host cannot share.
+// Uses the config files of a Kafka 4 distribution. The test changes only the settings that must differ between nodes on
+// the same host.
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

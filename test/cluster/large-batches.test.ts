@@ -142,7 +142,7 @@ test('max.message.bytes, socket.request.max.bytes: a 70 MiB batch is replicated 
   const [record] = recordsOf(fetched, { decompressedBytesMax: 100 * mebibyte })
   expect(record!.value!.equals(value)).toBe(true)
 
-  // This batch is written while the killed broker is down, so that broker has to catch up from the leader's files.
+  // One broker is down during this write, so it will have to catch up from the leader's files.
   await produce({ topic: 'large', partition: 0, records }, -1)
   await cluster.start(leaderId)
   await cluster.ready(60_000)

@@ -1,4 +1,4 @@
-// Runs a broker with every duration setting at its maximum, which operators often use to mean "never". If a timer's
+// Runs a broker with every duration set to its maximum. Operators often use the maximum to mean "never". If a timer's
 // delay is too large, Node resets the delay to 1 ms and prints a warning on stderr.
 import { setTimeout as pause } from 'node:timers/promises'
 import { allBrokerKeys, topicKeys } from '@gregor/config'

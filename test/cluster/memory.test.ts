@@ -24,7 +24,8 @@ import { until } from '../support/until.ts'
 
 const mebibyte = 1024 * 1024
 /**
- * This limit leaves 32 MiB each for requests and responses. Without a limit, this test could use twice as much memory.
+ * With this limit, requests and responses each get 32 MiB. Without a limit, the broker could use twice as much memory
+ * in this test.
  */
 const memoryBytesMax = 256 * mebibyte
 
@@ -44,8 +45,7 @@ beforeAll(async () => {
     'gregor.memory.max.bytes': String(memoryBytesMax),
     // Otherwise the watchdog would kill the follower that the test freezes.
     'stopped.process.kill.ms': '0',
-    // All consumers connect at the same time, and the kernel resets connections that a busy broker does not accept in
-    // time.
+    // All consumers connect at once. With a small backlog, the kernel would reset connections while the broker is busy.
     'socket.listen.backlog.size': String(2 * slowConsumers)
   }
   cluster = await startTestCluster({ settings })
@@ -85,7 +85,7 @@ interface Acknowledged {
   readonly offset: number
 }
 
-/** Sends pipelined requests until all are acknowledged, and returns the acknowledgements. */
+/** Sends pipelined requests until the broker has acknowledged all of them. Returns the acknowledgements. */
 async function produce(leader: number, number: number): Promise<Acknowledged[]> {
   const client = await dial(leader)
   const partition = number % partitions

@@ -1,4 +1,4 @@
-// After its first start, a migrated node checks that the cluster serves everything that was in Kafka's files.
+// After its first start, a migrated node checks that the cluster serves all the data from Kafka's files.
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -83,7 +83,7 @@ test(
       /check passed.* 3 topics, 101 log ends, 400 groups, (\d+) members?, 300 offsets, 200 transactional ids, 20 open transactions, 0 share partitions, 1 ACL from Kafka's files on this node\.(?: Another (\d+) changed)?/
     expect(log).toMatch(passed)
     const { code, stdout } = await migrate()
-    // The check may reach a member before or after its session ends.
+    // A member's session may expire before or after the check looks at that member.
     const [, served, changed = 0] = passed.exec(stdout)!
     expect([code, Number(served) + Number(changed)]).toEqual([0, modern.length])
   },
@@ -99,7 +99,7 @@ test(
       const isLast = record.type === 'partition' && record.partition === 49
       return isLast ? [record, { ...record, partition: PartitionIndex(50) }] : [record]
     })
-    // Corrupt one member's record, and change the inventory so that one log appears to have been longer in Kafka.
+    // Corrupt one member's record. Also edit the inventory so that one log appears to have been longer in Kafka.
     const skipped = modern.find((group) => !isMisplaced(group))!
     const segment = internal.segmentOf(built(), { topic: internal.OFFSETS, owner: skipped })
     const bytes = await readFile(segment)

@@ -114,7 +114,7 @@ test('the mirror counts as caught up only when everything is copied and no trans
   await copiedUpTo(4)
   await until('the marker is written', async () => (await live()).text.includes('Move the groups before the producers'))
   expect((await live()).text).toContain('no offset in Gregor for 1 partition')
-  // A group that is at the first record needs no committed offset, and MirrorMaker may never translate its offset.
+  // A group that is still at the first record needs no committed offset. MirrorMaker might never translate it.
   await commit(kafka, 0)
   expect((await live()).json).toMatchObject({ caughtUp: true, groups: [{ missingOffsets: 0, lagInGregor: 5 }] })
   await commit(kafka, 4)

@@ -75,7 +75,7 @@ beforeAll(async () => {
   ]
   const late = [...early, kafka.partitionChange('t', { isr: [3], leader: 3 }), kafka.removeTopic('gone')]
   await writeHost('1', 1, { metadata: early })
-  // This node's log must be truncated in the middle of a segment file that Gregor shares with Kafka.
+  // This node's log must be truncated mid-segment, in a file that Gregor shares with Kafka.
   await writeHost('2', 2, { metadata: late, logs: { t: { segments: [['a', 'b'], ['c', 'lost'], ['lost']] } } })
   const logs = { t: { segments: [['a', 'b'], ['c']], recoveryPoint: 2 }, gone: { segments: [['x']] } }
   await writeHost('3', 3, { metadata: early, logs, ended: 'killed' })

@@ -1,4 +1,4 @@
-// Enables mutual TLS between three brokers and then rotates their certificates, while clients write.
+// Enables mutual TLS between three brokers and then rotates their certificates. Clients keep writing throughout.
 import { copyFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
@@ -17,7 +17,7 @@ const authority = new CertificateAuthority()
 const keyStoreOf = (id: number): string => join(authority.folder, `node-${id}.pem`)
 const topic = 'replicated'
 
-/** The settings that a broker gets at its next start. */
+/** The settings that a broker will have after its next start. */
 let settings: Readonly<Record<string, string>> = {
   'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',

@@ -1,4 +1,4 @@
-// Tests a single `gregor server` that runs several brokers, while clients are writing.
+// Tests a single `gregor server` command that runs several brokers. Clients keep writing throughout.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { Agent } from 'node:http'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
-// Runs `gregor queue` and the other share group commands as child processes against three brokers with TLS,
-// authentication and ACLs.
+// Runs `gregor queue` and the other share group commands as child processes. The cluster has three brokers and uses
+// TLS, authentication and ACLs.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
@@ -207,8 +207,8 @@ test('a worker takes urgent jobs first, no matter which brokers lead their parti
   ] as const)
     await gregor(`queue send ${topic} ${`${topic} `.repeat(20)}-p ${partition}`)
   const jobs = sortedLines(await gregor('queue work urgent,normal --group ranked -n 18', 'cat; echo'))
-  // One job in ten comes from the normal topic. The first jobs may also come from that topic if the urgent partition
-  // loads slowly. Without priorities, at least six jobs would be normal.
+  // One job in ten comes from the normal topic. If the urgent partition loads slowly, the first few jobs may be normal
+  // too. Without priorities, at least six jobs would be normal.
   expect(jobs.filter((job) => job === 'normal').length).toBeLessThan(6)
   expect(jobs).toContain('normal')
 })

@@ -108,8 +108,8 @@ describe('ordering by key', () => {
 
 describe('redrive', () => {
   /**
-   * Writes dead letters for the jobs at these offsets, as a broker would. A null value produces a dead letter without a
-   * copy of the job.
+   * Writes dead letters for the jobs at these offsets, as a broker would. If a value is null, its dead letter contains
+   * no copy of the job.
    */
   const bury = (queue: string, values: readonly (string | null)[]): Promise<void> =>
     queues.send(

@@ -1,4 +1,4 @@
-// Tests voters that join, leave or lose their disks. The tests send the same requests as Kafka's tools.
+// Tests voters that join the quorum, leave it, or lose their disks. The tests send the same requests as Kafka's tools.
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Api, ErrorCode } from '@gregor/protocol'
@@ -55,7 +55,7 @@ async function untilVoters(brokers: readonly LocalBrokerLayout[]): Promise<void>
   })
 }
 
-/** Starts another node, which discovers the quorum through the first broker and has a separate metadata directory. */
+/** Starts another node with a separate metadata directory. The node discovers the quorum through the first broker. */
 async function startNode(id: number, roles = 'broker,controller'): Promise<LocalBrokerLayout> {
   const [kafkaPort, rpcPort, adminPort] = (await freePorts(3)) as [number, number, number]
   const { host, folder, brokers } = cluster.layout

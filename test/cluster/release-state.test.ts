@@ -1,4 +1,4 @@
-// The state of coordinators, schemas and users must survive an upgrade from each release, with default settings.
+// Coordinator state, schemas and users must survive an upgrade from each release. The tests use default settings.
 import { pbkdf2Sync } from 'node:crypto'
 import { AlterUserScramCredentialsApi } from '@gregor/protocol/messages/alter-user-scram-credentials'
 import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'

@@ -1,4 +1,4 @@
-// Tests the statements in docs/operate/backup.md about lost disks and backups of stopped brokers.
+// Tests what docs/operate/backup.md says about losing a disk and about backing up stopped brokers.
 import { cp, readFile, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, expect, test } from '@jest/globals'
@@ -51,7 +51,7 @@ test('a broker that starts with an empty directory copies all data from the othe
   await cluster.start(2)
   await cluster.ready(60_000)
   await wholeAgain(cluster)
-  // Records that are only in the journal are written to the segment files during shutdown.
+  // During shutdown, the broker copies any remaining records from the journal to the segment files.
   await stop(cluster, 2)
   const { dataFolder } = cluster.layout.brokers[1]!
   const files = (await readdir(dataFolder, { recursive: true })).filter((path) => /^kept-.*\.log$/.test(path))

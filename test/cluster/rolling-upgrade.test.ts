@@ -1,4 +1,5 @@
-// Brokers of the first release and of this version must work as one cluster during an upgrade and a rollback.
+// Brokers that run the first release and brokers that run the current version must work together during an upgrade and
+// a rollback.
 import { gregorVersion, shareVersion } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share-group-offsets'
@@ -78,8 +79,8 @@ upgrading(
     })
     load = startLoad(kafka, cluster.layout, topic)
 
-    // The first two brokers registered with an old controller, which did not record their supported features. The next
-    // controller records those features.
+    // The first two brokers registered with an old controller, which did not record their supported features. The
+    // features are recorded when the next controller takes over.
     for (const id of await inOrder()) {
       await restart(id, undefined)
       await inSync()

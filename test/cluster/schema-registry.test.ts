@@ -39,9 +39,7 @@ const ask = async (broker: number, path: string, options?: HttpOptions) =>
 const register = async (broker: number, name: string) =>
   (await ask(broker, `/subjects/${name}-value/versions`, { json: avro(name) })) as { readonly id: number }
 
-/**
- * Joins a group in the same way as Confluent's registry and Karapace. Resolves with a function that leaves the group.
- */
+/** Joins a group, as Confluent's registry and Karapace do. Returns a function that leaves the group. */
 async function runOtherRegistry(): Promise<() => Promise<void>> {
   const groupId = 'schema-registry'
   const any = await rawClient(cluster.layout.brokers[0]!.kafkaPort)

@@ -106,7 +106,7 @@ test('a late acknowledgement of one delivery does not affect the next delivery',
 })
 
 test('an expired lock does not cause other records in the same acknowledgement to fail', async () => {
-  // This clock is so slow that no lock expires locally, so only the leader can detect the expiry.
+  // With this slow clock, the client never sees a lock expire. Only the leader can detect the expiry.
   const clock = { ...session.clock, monotonicMs: () => performance.now() / 1000 }
   const consumer = await queue('mixed', { jobs: 3, lockMs: 1000, clock })
   const expired = await take(consumer, 1)

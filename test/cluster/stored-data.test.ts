@@ -1,5 +1,6 @@
-// This version must be able to open all data stored by any released version. `STORE=first npm test -- cluster
-// stored-data` regenerates a release's archive. release-state.test.ts covers hundreds of groups with default settings.
+// This version must be able to open the data of every released version. To regenerate a release's archive, run
+// `STORE=first npm test -- cluster stored-data`. See release-state.test.ts for tests with hundreds of groups and
+// default settings.
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ZERO_TOPIC_ID } from '@gregor/base'

@@ -109,7 +109,7 @@ describe('a cluster with TLS', () => {
     const all = async (wanted: string): Promise<boolean> => (await names()).every((name) => name === wanted)
     copyFileSync(authority.issue('/CN=second').file, keyStore)
     await until('all brokers show the new certificate', () => all('second'))
-    // Rotate the certificates as in Kafka (KIP-226), by setting a new key store file on one broker at a time.
+    // Rotate the certificates as in Kafka (KIP-226): set a new key store file on each broker in turn.
     const third = `listener.name.plaintext.ssl.keystore.location=${authority.issue('/CN=third').file}`
     for (const { id } of cluster.layout.brokers) {
       const set = await gregor(['configs', 'set', 'broker', String(id), third], { config: clientConfig })

@@ -79,7 +79,9 @@ export async function startComposeCluster(settings: Readonly<Record<string, stri
   return cluster
 }
 
-/** Writes the repository's properties files with the settings appended, and a compose file that mounts them. */
+/**
+ * Copies the repository's properties files and appends the settings. Also writes a compose file that mounts the copies.
+ */
 async function writeOverride(folder: string, settings: Readonly<Record<string, string>>): Promise<string> {
   const extra = Object.entries(settings).map(([key, value]) => `${key}=${value}\n`)
   const services = brokerIds.map(async (id) => {

@@ -1,5 +1,5 @@
-// Tests the cluster from docker-compose.yml. Clients on the host and in another container must lose no records when
-// containers fail.
+// Tests the cluster from docker-compose.yml. Clients run on the host and in a separate container. They must not lose
+// records when broker containers fail.
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from '@jest/globals'
 import { reportLines } from '../consistency/run/report.ts'

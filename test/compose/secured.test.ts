@@ -1,4 +1,4 @@
-// Starts the secured brokers of docker-compose.yml as the file's header describes.
+// Starts the secured brokers by following the instructions at the top of docker-compose.yml.
 import { cp, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -27,7 +27,7 @@ beforeAll(async () => {
     filter: (path) => path !== secrets
   })
   await runOk('sh', [join(directory, 'deploy/docker/secured/create-secrets.sh')])
-  // The kernel also assigns these ports to outgoing connections, and such a port stays in use for a minute after the
+  // The kernel may also assign these ports to outgoing connections. A port then stays in use for a minute after the
   // connection closes.
   const areFree = async () =>
     (await Promise.all(ports.map((port) => portProblem('127.0.0.1', port)))).every((problem) => !problem)

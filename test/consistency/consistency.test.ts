@@ -1,5 +1,5 @@
-// Runs every kind of client against three broker processes under every kind of fault, and checks that all responses are
-// consistent.
+// Runs every kind of client against three broker processes while injecting every kind of fault. Checks that all
+// responses are consistent.
 import { expect, test } from '@jest/globals'
 import { reportLines } from './run/report.ts'
 import { startProcessSite } from './faults/process-site.ts'

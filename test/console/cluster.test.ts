@@ -23,7 +23,9 @@ async function create(...topics: ReturnType<typeof topicOn>[]): Promise<void> {
   await withAdmin(kafkaClient(cluster.bootstrap), (admin) => admin.createTopics({ topics, timeout: 30_000 }))
 }
 
-/** Creates a topic on broker 1. The topic's throttle is so low that no other broker can finish copying it. */
+/**
+ * Creates a topic on broker 1. The replication throttle is so low that no other broker can finish copying the topic.
+ */
 async function createThrottled(topic: string): Promise<void> {
   await create({
     ...topicOn(topic, [1]),

@@ -1,4 +1,4 @@
-// Tests how the console shows a tiered topic when access to the bucket is denied.
+// Tests how the console shows a tiered topic when the broker cannot access the bucket.
 import { afterAll, beforeAll, test } from '@jest/globals'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { type ForbiddenBucket, startForbiddenBucket } from '../support/forbidden-bucket.ts'

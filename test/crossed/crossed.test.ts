@@ -1,6 +1,6 @@
-// Tests every combination of partition state and event, as in the table in docs/internals/testing.md. Each event gets
-// its own cluster, which was migrated from a real Apache Kafka and uses a real S3 server. The cluster has one topic in
-// each state.
+// Tests every combination of partition state and event. See the table in docs/internals/testing.md. Each event gets its
+// own cluster, which was migrated from a real Apache Kafka cluster. Each cluster uses a real S3 server and has one
+// topic in each state.
 //
 // The brokers have default settings, so they apply retention only every five minutes. To save time, the events run
 // concurrently.

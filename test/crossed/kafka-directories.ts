@@ -22,7 +22,7 @@ const START_TIMEOUT_MS = 300_000
  */
 export interface KafkaDirectories {
   readonly entries: readonly Entry[]
-  /** The offset that was passed to `commitOffsets`. */
+  /** The offset that was committed with `commitOffsets`. */
   readonly firstOffset: number
   /** Copies the log dirs to the first three hosts of a cluster, and runs `gregor migrate` there. */
   migrate(target: LocalClusterLayout, command: string): Promise<void>

@@ -11,7 +11,7 @@ import type { KafkaDirectories } from './kafka-directories.ts'
 /** This is more than twice the default retention check interval. */
 const RETENTION_TIMEOUT_MS = 660_000
 
-/** A single-partition topic in a particular state, with a model of the records that it must serve. */
+/** A single-partition topic in a particular state. The class tracks which records the topic must serve. */
 export abstract class State {
   readonly ledger: Ledger
   protected readonly client: Client
@@ -41,17 +41,19 @@ export abstract class State {
     return this.ledger.check()
   }
 
-  /** Saves the current state, to which an event may later roll back the partition. */
+  /** Saves the current state. An event may later roll the partition back to this point. */
   save(): void {
     this.#savedCount = this.ledger.entries.length
   }
 
-  /** Allows records after the saved point to be lost. With `everything`, group state is rolled back too. */
+  /**
+   * Tolerates the loss of records that were written after `save`. With `everything`, group state is rolled back too.
+   */
   setBack(_what: 'records' | 'everything'): void {
     this.ledger.acceptLossAfter(this.#savedCount)
   }
 
-  /** Repeats what the topic's clients do after a leader change. */
+  /** Does what the topic's clients would do after a leader change. */
   async reconnect(): Promise<void> {}
 
   /** Called after the topic is deleted. None of the topic's records may reappear. */
@@ -151,7 +153,7 @@ export class Transactional extends State {
 
 const jobName = ({ value }: Entry): string => value!.split(' ')[0]!
 
-/** The workers leave the last 40 jobs unprocessed, and catch up only during a check. */
+/** The workers leave the last 40 jobs unprocessed. They catch up only during a check. */
 export class Queue extends State {
   #delivered = new Set<string>()
   #accepted = new Set<string>()
@@ -160,7 +162,7 @@ export class Queue extends State {
 
   async fill(label: string): Promise<void> {
     await this.ledger.write(messages(label, 200))
-    // Skipped jobs are reported later by the check, so that they do not fail the event's other test cases.
+    // Skipped jobs are not reported until the check. That way, they do not fail the event's other test cases.
     await this.#work(40, 10)
   }
 

@@ -16,7 +16,8 @@ const models = join(repository, 'node_modules/kubernetes-models')
 const compiler = join(repository, 'node_modules/.bin/tsc')
 
 /**
- * Returns each document's violations of the Kubernetes schemas: unknown fields, missing fields and invalid values.
+ * Validates each document against the Kubernetes schemas. Returns its unknown fields, missing fields and invalid
+ * values.
  *
  * The validators generated from these schemas accept unknown fields, but the generated types do not. The documents are
  * therefore also compiled as TypeScript literals.

@@ -1,5 +1,5 @@
-// Checks that the manifests in deploy/kubernetes are valid and consistent with each other, and that the pod's start
-// script gives each broker its own config.
+// Checks that the manifests in deploy/kubernetes are valid and consistent with each other. Also checks that the pod's
+// start script gives each broker its own config.
 import { mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -103,7 +103,7 @@ const pod = () => set().spec.template.spec
 const broker = () => pod().containers[0]!
 const container = (name: string) => broker().ports.find((port) => port.name === name)?.containerPort
 
-/** Runs the pod's start script and returns the config with which it would start the broker. */
+/** Runs the pod's start script and returns the broker config that it generates. */
 async function configOf(ordinal: number, printedBefore: (file: string) => string = () => '') {
   const { data } = named('ConfigMap', 'gregor') as ConfigMap
   for (const [name, text] of Object.entries(data)) await writeFile(join(directory, name), text)

@@ -1,4 +1,4 @@
-/** A fenced code block in a page, with the run options from the comment above it. */
+/** A fenced code block in a page. The comment above the block says how to run it. */
 export interface Block {
   readonly language: string
   /** The block's first line number, starting at 1. */
@@ -52,7 +52,7 @@ function outputBelow(lines: readonly string[], end: number): string | undefined 
   return lines.slice(end + 3, lines.indexOf('```', end + 3)).join('\n')
 }
 
-/** Converts `Block.output` into a pattern that the block's actual output must match. */
+/** Converts `Block.output` into a pattern for matching the actual output. */
 export function outputPattern(output: string): RegExp {
   const anyText = (line: string): string => line.split('…').map(escaped).join('[^\\n]*')
   const parts = output.split('\n').map((line) => (line === '…' ? '(?:[^\\n]*\\n)*?' : `${anyText(line)}\\n`))

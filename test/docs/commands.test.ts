@@ -1,4 +1,4 @@
-// Runs every command in the docs, in page order, and compares its output with the page.
+// Runs the commands on each docs page in order, and compares their output with what the page shows.
 import { existsSync, readdirSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -7,10 +7,7 @@ import { packageDirectories, repository } from '../support/sources.ts'
 import { type Block, blocksOf, outputPattern } from './blocks.ts'
 import { type Session, openSession } from './session.ts'
 
-/**
- * Maps each `<!-- elsewhere: … -->` marker to the reason why this suite skips such blocks, and to the test that covers
- * them instead.
- */
+/** For each `<!-- elsewhere: … -->` marker, says why this suite skips the block and which test covers it instead. */
 const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: string }>> = {
   package: { why: 'installs from a registry', by: 'test/package/package.test.ts' },
   clients: { why: 'needs third-party clients', by: 'test/interop/client-examples.test.ts' },
@@ -32,8 +29,8 @@ const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: st
 }
 
 /**
- * Languages of blocks that are not executed. The TypeScript blocks belong to packages/shared/raft-ts, whose own tests
- * run them.
+ * Blocks in these languages are not executed. The TypeScript blocks belong to packages/shared/raft-ts, and that
+ * package's tests run them.
  */
 const shown = new Set(['text', 'mermaid', 'yaml', 'ts', 'properties', 'json', 'java', 'python', 'go'])
 

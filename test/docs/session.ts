@@ -15,8 +15,8 @@ const startMs = 180_000
 const commandMs = 240_000
 
 /**
- * Simulates a user's terminals in a directory that looks like a clone. Variables that one block exports are visible to
- * later blocks.
+ * Simulates a user's terminals in a directory that looks like a clone of the repository. If a block exports a variable,
+ * later blocks can see it.
  */
 export interface Session {
   /** Replaces the ports in a page's text with this session's ports. */

@@ -59,7 +59,7 @@ function startCommand(directory: string): string[] {
   return scripts.start.split(' ')
 }
 
-/** Returns the first message to the page for which `wanted` returns true. Throws on timeout. */
+/** Returns the first message that is sent to the page and satisfies `wanted`. Throws on timeout. */
 export async function messageToPage<Message>(url: string, wanted: (message: Message) => boolean): Promise<Message> {
   const response = await fetch(url, { signal: AbortSignal.timeout(30_000) })
   let text = ''

@@ -40,7 +40,7 @@ describe('the client examples in the docs', () => {
     ['python', 'hello.py', process.env['GREGOR_PYTHON'] ?? 'python3', []],
     ['sh', 'hello.sh', 'bash', ['-e']]
   ]
-  // scripts/install/interop.sh creates the module only if Go is installed.
+  // scripts/install/interop.sh creates the Go module only if Go is installed.
   if (existsSync(join(goModule, 'go.mod'))) examples.push(['go', 'hello.go', 'go', ['-C', goModule, 'run']])
 
   test.each(examples)(

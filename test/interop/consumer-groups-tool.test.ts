@@ -67,7 +67,7 @@ async function groups(...args: string[]): Promise<string> {
   return `${stdout}\n${stderr}`
 }
 
-/** Returns the table rows about this test's groups, split into columns and sorted. */
+/** Returns the table rows for this test's groups. The rows are sorted and split into columns. */
 function rows(table: string): string[][] {
   const lines = table.split('\n').filter((line) => protocols.includes(line.split(' ')[0]!))
   return lines.map((line) => line.trim().split(/\s+/)).sort(([left], [right]) => (left! < right! ? -1 : 1))

@@ -1,5 +1,5 @@
-// Copies a topic exactly once with the Java clients' read-process-write loop (KIP-447), while brokers and copiers are
-// killed.
+// Uses the Java clients' read-process-write loop (KIP-447) to copy a topic exactly once. The test kills brokers and
+// copiers during the copy.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { killBroker, type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { compileJava, startJava } from '../support/java.ts'
@@ -18,7 +18,7 @@ let cluster: TestCluster
 const programs: Program[] = []
 beforeAll(async () => {
   await compileJava()
-  // A short session timeout removes killed members quickly.
+  // With a short session timeout, killed members are removed quickly.
   cluster = await startTestCluster({
     settings: {
       'group.min.session.timeout.ms': '1000',

@@ -8,7 +8,8 @@ const tools = 'org.apache.kafka.tools'
 const configs = 'kafka.admin.ConfigCommand @'
 
 /**
- * Each command with its expected exit code and output. @ is replaced by --bootstrap-server and the cluster's address.
+ * Each entry is a command with its expected exit code and output. @ stands for --bootstrap-server and the cluster's
+ * address.
  */
 const expected: readonly (readonly [command: string, code: number, says: RegExp])[] = [
   [`${tools}.TopicCommand @ --create --topic orders --partitions 2`, 0, /Created topic orders/],

@@ -1,5 +1,5 @@
-// Uses Kafka's tools to move replicas between log dirs while records are written, both within a broker and across
-// brokers.
+// Uses Kafka's tools to move replicas between log dirs, both within a broker and across brokers. A producer keeps
+// writing throughout.
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -77,8 +77,8 @@ test('kafka-reassign-partitions moves replicas between log directories, and kafk
   await producer.connect()
   let sent = 0
   const stop = new AbortController()
-  // Each send targets one partition, because kafkajs 2.2.4 can lose records when a partition moves to a broker that has
-  // already responded.
+  // Send to one partition at a time. Otherwise, kafkajs 2.2.4 can lose records if a partition moves to a broker that
+  // has already responded.
   const sending = (async () => {
     for (let partition = 0; !stop.signal.aborted || partition > 0; partition = 1 - partition) {
       const messages = Array.from({ length: 10 }, () => ({ partition, value: String(sent++).padEnd(2000, '.') }))

@@ -1,4 +1,5 @@
-// Migrates an Apache Kafka cluster to Gregor in place, and back again. Each test continues from the previous test.
+// Migrates an Apache Kafka cluster to Gregor in place, and then rolls the migration back. Each test continues from the
+// previous test.
 import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -75,7 +76,7 @@ async function librdkafka(name: string): Promise<unknown> {
   return JSON.parse(stdout)
 }
 
-/** Writes a record, consumes as a group up to that record, and returns what the group read. */
+/** Writes a record, and then consumes with a group until that record arrives. Returns what the group read. */
 async function withKafkajs(name: string): Promise<string[]> {
   const kafka = kafkaClient(bootstrap)
   const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: 'kafkajs', maxWaitTimeInMs: 100 })]
@@ -140,7 +141,7 @@ beforeAll(async () => {
     'initial.broker.registration.timeout.ms': String(timeoutMs),
     // Force frequent snapshots, so that the imported metadata consists of both a snapshot and a log.
     'metadata.log.max.record.bytes.between.snapshots': '5000',
-    // The last node to stop has no quorum left to approve a controlled shutdown.
+    // When the last node stops, no quorum remains to approve a controlled shutdown.
     'controlled.shutdown.enable': String(id !== 1)
   })
   for (const id of ids) {

@@ -1,5 +1,5 @@
-// Tests groups whose members use different client libraries, which must understand each other's subscriptions and
-// assignments.
+// Tests groups whose members use different client libraries. The libraries must understand each other's subscriptions
+// and assignments.
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import kafkajs, { type Assigner, type Kafka, type PartitionAssigner } from 'kafkajs'
@@ -35,8 +35,8 @@ interface Member {
 }
 
 /**
- * Wraps a program that prints `assigned 0,1` and `read PARTITION VALUE`, and leaves the group when it reads a line of
- * input.
+ * Wraps a program that prints `assigned 0,1` and `read PARTITION VALUE`. The program leaves the group when it reads a
+ * line of input.
  */
 function memberOf(program: Program): Member {
   const said = (word: string) =>
@@ -126,8 +126,8 @@ async function produce(topic: string, round: number): Promise<string[]> {
 }
 
 /**
- * Checks that the members share all partitions and read each record once. When the first member leaves, the remaining
- * members must take over its partitions.
+ * Checks that the members divide all partitions among themselves and read each record once. When the first member
+ * leaves, the others must take over its partitions.
  */
 async function shareAndLeave(topic: string, members: readonly Member[]): Promise<void> {
   const [first, ...others] = members

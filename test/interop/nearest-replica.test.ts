@@ -1,5 +1,5 @@
-// Consumers with client.rack read from the replica in their rack (KIP-392), and from the leader if that replica is
-// down.
+// Consumers with client.rack read from the replica in their rack (KIP-392). If that replica is down, they read from the
+// leader.
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { rackAwareSelector } from '@gregor/config'
@@ -37,7 +37,7 @@ async function write(values: readonly string[], end: 'commit' | 'abort'): Promis
   await producer.disconnect()
 }
 
-/** Returns the bytes that a broker served to consumers as a follower. */
+/** Returns how many bytes a broker has served to consumers from its follower replicas. */
 async function servedAsFollower(id: number): Promise<number> {
   const { adminPort } = cluster.layout.brokers[id - 1]!
   const metrics = await (await fetch(`http://127.0.0.1:${adminPort}/metrics`)).text()

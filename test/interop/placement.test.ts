@@ -1,5 +1,5 @@
-// Keys must map to the same partitions as in Apache Kafka. A cluster that was migrated by the second release must
-// recover its misplaced state.
+// Keys must map to the same partitions as in Apache Kafka. The second release's migration left state in the wrong
+// partitions, so this version must recover that state.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

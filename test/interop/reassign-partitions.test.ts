@@ -1,5 +1,5 @@
-// Plans, throttles, cancels and verifies reassignments with kafka-reassign-partitions, and unregisters brokers with
-// kafka-cluster.
+// Uses kafka-reassign-partitions to plan, throttle, cancel and verify reassignments. Uses kafka-cluster to unregister
+// brokers.
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'

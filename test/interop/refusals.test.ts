@@ -1,6 +1,6 @@
-// An unauthorized client must get the same response from Gregor as from Apache Kafka. Every API is checked in the
-// oldest and newest version that both brokers support, for existing and missing topics. The client either has no
-// permissions, or is missing exactly one required permission.
+// An unauthorized client must get the same response from Gregor as from Apache Kafka. The test checks the oldest and
+// newest common version of every API, with both existing and missing topics. The client either has no permissions or
+// lacks exactly one required permission.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { ConfigResourceType } from '@gregor/config'
 import { ApiKey } from '@gregor/protocol'
@@ -48,8 +48,7 @@ let kafka: Side
 let versions: ReadonlyMap<number, ServedApi['versions']>
 beforeAll(async () => {
   const settings = settingsFor([...users.values()])
-  // Assign each broker to its variable as soon as it starts, so that it can be stopped even if the other broker fails
-  // to start.
+  // Store each broker as soon as it starts, so that the test can stop it even if the other broker fails to start.
   const starts = await Promise.allSettled([
     startKafkaBroker(settings).then((started) => (broker = started)),
     startTestCluster({ brokers: 1, settings }).then((started) => (cluster = started))

@@ -1,4 +1,4 @@
-// Runs unmodified third-party serializers with Gregor as their schema registry.
+// Runs unmodified third-party serializers against Gregor's schema registry.
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import registryClient from '@kafkajs/confluent-schema-registry'

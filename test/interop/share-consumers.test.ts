@@ -40,7 +40,7 @@ async function newQueue(version: KafkaVersion, { group, topic, partitions }: Que
   const join = (config: object = {}, topics = [name]) => jvms.get(version)!.join(name, topics, config)
   const send = (...records: (string | Message)[]) => queues.send(name, ...records)
   /**
-   * Returns the records that the group has not finished. To find them, this function sends a marker record, and
+   * Returns the records that the group has not finished. To find them, the function sends a marker record and then
    * collects everything that a new member receives before the marker.
    */
   const left = async () => {
@@ -125,7 +125,7 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     await member.acknowledge('RENEW', 'ACCEPT')
     expect(await member.commitSync()).toEqual(['ok'])
     expect(tries(await member.take())).toEqual(['long#1'])
-    // This time the next poll sends the renewal in a ShareFetch, and the poll after that returns the record again.
+    // This time, the next poll sends the renewal in a ShareFetch request. The poll after that returns the record again.
     await member.acknowledge('RENEW')
     expect(tries(await finish(member, atLeast(1)))).toEqual(['long#1'])
     expect(await queue.left()).toEqual([])
@@ -318,8 +318,8 @@ describe('an unmodified KafkaShareConsumer', () => {
     await queues.admin.createTopics({ topics: topics.map((topic) => ({ topic, replicaAssignment })) })
     const queue = await newQueue('4.4', { group: { 'share.topic.priority': 'urgent,normal' } })
     const member = await queue.join(limitedTo(1), topics)
-    // Once the member has received a record from each topic, it is assigned both partitions. The member does not fetch
-    // again until it has acknowledged the last record.
+    // A record from each topic proves that the member is assigned both partitions. The member does not fetch again
+    // until it has acknowledged the last record.
     for (const topic of topics) await queues.send(topic, 'ready')
     await member.work(atLeast(2))
     await queues.send('urgent', 'kept')
@@ -327,7 +327,7 @@ describe('an unmodified KafkaShareConsumer', () => {
     for (const topic of topics) await queues.send(topic, ...numbers(20))
     await member.acknowledge('ACCEPT')
     const records = await finish(member, atLeast(20))
-    // One response in ten starts with the lowest priority, and the member may have prefetched one record.
+    // One response in ten starts with the lowest-priority topic. The member may also have prefetched one record.
     expect([1, 2, 3]).toContain(records.filter(({ topic }) => topic === 'normal').length)
   })
 

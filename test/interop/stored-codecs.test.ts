@@ -1,4 +1,5 @@
-// Checks that common clients can read batches that the broker recompressed because of the topic's compression.type.
+// The broker recompresses batches to match the topic's compression.type. Checks that common clients can read those
+// batches.
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
@@ -9,10 +10,7 @@ import { repository } from '../support/sources.ts'
 
 const gregor = join(repository, 'node_modules/.bin/gregor')
 const types = ['uncompressed', 'gzip', 'snappy', 'lz4', 'zstd']
-/**
- * lz4 is tested at two levels, because one level uses the library's compressor and the other uses Gregor's own
- * compressor.
- */
+/** lz4 is tested at two levels. One level uses the library's compressor, and the other uses Gregor's. */
 const topics = [
   ...types.map((type) => ({ type, level: [] })),
   { type: 'lz4', level: ['-c', 'compression.lz4.level=12'] }

@@ -1,4 +1,4 @@
-// For each storage format that Gregor shares with Apache Kafka, checks Gregor against Kafka's own readers and writers.
+// Uses Kafka's own readers and writers to check every storage format that Gregor shares with Apache Kafka.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { LeaderEpoch, Offset, ProducerEpoch, ProducerId, TimestampMs } from '@gregor/base'
 import { groupRecordCodec, shareStateCodec, transactionRecordCodec } from '@gregor/coordinator'

@@ -1,5 +1,5 @@
-// Runs an exactly-once Kafka Streams application with a state store, a changelog and a repartition topic, while brokers
-// and the application are killed.
+// Runs an exactly-once Kafka Streams application while killing brokers and the application itself. The application has
+// a state store, a changelog and a repartition topic.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -22,7 +22,7 @@ const programs: Program[] = []
 beforeAll(async () => {
   await compileJava()
   stateFolder = await mkdtemp(join(tmpdir(), 'gregor-streams-'))
-  // A short session timeout removes a killed application from its group quickly.
+  // With a short session timeout, a killed application is quickly removed from its group.
   cluster = await startTestCluster({
     settings: { 'group.min.session.timeout.ms': '1000', 'group.initial.rebalance.delay.ms': '0' }
   })
@@ -81,8 +81,8 @@ async function expectedCounts(): Promise<string[]> {
 }
 
 /**
- * Returns whether the repartition topic is almost empty. Only DeleteRecords requests from Kafka Streams can empty the
- * topic.
+ * Returns whether the repartition topic is almost empty. That happens only if Kafka Streams sends DeleteRecords
+ * requests.
  */
 async function isPurged(): Promise<boolean> {
   const offsets = await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>

@@ -65,7 +65,7 @@ async function producer(transactionalId: string): Promise<Producer> {
 }
 
 /**
- * Writes one transactional record and returns its offset. From version 12, the leader adds the partition to the
+ * Writes one transactional record and returns its offset. In version 12 and later, the leader adds the partition to the
  * transaction.
  */
 async function write({ transactionalId, ...identity }: Producer, version: number): Promise<number> {

@@ -6,13 +6,13 @@ import { run, runOk, type RunResult } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
-/** The timeout for all waits. It expires only if something hangs. */
+/** The timeout for every wait. It expires only if something hangs. */
 export const TIMEOUT_MS = 400_000
 const namespaces = ['--net', '--mount', '--uts', '--pid', '--fork', '--mount-proc', '--kill-child']
 
 /**
- * A real single-node Kubernetes cluster that runs in its own Linux namespaces and has the image `gregor:local`.
- * Requires root.
+ * A real single-node Kubernetes cluster that runs in its own Linux namespaces. It has the image `gregor:local`
+ * preloaded. Requires root.
  */
 export class KubernetesNode {
   readonly directory: string

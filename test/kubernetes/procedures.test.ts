@@ -1,4 +1,4 @@
-// Follows the Kubernetes steps of the operations guides in a real cluster. The tests share the cluster and run in order.
+// Runs the Kubernetes steps from the operations guides on a real cluster. The tests share the cluster and run in order.
 import { appendFile, cp, mkdir, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -119,7 +119,7 @@ test('the disruption budget blocks a second eviction until the first broker has 
     )
   const evictWhenAllowed = (name: string) =>
     retry(`evicting ${name}`, async () => expect((await evict(name)).code).toBe(0), 500)
-  // As in a drain, the evicted pod cannot return while its node is cordoned.
+  // The evicted pod cannot return while its node is cordoned, just as during a drain.
   await node.kubectl('cordon node')
   await evictWhenAllowed('gregor-1')
   await writeBatch()

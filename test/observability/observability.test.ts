@@ -1,4 +1,4 @@
-// Runs a real Prometheus against three brokers, with the files in deploy/.
+// Runs a real Prometheus server against three brokers, using the config files in deploy/.
 import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share-group-offsets'
 import { ShareFetchApi } from '@gregor/protocol/messages/share-fetch'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
@@ -214,7 +214,7 @@ describe('when a broker is killed', () => {
   const firing = async (): Promise<readonly ActiveAlert[]> =>
     (await prometheus.alerts()).filter(({ state }) => state === 'firing')
   const expected = ['GregorBrokerDown', 'GregorBrokerFenced', 'GregorUnderReplicated', 'GregorPreferredLeaders']
-  /** Two of three brokers are still a quorum and still satisfy min.insync.replicas. */
+  /** The two remaining brokers still form a quorum and satisfy min.insync.replicas. */
   const unexpected = [
     'GregorNoActiveController',
     'GregorOfflinePartitions',

@@ -43,7 +43,8 @@ export interface TestPrometheus {
 }
 
 /**
- * Returns the path of a Prometheus program. Prefers the copy from `scripts/install/prometheus.sh` to the system's copy.
+ * Returns the path of a Prometheus program. Uses the copy from `scripts/install/prometheus.sh` if there is one, or else
+ * the system's copy.
  */
 export function program(name: 'prometheus' | 'promtool'): string {
   const own = join(repository, '.tmp', 'prometheus', 'usr', 'bin', name)
@@ -115,8 +116,8 @@ export async function startPrometheus(layout: LocalClusterLayout): Promise<TestP
 }
 
 /**
- * Writes a copy of the config files in deploy/ for these brokers. The scrape interval is two seconds, and alerts fire
- * after four seconds.
+ * Copies the config files in deploy/ and adapts them to these brokers. The scrape interval is two seconds, and alerts
+ * fire after four seconds.
  */
 async function writeTestConfig(directory: string, layout: LocalClusterLayout): Promise<void> {
   const targets = layout.brokers.map(({ adminPort }) => `'${layout.host}:${adminPort}'`)

@@ -44,7 +44,7 @@ interface Series {
   readonly values: string
 }
 
-/** A series with one sample a minute. */
+/** A series with one sample per minute. */
 const line = (name: string, start: number, step: number, labels = ''): Series => ({
   series: `${name}{job="gregor",instance="a"${labels && `,${labels}`}}`,
   values: `${start}${step < 0 ? '' : '+'}${step}x${MINUTES}`
@@ -70,9 +70,9 @@ const withTier = (change: object): Partial<Facts> => {
 }
 
 interface Case {
-  /** A value that must not trigger the alert, and a value that must trigger it. Defaults to 0 and 1. */
+  /** Two values: the first must not trigger the alert, and the second must. They default to 0 and 1. */
   readonly values?: readonly [quiet: number, raised: number]
-  /** Returns the same cluster state both as Prometheus samples and as facts for the health engine. */
+  /** Returns one cluster state in two forms: Prometheus samples, and facts for the health engine. */
   readonly at: (value: number) => readonly [Series[], Partial<Facts>]
 }
 

@@ -1,5 +1,5 @@
-// An application with an embedded broker. The application writes and reads a record, and stops the broker. It then
-// prints the record and any resources that the broker leaked. The arguments are a directory and a free port.
+// An application with an embedded broker. It writes a record, reads it back, and stops the broker. It then prints the
+// record and any resources that the broker leaked. The arguments are a directory and a free port.
 import { join } from 'node:path'
 import process from 'node:process'
 import { startBroker } from 'gregor'
@@ -19,7 +19,7 @@ const after = state()
 const left = Object.keys(after).filter((what) => JSON.stringify(after[what]) !== JSON.stringify(before[what]))
 console.log(JSON.stringify({ read, left: left.map((what) => ({ what, before: before[what], after: after[what] })) }))
 
-/** Process-wide state that belongs to the application, which a library must not change. */
+/** The application's process-wide state. A library must not change it. */
 function state() {
   return {
     listeners: process.eventNames().map((name) => [String(name), process.listenerCount(name)]),

@@ -25,7 +25,7 @@ interface Packed {
 let directory: string
 let gregor: Packed
 let raft: Packed
-/** A directory with both packages and a Kafka client installed. */
+/** A directory in which both packages and a Kafka client are installed. */
 let application: string
 
 beforeAll(async () => {

@@ -1,5 +1,5 @@
-// Tests the procedures that add and remove brokers and move replicas. Each test continues with the previous test's
-// cluster.
+// Tests the procedures for adding brokers, removing brokers and moving replicas. Each test continues with the previous
+// test's cluster.
 import { expect } from '@jest/globals'
 import { directoryId } from '../support/cluster.ts'
 import { retry } from './support/client.ts'

@@ -1,4 +1,4 @@
-// Tests the procedures for disks and backups. Every broker has two log directories, and the first holds the metadata
+// Tests the procedures for disks and backups. Every broker has two log directories. The first one holds the metadata
 // log.
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
@@ -21,7 +21,7 @@ function logOf(site: Site, id: number, topic: string): string {
   return paths.find((path) => existsSync(path))!
 }
 
-/** Takes the first broker in `replicas`, and moves its replica to the given log directory. */
+/** Moves the replica on the first broker in `replicas` to the given log directory. */
 async function moveToDisk(site: Site, topic: string, replicas: readonly number[], disk: string): Promise<void> {
   const file = await site.reassignment([topic], replicas, [disk, ...replicas.slice(1).map(() => 'any')])
   await site.kafka('kafka-reassign-partitions', `${file} --execute`)
@@ -98,7 +98,7 @@ describe('two log dirs', () => {
     }
   )
 
-  /** Simulates losing a topic's only replica, by replacing broker 1's second disk with an empty one. */
+  /** Simulates the loss of a topic's only replica. Replaces broker 1's second disk with an empty one. */
   async function loseOnlyReplica(site: Site, { topic }: Ledger): Promise<void> {
     await moveToDisk(site, topic, [1], secondDisk(site, 1))
     await site.stop(1)

@@ -1,5 +1,5 @@
-// Tests the procedures in docs/operate/recover.md that change the voters, with real processes. Each test ends by
-// killing one more node.
+// Uses real processes to test the procedures for changing voters in docs/operate/recover.md. Each test ends by killing
+// one more node.
 import { readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LocalBrokerLayout } from '@gregor/server'

@@ -13,10 +13,7 @@ import { beginTransaction } from './support/transaction.ts'
 describe('replicas', () => {
   const procedure = proceduresOn()
 
-  /**
-   * Leaves a partition without a leader. Afterwards only broker 2 is running, and it is missing the records from
-   * `write`.
-   */
+  /** Makes a partition leaderless. Afterwards, only broker 2 is running, and it lacks the records from `write`. */
   async function loseInSyncReplicas({ site }: Stage, ledger: Ledger, write: () => Promise<void>): Promise<void> {
     await site.untilInSync()
     await site.stop(2)

@@ -22,18 +22,18 @@ export interface TestCluster extends LocalCluster {
 export interface TestClusterOptions {
   readonly brokers?: number
   readonly settings?: LocalClusterOptions['settings']
-  /** Returns the `gregor` command of a broker that should run a different version. */
+  /** Returns the `gregor` command to use if the broker should run a different version. */
   readonly commandOf?: LocalClusterOptions['commandOf']
-  /** Brokers that the test starts later. They are not voters, and discover the quorum through the first broker. */
+  /** Brokers that the test starts later. They are not voters. They discover the quorum through the first broker. */
   readonly later?: readonly number[]
-  /** Encrypts and authenticates all connections, transparently to clients. See `SecuredCluster`. */
+  /** Encrypts and authenticates all connections. Test clients need no changes. See `SecuredCluster`. */
   readonly secured?: boolean
   /**
-   * Called after the directory and ports are chosen, before any broker starts. Returns environment variables for the
+   * Runs after the directory and ports are chosen but before any broker starts. Returns environment variables for the
    * brokers.
    */
   readonly prepare?: (layout: LocalClusterLayout) => Promise<Readonly<Record<string, string>>>
-  /** Called after all brokers have exited, before the directory is removed. */
+  /** Runs after all brokers have exited but before the directory is removed. */
   readonly cleanUp?: () => Promise<void>
 }
 

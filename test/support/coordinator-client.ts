@@ -76,9 +76,9 @@ const alsoRetried: ReadonlySet<number> = new Set([
 ])
 
 /**
- * A client for groups, transactions and share groups on one topic, which sends one request at a time. It retries the
- * same errors as a Kafka client, and throws on any other error. Unlike a client library, this client keeps a
- * transaction open while brokers are replaced.
+ * A client for groups, transactions and share groups on one topic. It sends one request at a time. It retries on the
+ * same errors as a Kafka client, and throws on any other error. Unlike a client library, it keeps a transaction open
+ * while brokers are being replaced.
  */
 export class CoordinatorClient {
   readonly topic: string
@@ -129,7 +129,8 @@ export class CoordinatorClient {
   }
 
   /**
-   * Returns the group's committed offsets. First waits for any open transaction that contains offsets for the group.
+   * Returns the group's committed offsets. If an open transaction contains offsets for the group, waits for it to end
+   * first.
    */
   async offsetsOf(group: string, partitionIndexes = [0, 1]): Promise<Offsets> {
     const groups = [{ groupId: group, topics: [{ name: this.topic, topicId: ZERO_TOPIC_ID, partitionIndexes }] }]
@@ -175,7 +176,7 @@ export class CoordinatorClient {
     return ids.sort()
   }
 
-  /** The default timeout is the maximum that a broker with default settings allows. */
+  /** The default timeout is the largest one that a broker allows by default. */
   async startProducer(transactionalId: string, transactionTimeoutMs = 900_000): Promise<Producer> {
     const message = { transactionalId, transactionTimeoutMs }
     const { producerId, producerEpoch } = await this.request({ transactionalId }, InitProducerIdApi, 4, message)
@@ -251,7 +252,7 @@ export class CoordinatorClient {
     return [{ name: this.topic, topicId: ZERO_TOPIC_ID, partitions }]
   }
 
-  /** Looks up the target's broker by querying the broker `via`. Returns -1 if the location is unknown. */
+  /** Asks broker `via` which broker serves the target. Returns -1 if that is unknown. */
   async #find(target: Target, via: number): Promise<number> {
     if (target === 'leader') {
       const message = { topics: [{ name: this.topic, topicId: ZERO_TOPIC_ID }], allowAutoTopicCreation: false }

@@ -8,7 +8,7 @@ export interface ForbiddenBucket {
   close(): void
 }
 
-/** Starts a store that denies all requests, as S3 does for credentials without permissions. */
+/** Starts an object store that denies all requests, as S3 does when the credentials lack permissions. */
 export async function startForbiddenBucket(): Promise<ForbiddenBucket> {
   const server = createServer((request, response) => {
     request.resume()

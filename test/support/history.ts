@@ -3,7 +3,10 @@ import type { LocalClusterLayout } from '@gregor/server'
 import type { Load } from './load.ts'
 import { readAll } from './reader.ts'
 
-/** Checks that every acknowledged value is stored once, at its acknowledged offset, and in order per key. */
+/**
+ * Checks that every acknowledged value is stored exactly once, at the acknowledged offset. Values with the same key
+ * must be in order.
+ */
 export async function checkHistory(
   layout: LocalClusterLayout,
   topic: string,

@@ -6,7 +6,7 @@ import type { LocalCluster } from '@gregor/server'
 export interface HttpOptions {
   /** Defaults to GET, or to POST if there is a body. */
   readonly method?: string
-  /** The credentials for HTTP Basic authentication, in the form `name:password`. */
+  /** Additional request headers. */
   readonly headers?: Readonly<Record<string, string>>
   readonly body?: string | Buffer
   /** A body that is sent as application/json. */

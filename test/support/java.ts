@@ -38,8 +38,8 @@ async function sourceFiles(): Promise<string[]> {
 let classes = ''
 
 /**
- * Compiles the programs if necessary. Call this before starting a program. Test files can call this function
- * concurrently, because the class directory is created atomically by the first build that finishes.
+ * Compiles the programs if necessary. Call this before starting a program. Concurrent calls from different test files
+ * are safe, because the first build to finish creates the class directory atomically.
  */
 export async function compileJava(): Promise<void> {
   classes = await classesDirectory()
@@ -59,7 +59,7 @@ const options = [
   '-XX:+UseSerialGC',
   '-XX:TieredStopAtLevel=1',
   '-Dorg.slf4j.simpleLogger.defaultLogLevel=error',
-  // Kafka 4.4 includes log4j, whose output would mix with the program's.
+  // Kafka 4.4 includes log4j. Turn it off so that its messages do not mix with the program's output.
   '-Dlog4j2.level=off'
 ]
 

@@ -5,7 +5,10 @@ import { type Program, startProgram } from './program.ts'
 import type { RunResult } from './run.ts'
 import { until } from './until.ts'
 
-/** The launcher for Apache Kafka's tools: GREGOR_KAFKA_SH, or the script in the directory next to the repository. */
+/**
+ * The launcher for Apache Kafka's tools. This is GREGOR_KAFKA_SH if set, or else the script in a directory next to the
+ * repository.
+ */
 export const kafkaScript =
   process.env['GREGOR_KAFKA_SH'] ?? fileURLToPath(new URL('../../../shared/kafka/kafka.sh', import.meta.url))
 const tools = fileURLToPath(new URL('../interop/java/Tools.java', import.meta.url))

@@ -11,7 +11,7 @@ export interface Load {
   readonly sent: readonly string[]
   /** The positions (`partition/offset`) of the records that have been read. */
   readonly consumed: ReadonlySet<string>
-  /** The longest interval without an acknowledged write. */
+  /** The longest gap between acknowledged writes. */
   readonly pauseMs: number
   /** Sends that failed despite the client's retries. */
   readonly failures: readonly string[]
@@ -24,7 +24,7 @@ const batchSize = 10
 const partitions = 6
 
 /**
- * Starts readers for all partitions, and three idempotent writers. Each writer has its own keys and one batch in
+ * Starts three idempotent writers, plus readers for all partitions. Each writer has its own keys and keeps one batch in
  * flight.
  *
  * Each send targets one partition, to avoid a bug in kafkajs 2.2.4. If a send spans several brokers and a leader dies

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { freePorts } from './ports.ts'
 
-/** Returns the settings of a single-node cluster with its own ports and its data in `directory`. */
+/** Returns the settings of a single-node cluster. The node gets its own ports and stores its data in `directory`. */
 export async function loneNode(directory: string): Promise<Record<string, string>> {
   const [kafka, rpc, admin] = await freePorts(3)
   return {

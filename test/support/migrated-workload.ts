@@ -5,7 +5,7 @@ import { expect } from '@jest/globals'
 import type { CoordinatorClient, Offsets, Producer } from './coordinator-client.ts'
 
 /**
- * What each group does while the second release is running, and the group's expected final offsets. In Kafka, the
+ * Each scenario says what a group does under the second release and which offsets it must end up with. In Kafka, the
  * offsets were 7 and 8.
  */
 const groupFates = {
@@ -19,8 +19,7 @@ const groupFates = {
 }
 
 /**
- * In Kafka, every producer commits offset 3. Every producer that is not idle also leaves a transaction open, which
- * contains offset 5.
+ * In Kafka, every producer commits offset 3. All but the idle producers also leave an open transaction with offset 5.
  */
 const producerFates = {
   idle: { values: ['first', 'last'], offset: 3 },
@@ -45,9 +44,9 @@ function namesOf<Fate extends string>(fates: Record<Fate, unknown>, kind: string
 }
 
 /**
- * Groups, transactions and share groups in a cluster that the second release migrated from Kafka. That release looked
- * in the wrong partition for about half of this state. The tests expect the same results as from a cluster without that
- * bug.
+ * Groups, transactions and share groups in a cluster that was migrated from Kafka by the second release. That release
+ * looked for about half of this state in the wrong partition. The tests expect the results that a cluster without the
+ * bug would give.
  */
 export class MigratedWorkload {
   readonly #client: CoordinatorClient

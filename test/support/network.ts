@@ -10,7 +10,9 @@ export interface Network {
   stop(): Promise<void>
 }
 
-/** Returns whether this process is allowed to create a network namespace. If not, prints which checks are skipped. */
+/**
+ * Returns whether this process can create a network namespace. If it cannot, prints a notice about the skipped checks.
+ */
 export function networkPossible(unchecked: string): boolean {
   if (spawnSync('unshare', ['--net', 'ip', 'link', 'set', 'lo', 'up']).status === 0) return true
   console.info(`no network can be made here, which takes root, unshare and ip: ${unchecked}`)

@@ -5,9 +5,9 @@ import { PROCESSES_MAX } from '@gregor/config'
 import { portProblem } from '@gregor/server'
 
 /*
- * Test files run in parallel, and a port appears to be free while its broker is starting or stopped. To avoid
- * conflicts, each file takes ports only from the blocks that it has reserved. A file reserves a block by listening on
- * the block's first port.
+ * Test files run in parallel, and a port looks free while its broker is starting or is down. To avoid conflicts, each
+ * file takes ports only from the blocks that it has reserved. A file reserves a block by listening on the block's first
+ * port.
  */
 
 /** The range lies below the ports in docker-compose.yml and below the kernel's ephemeral ports. */
@@ -51,10 +51,7 @@ async function areFree(first: number, count: number): Promise<boolean> {
   return (await Promise.all(problems)).every((problem) => problem === undefined)
 }
 
-/**
- * Returns the first of `count` consecutive ports on 127.0.0.1 that are currently free and have not been given to any
- * test.
- */
+/** Reserves `count` consecutive free ports on 127.0.0.1 and returns the first. No port is handed out twice. */
 export async function freePortRange(count: number): Promise<number> {
   for (;;) {
     const block = await (current ??= claimBlock())
@@ -73,7 +70,7 @@ export async function freePorts(count: number): Promise<number[]> {
 }
 
 /**
- * Reserves ports for one listener of a `gregor server` with `count` processes, and returns the first port. These ranges
+ * Reserves ports for one listener of a `gregor server` that runs `count` processes. Returns the first port. The ranges
  * are kept far apart. If two listeners had nearby ports, the processes would use every second or third port
  * (port-step.ts).
  */
@@ -89,7 +86,7 @@ const PEER_PORT_OFFSET = 10_000
 /** On Linux, the kernel can assign this port and all higher ports to outgoing connections at any time. */
 const FIRST_EPHEMERAL_PORT = 32_768
 
-/** Returns a free client port whose derived inter-node port is also free. */
+/** Returns a free client port. The inter-node port that is derived from it is free too. */
 export async function freePortWithPeerPort(): Promise<number> {
   for (;;) {
     const { next } = await claimBlock(FIRST_EPHEMERAL_PORT - PEER_PORT_OFFSET - blockSize)

@@ -9,7 +9,7 @@ type Configs = Readonly<Record<string, string>>
 
 const GROUP_RESOURCE = 32
 
-/** Broker settings with which share groups assign partitions immediately and allow short locks. */
+/** With these broker settings, share groups assign partitions immediately and allow short locks. */
 export const quickShareSettings: Configs = {
   'group.share.min.heartbeat.interval.ms': '200',
   'group.share.heartbeat.interval.ms': '200',
@@ -19,7 +19,7 @@ export const quickShareSettings: Configs = {
   'transaction.state.log.num.partitions': '3'
 }
 
-/** Sets up topics and share groups, without using the clients under test. */
+/** Sets up topics and share groups. It does not use the clients under test. */
 export class Queues {
   readonly kafka: Kafka
   readonly admin: Admin

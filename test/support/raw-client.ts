@@ -2,9 +2,9 @@ import { once } from 'node:events'
 import { type Socket, connect } from 'node:net'
 import { type Api, decodeResponse, encodeRequest, FrameSplitter } from '@gregor/protocol'
 
-/** A frame-level Kafka connection, for sending requests that no well-behaved client would send. */
+/** A frame-level Kafka connection. Tests use it to send requests that no well-behaved client would send. */
 export interface RawClient {
-  /** Sends a request and resolves with its response. Rejects when the connection closes first. */
+  /** Sends a request and resolves with its response. Rejects if the connection closes first. */
   request<Request, RequestInput, Response, ResponseInput>(
     api: Api<Request, RequestInput, Response, ResponseInput>,
     version: number,
@@ -12,7 +12,7 @@ export interface RawClient {
   ): Promise<Response>
   /** Sends raw bytes. */
   write(bytes: Uint8Array): void
-  /** Resolves with the next frame (without its size); rejects when the connection closes first. */
+  /** Resolves with the next frame, without its size prefix. Rejects if the connection closes first. */
   frame(): Promise<Buffer>
   /** Resolves when the other side has closed the connection. */
   readonly closed: Promise<void>

@@ -100,7 +100,7 @@ class PartitionReader {
   }
 }
 
-/** Reads a topic from the start to its current end, in offset order per partition. */
+/** Reads a topic from the start to its current end. Each partition's records are in offset order. */
 export async function readAll(
   layout: Layout,
   topic: string,

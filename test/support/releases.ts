@@ -16,7 +16,7 @@ const script = join(repository, 'scripts', 'build-commit.mjs')
 export const hasRelease = (release: Release): boolean =>
   spawnSync('git', ['cat-file', '-e', `${commits[release]}^{commit}`], { cwd: repository }).status === 0
 
-/** Builds a release from the git history unless it is already built, and returns its `gregor` command. */
+/** Returns a release's `gregor` command. Builds the release from the git history if necessary. */
 export async function releaseCommand(release: Release): Promise<string> {
   const { stdout } = await promisify(execFile)(process.execPath, [script, commits[release]], { cwd: repository })
   return stdout.trim()

@@ -35,7 +35,7 @@ export class SecuredCluster {
         broker.setNoDelay(true)
         let loggedIn = false
         client.on('error', () => {}).once('close', () => broker.destroy())
-        // Reset the connection so that the broker appears unreachable. Otherwise kafkajs would not try another broker.
+        // Reset the connection so that the broker appears unreachable. Otherwise, kafkajs would not try another broker.
         broker.on('error', () => {}).once('close', () => (loggedIn ? client.destroy() : client.resetAndDestroy()))
         logIn(broker).then(
           () => {

@@ -12,7 +12,7 @@ import { aclFor, authorizer } from '../../packages/broker/kafka-api/test/support
 import { type RawClient, rawClient } from './raw-client.ts'
 import { until } from './until.ts'
 
-/** A user who is allowed to perform only the listed operations, on all resources. */
+/** A user who may perform the listed operations on any resource, but no other operations. */
 export interface TestUser {
   readonly name: string
   readonly permissions: readonly Permission[]
@@ -41,7 +41,7 @@ export function settingsFor(users: readonly TestUser[]): Readonly<Record<string,
   }
 }
 
-/** A broker with a topic, a group that has read the topic, and ACLs for the test users. */
+/** A broker that is set up with one topic, one group and ACLs for the test users. The group has read the topic. */
 export class ServerWithUsers {
   readonly #port: number
   readonly #clients = new Map<string, Promise<RawClient>>()
@@ -52,7 +52,7 @@ export class ServerWithUsers {
     return { server, topicId: await server.#createTopic(topic) }
   }
 
-  /** Grants the users their permissions without creating anything else. */
+  /** Grants the users their permissions. Creates no other resources. */
   static async allow(port: number, users: readonly TestUser[]): Promise<void> {
     const server = new ServerWithUsers(port)
     try {

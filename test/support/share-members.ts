@@ -32,8 +32,8 @@ export class ShareMember {
   }
 
   /**
-   * Waits for records in a single poll. Several short polls could leave a fetch in flight, which would acquire more
-   * records.
+   * Waits for records with a single long poll. Several short polls could leave a fetch in flight, and that fetch would
+   * acquire more records.
    */
   async take(): Promise<Delivery[]> {
     const records = await this.#call<Delivery[]>('poll', { timeoutMs: WAIT_MS_MAX })

@@ -10,8 +10,8 @@ const systemd = '/lib/systemd/systemd'
 
 /**
  * This script runs as PID 1 of a minimal host that has its own namespaces, including a network namespace. The
- * repository is mounted at /opt/gregor, and nothing else on the real host is writable. $1 is the repository, and $2 is
- * the directory that contains the units.
+ * repository is mounted at /opt/gregor. Nothing else on the real host is writable. $1 is the repository, and $2 is the
+ * directory that contains the units.
  */
 const boot = `
 set -e
@@ -42,7 +42,7 @@ export interface Systemd {
   stop(): Promise<void>
 }
 
-/** Returns whether this process is able to start systemd. If not, prints which checks are skipped. */
+/** Returns whether this process can start systemd. If it cannot, prints a notice about the skipped checks. */
 export function systemdPossible(unchecked: string): boolean {
   if (process.getuid?.() === 0 && existsSync(systemd)) return true
   console.info(`no systemd can be started here, which takes root: ${unchecked}`)

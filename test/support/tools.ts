@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 
-/** Returns whether a program is installed. If not, prints which checks are skipped. */
+/** Returns whether a program is installed. If it is not, prints a notice about the skipped checks. */
 export function toolPresent(program: string, unchecked: string): boolean {
   const { error } = spawnSync(program, ['--version'], { stdio: 'ignore' })
   if (error === undefined) return true

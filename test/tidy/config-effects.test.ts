@@ -3,7 +3,7 @@ import { type ConfigKey, allBrokerKeys, allClientMetricsKeys, allGroupKeys, allT
 import { testFiles } from '../support/sources.ts'
 
 /**
- * Every config key either has a test that shows its effect or is marked as having no effect. The title of such a test
+ * Every config key must either have a test for its effect or be marked as having no effect. The title of such a test
  * starts with the key and a colon: `test('retention.ms: deletes old segments', …)`. Multiple keys are separated by
  * commas.
  */
@@ -14,7 +14,7 @@ const doesNothing = ({ ignored, unsupported }: ConfigKey): boolean => ignored ==
 const known = new Set(keys.map(({ name }) => name))
 const effective = new Set(keys.filter((key) => !doesNothing(key)).map(({ name }) => name))
 
-/** The config keys that start a test title, each with the test's file. */
+/** Maps each config key that starts a test title to the file of that test. */
 const shown = new Map<string, string>()
 for (const { path, text } of testFiles()) {
   for (const [, , title = ''] of text.matchAll(/(?:\btest\(|\)\()\s*(['"`])(.*?)\1,/g)) {

@@ -18,7 +18,7 @@ const pages = [
 
 const textOf = (page: string) => readFileSync(join(repository, page), 'utf8').replaceAll(/```[^]*?```/g, '')
 
-/** Returns a page's anchors, derived from its headings as GitHub does. */
+/** Returns a page's anchors. They are derived from the headings in the same way as on GitHub. */
 function anchorsOf(page: string): string[] {
   return [...textOf(page).matchAll(/^#+ (.*)$/gm)].map((match) =>
     match[1]!

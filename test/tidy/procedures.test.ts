@@ -1,4 +1,4 @@
-// Each procedure in docs/operate and each runbook needs a test in test/procedures, or an exemption in this file.
+// Every procedure in docs/operate and every runbook must have a test in test/procedures, unless this file exempts it.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
@@ -25,7 +25,7 @@ const sections = [
 ]
 const pages = [...sections, ...readdirSync(join(repository, 'docs', 'runbooks'))]
 
-/** The first argument of each call of `procedure`. */
+/** The first argument of every call to `procedure`. */
 const followed = readdirSync(join(repository, 'test', 'procedures'))
   .filter((name) => name.endsWith('.test.ts'))
   .flatMap((name) => [...read('test', 'procedures', name).matchAll(/\bprocedure\(\s*\[([^\]]*)\]/g)])

@@ -1,10 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { sourceFiles } from '../support/sources.ts'
 
-/**
- * APIs that may be used only by adapters in an `io` directory. Each entry also gives the alternative for all other
- * code.
- */
+/** Only adapters in an `io` directory may use these APIs. Each entry also says what other code should use instead. */
 const banned: readonly { readonly pattern: RegExp; readonly instead: string }[] = [
   { pattern: /\bDate\.now\(|\bnew Date\(\)/, instead: 'the Clock port' },
   { pattern: /\bperformance\.now\(/, instead: 'the Clock port' },

@@ -94,7 +94,7 @@ function treatInTurn(treatments: readonly Treatment[]): () => number {
 test('brokers serve clients while the bucket is missing and start using it once it exists', async () => {
   await until('the log names the cause', () => said(/cannot use the bucket: the bucket cold does not exist/))
   await writesGoOn()
-  // The proxy sends the marker write twice, so the broker receives a response that the marker already exists.
+  // The proxy sends the marker write twice, so the store responds that the marker already exists.
   proxy.treat = twice
   await until('a broker has the bucket', () => said(/the bucket is ready/), 90_000)
 })
@@ -201,7 +201,7 @@ test('after an unclean election, readers see only one history, but retention del
 })
 
 /**
- * Kills a broker at its first deletion request, and returns the broker's id. From then on, bucket requests fail
+ * Kills the first broker that sends a delete request, and returns its id. From then on, bucket requests fail
  * intermittently.
  */
 function killAtFirstDeletion(): Promise<number> {
@@ -215,8 +215,8 @@ function killAtFirstDeletion(): Promise<number> {
   })
 }
 
-// Every partition has changed leader since the last late upload. Without a leader change, it would take 15 minutes to
-// find an object that was uploaded late.
+// Every partition has changed leader since the last late upload. Otherwise, it would take 15 minutes to find the
+// objects from such uploads.
 test('retention deletes every object even if the leader is killed partway through', async () => {
   await killBroker(cluster, 3)
   await startAgain(3)

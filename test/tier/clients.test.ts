@@ -1,5 +1,5 @@
-// Runs Kafka's clients and tools on topics whose old records are only in a real S3 server. Requires the same tools as
-// the interop suite.
+// Runs Kafka's clients and tools against topics whose old records exist only on a real S3 server. Requires the same
+// tools as the interop suite.
 import { randomBytes } from 'node:crypto'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'

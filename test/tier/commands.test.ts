@@ -1,4 +1,4 @@
-// Tests `gregor why`, `doctor`, `topics describe` and `export` on a topic that is mostly in the bucket.
+// Tests `gregor why`, `doctor`, `topics describe` and `export` on a topic that has most of its records in the bucket.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'

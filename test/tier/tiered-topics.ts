@@ -88,7 +88,7 @@ export class TieredTopic {
     })
   }
 
-  /** Tries the brokers one after another, until one of them returns a value. */
+  /** Tries each broker in turn until one of them returns a value. */
   #ask<Value>(what: string, ask: (client: RawClient) => Promise<Value>): Promise<NonNullable<Value>> {
     const { brokers } = this.#cluster.layout
     let turn = 0

@@ -90,7 +90,7 @@ export class Curl {
     return parseLines((await this.get(`/v1/topics/${topic}?follow=false&${query}`, { accept: lines })).text)
   }
 
-  /** Takes records from a queue until `count` records have been received. `query` selects the topics. */
+  /** Takes `count` records from a queue, retrying as needed. `query` selects the topics. */
   async take(group: string, query: string, count = 1): Promise<Parsed[]> {
     const records: Parsed[] = []
     await until(`${count} records are taken`, async () => {
@@ -138,9 +138,7 @@ export class Curl {
     return records
   }
 
-  /**
-   * Collects server-sent events as they arrive. If the test does not close the stream, it closes when its broker stops.
-   */
+  /** Collects server-sent events as they arrive. The stream stays open until the test closes it or the broker stops. */
   stream(path: string, options: Options = {}) {
     const child = spawn('curl', ['-N', ...this.#args(path, options)], { stdio: ['ignore', 'pipe', 'ignore'] })
     const events: Parsed[] = []

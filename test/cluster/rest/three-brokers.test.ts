@@ -1,4 +1,4 @@
-// Tests the HTTP record APIs in a cluster with authentication and ACLs, while brokers are killed.
+// Tests the HTTP record APIs while brokers are being killed. The cluster uses authentication and ACLs.
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
 import { permissions } from '@gregor/kafka-api'
 import { killBroker, startTestCluster, type TestCluster } from '../../support/cluster.ts'

@@ -169,7 +169,7 @@ describe('reading', () => {
     expect((await write('long?lines=records', line.repeat(count), lines)).json.records).toBe(count)
     const url = `${curl.url}/v1/topics/long?follow=false`
     const slow = await fetch(url)
-    // A second reader reaches the end in the meantime. The slow reader then finds that the last records were deleted.
+    // Meanwhile, a second reader reaches the end. The slow reader then finds that the last records have been deleted.
     expect((await (await fetch(url)).text()).match(/^event: record$/gm)).toHaveLength(count)
     await deleteBefore('long', count)
     expect((await slow.text()).slice(-1000)).toContain('event: gap')
@@ -232,7 +232,7 @@ describe('a queue', () => {
     })
     expect(await take('crew', 'topic=jobs&wait=0')).toMatchObject({ status: 204, text: '' })
     expect((await curl.tell('crew', 'renew', first, third)).json).toEqual({ records: 2, lockMs: 30_000 })
-    // The complete record line is accepted in place of its receipt.
+    // The route also takes the complete record line instead of just the receipt.
     expect((await curl.post('/v1/queues/crew/accept', first)).json).toEqual({ records: 1 })
     expect((await curl.tell('crew', 'reject', second)).json).toEqual({ records: 1 })
     expect((await curl.tell('crew', 'release', third)).json).toEqual({ records: 1 })

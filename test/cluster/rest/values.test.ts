@@ -25,7 +25,7 @@ const storedIn = async (topic: string) =>
 const inConsole = (method: string, path: string, body?: unknown) =>
   curl.call(method, `/console/api/topics/${path}`, { body, headers: ['X-Gregor-Console: 1'] })
 
-/** Sends a JSON value to every route that encodes with a schema, and returns the responses as text. */
+/** Sends a JSON value to every route that uses a schema to encode values. Returns the responses as text. */
 async function writeEverywhere(topic: string, id: number, json: string): Promise<string[]> {
   const v3 = `${await curl.v3()}/topics/${topic}/records`
   const value = { encoding: 'schema', schemaId: id, text: json }
@@ -125,7 +125,7 @@ describe('records written by other producers', () => {
 
   test("stay byte-identical when they are resent from the console's form", async () => {
     await Promise.all([fill('opened'), curl.createTopic('drafts')])
-    // Skip the last record, because the form moves its schema id from a header to a prefix.
+    // Skip the last record, because the console's form moves its schema id from a header to a prefix.
     const originals = (await storedIn('opened')).slice(0, -1)
     for (const offset of originals.keys())
       await inConsole('POST', 'drafts/records', (await inConsole('GET', `opened/records/0/${offset}`)).json.draft)

@@ -10,8 +10,8 @@ import { checkSends } from './rules/sends.ts'
 import { checkTransactions } from './rules/transactions.ts'
 
 /**
- * Returns all anomalies in a history, partition by partition. The function is pure. Apart from sorting, it takes linear
- * time in the size of the history.
+ * Returns all anomalies in a history, partition by partition. The function is pure. Apart from sorting, its running
+ * time is linear in the size of the history.
  */
 export function checkHistory(history: History): Anomaly[] {
   const found: Anomaly[] = history.complaints.map((message) => ({ kind: 'complaint', message }))

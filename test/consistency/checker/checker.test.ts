@@ -6,8 +6,8 @@ import { checkHistory } from './check-history.ts'
 import type { Commit, CommitRead, History, Send } from './history.ts'
 import { badTransactions, goodTransactions } from './transactions-by-hand.ts'
 
-// In the valid history below, producer p sends batch 0 (a, b), acknowledged at offset 0, then batch 1 (c), acknowledged
-// at offset 2. Reader r reads each record as it arrives, and the final log contains all three.
+// In the valid history below, producer p sends batch 0 (a, b) and then batch 1 (c). The batches are acknowledged at
+// offsets 0 and 2. Reader r reads each record as it arrives. The final log contains all three records.
 
 /** The two batches of producer p, both acknowledged. */
 const acked = (): Send[] => [
@@ -86,7 +86,7 @@ describe('reports no anomaly for a valid history:', () => {
   })
 })
 
-/** Histories with exactly one fault, each with the anomaly that the checker must report. */
+/** Each entry has a history with exactly one fault, and the anomaly that the checker must report. */
 const bad: readonly (readonly [AnomalyKind, string, Partial<History>])[] = [
   ...badTransactions,
   ['lost-write', 'an acknowledged record is missing at the end', { sends: acked(), finals: [final(abc.slice(0, 2))] }],

@@ -10,21 +10,19 @@ export interface History {
   readonly commits: Commit[]
   readonly commitReads: CommitRead[]
   /**
-   * The contents of every partition after all faults were healed and writes stopped. The contents are read both from
-   * the leader and from each disk.
+   * The final contents of every partition, read from the leader and from each disk. They are read after all faults have
+   * been healed and all producers have stopped.
    */
   readonly finals: Poll[]
   /** All transactions that were written to the transactional topic. */
   readonly transactions: Transaction[]
   readonly committedPolls: CommittedPoll[]
   /**
-   * The committed records after all faults were healed. These records are read from the leader, and are also derived
+   * The committed records after all faults have been healed. One copy comes from the leader. The others are derived
    * from the markers on each disk.
    */
   readonly committedFinals: CommittedPoll[]
-  /**
-   * Protocol violations that clients saw, such as unexpected error codes or responses that do not match their request.
-   */
+  /** Protocol violations that the clients observed, such as an unexpected error code or a mismatched response. */
   readonly complaints: string[]
 }
 
@@ -46,7 +44,7 @@ export interface Send {
   ack: { readonly offset: number; readonly ms: number } | undefined
 }
 
-/** The result of one fetch for one partition. A reader's polls are sequential. */
+/** The result of one fetch for one partition. The polls of one reader never overlap. */
 export interface Poll {
   /** A restarted reader gets a new name. */
   readonly reader: string
@@ -58,7 +56,7 @@ export interface Poll {
   readonly highWatermark: number
 }
 
-/** One record as it was read. */
+/** A record as a reader received it. */
 export interface ReadRecord {
   readonly offset: number
   readonly value: string
@@ -96,7 +94,7 @@ export interface CommittedPoll extends Poll {
   readonly readMs: number
 }
 
-/** A leader's ListOffsets response with the end offset of its partition. */
+/** A ListOffsets response in which a leader reports the end offset of its partition. */
 export interface EndResponse {
   readonly partition: number
   /** The leader epoch in the request. By responding, the broker confirmed that it is the leader in this epoch. */
@@ -106,7 +104,10 @@ export interface EndResponse {
   readonly answeredMs: number
 }
 
-/** One offset commit of a group for one partition. Each commit completes or is abandoned before the next is sent. */
+/**
+ * One offset commit by a group for one partition. The client sends the next commit only after this one has completed or
+ * been abandoned.
+ */
 export interface Commit {
   readonly group: string
   readonly partition: number
@@ -125,7 +126,7 @@ export interface CommitRead {
   readonly offset: number
   readonly node: number
   readonly askedMs: number
-  /** True if all faults had been healed, so the response cannot have come from a stale coordinator. */
+  /** True if all faults had been healed by then. In that case, the response cannot be from a stale coordinator. */
   readonly final: boolean
 }
 

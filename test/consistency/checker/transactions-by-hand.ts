@@ -77,7 +77,7 @@ export const goodTransactions: readonly (readonly [string, Partial<History>])[] 
   ['a commit has an unknown outcome, and its records are absent', unknown([], [])]
 ]
 
-/** Histories with exactly one fault, each with the anomaly that the checker must report. */
+/** Each entry has a history with exactly one fault, and the anomaly that the checker must report. */
 export const badTransactions: readonly (readonly [AnomalyKind, string, Partial<History>])[] = [
   [
     'aborted-read',

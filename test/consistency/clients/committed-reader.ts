@@ -7,15 +7,12 @@ import { followLeaders } from './follow-leaders.ts'
 import { MortalActor } from './mortal-actor.ts'
 
 const lookEveryMs = 1000
-/** On average, the reader crashes once per this many loop iterations. */
+/** The average number of loop iterations between crashes of the reader. */
 const restartOneIn = 15
-/**
- * A restarted reader rewinds by up to this many offsets from its predecessor's position, often into the middle of a
- * transaction.
- */
+/** A restarted reader rewinds by at most this many offsets. It often lands in the middle of a transaction. */
 const stepsBackMax = 500
 
-/** A `read_committed` consumer that is assigned all partitions and crashes occasionally. */
+/** A `read_committed` consumer that reads all partitions. It crashes occasionally. */
 export class CommittedReader extends MortalActor {
   readonly positions: readonly Position[]
   readonly #mayCrash: () => boolean

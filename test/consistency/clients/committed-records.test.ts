@@ -21,8 +21,8 @@ function marker(producerId: number, offset: number, type: ControlRecordType): Bu
   return bytes
 }
 
-// Producer 1 commits a and b. In between, producer 2 aborts x and y and then commits c. Producer 1's record d is still
-// open.
+// Producer 1 commits a and b. Between those two records, producer 2 aborts x and y and then commits c. Producer 1's
+// transaction with record d is still open.
 const log = [
   batch(1, 0, ['a']),
   batch(2, 1, ['x', 'y']),

@@ -11,7 +11,7 @@ import type { ReadRecord } from '../checker/history.ts'
 import { recordsIn } from './fetch.ts'
 
 /**
- * Returns the records in a response that are visible to a `read_committed` reader, and the reader's next offset. Skips
+ * Returns the records that a `read_committed` reader sees in a response, along with the reader's next offset. Skips
  * markers, aborted transactions (KIP-98), and records before the fetch offset.
  */
 export function takeCommitted(

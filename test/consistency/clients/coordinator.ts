@@ -19,10 +19,7 @@ export class Coordinator {
     this.#key = key
   }
 
-  /**
-   * Returns the coordinator, and looks it up if it is not cached. Returns undefined if no coordinator is currently
-   * available.
-   */
+  /** Returns the cached coordinator or looks it up. Returns undefined if no coordinator is available. */
   async find(): Promise<number | undefined> {
     if (this.#node !== undefined) return this.#node
     const message = { key: this.#key, keyType: this.#kind }

@@ -11,7 +11,7 @@ import { IsolationLevel, type Position, fetchFrom, readRecords } from './fetch.t
 /** Handles a leader's response and returns the next fetch offset. */
 type Take = (position: Position, data: PartitionData) => number
 
-/** Reads every partition from start to end, after all faults are healed and writes have stopped. */
+/** Reads every partition from start to end. Call this after the faults are healed and the producers have stopped. */
 export async function readToTheEnd(stage: Stage, timeoutMs: number): Promise<void> {
   const actor = new Actor(stage, 'final reader')
   const take: Take = ({ partition, offset: from }, { highWatermark, records: bytes }) => {
@@ -99,7 +99,7 @@ export async function readDisks(stage: Stage, dataFolder: DataDirectory): Promis
   }
 }
 
-/** Like `readDisks`, but returns the records that are committed according to the markers on each disk. */
+/** Like `readDisks`, but uses the markers on each disk to determine which records are committed. */
 export async function readCommittedOnDisks(stage: Stage, dataFolder: DataDirectory): Promise<void> {
   for await (const { reader, partition, segments } of replicasOf(stage, dataFolder)) {
     const log = new MarkedLog()

@@ -25,7 +25,7 @@ async function followOne(reader: MortalActor, nodeId: number, following: Followi
     })
     const asked = led.map(({ position, leaderEpoch }) => ({ ...position, leaderEpoch }))
     const response = led.length === 0 ? undefined : await fetchFrom(reader, nodeId, asked, isolationLevel)
-    // If this broker was frozen, a newer leader may have responded first. Clients ignore such stale responses.
+    // If this broker was frozen, a newer leader may have responded first. Clients then ignore the stale response.
     const isStale = (position: Position, index: number): boolean => position.offset !== asked[index]!.offset
     const good = led.filter(
       ({ position }, index) =>

@@ -12,7 +12,7 @@ const producers = [
   { name: 'plain-2', idempotent: false }
 ] as const
 
-/** Runs producers, readers and a ListOffsets client until stopped, and restarts clients that crash. */
+/** Runs producers, readers and a ListOffsets client until the load is stopped. Restarts any client that crashes. */
 export class LogLoad {
   readonly #producers: readonly Seat<Producer>[]
   readonly #readers: readonly Seat<TailReader>[]

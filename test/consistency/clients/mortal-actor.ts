@@ -1,6 +1,6 @@
 import { Actor } from './actor.ts'
 
-/** A client that runs until it is stopped or crashes, like a killed process. */
+/** A client that runs until it stops or crashes. A crash simulates a killed process. */
 export abstract class MortalActor extends Actor {
   #running = true
   #crashed = false
@@ -15,7 +15,7 @@ export abstract class MortalActor extends Actor {
     return this.#crashed
   }
 
-  /** Resolves when the client has crashed, or has been stopped and finished its pending work. */
+  /** Resolves when the client crashes, or when it finishes its pending work after `stop`. */
   async run(): Promise<void> {
     await this.refresh()
     await this.live()

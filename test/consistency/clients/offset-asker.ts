@@ -6,7 +6,7 @@ const latest = -1
 const earliest = -2
 const pauseMs = 60
 
-/** Requests the start and end offsets of partitions from their leaders, using the last known leader epoch. */
+/** Asks the leaders for the start and end offsets of their partitions. Requests carry the last known leader epoch. */
 export class OffsetAsker extends MortalActor {
   protected override async live(): Promise<void> {
     let failures = 0

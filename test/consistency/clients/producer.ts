@@ -14,9 +14,9 @@ const inFlightMax = 5
 const recordsMax = 5
 const pauseMs = 120
 const brokerTimeoutMs = 1500
-/** On average, the producer crashes once per this many bursts. */
+/** The average number of bursts between crashes of the producer. */
 const restartOneIn = 150
-/** On average, a non-idempotent producer abandons a batch once per this many rejections. */
+/** After a rejection, a non-idempotent producer abandons the batch with a probability of one in this number. */
 const giveUpOneIn = 3
 
 /** These error codes guarantee that the attempt appended nothing. */
@@ -110,7 +110,7 @@ export class Producer extends MortalActor {
     return { send, bytes: buildRecordBatch({ records, ...sequence }) }
   }
 
-  /** Sends the batches, pipelined and in order, until all are acknowledged. */
+  /** Pipelines the batches in order, and retries until all of them are acknowledged. */
   async #deliver(partition: number, batches: readonly Batch[]): Promise<void> {
     let open = batches
     for (let failures = 0; open.length > 0 && !this.crashed; failures++) {

@@ -1,6 +1,6 @@
 import type { MortalActor } from './mortal-actor.ts'
 
-/** Runs a sequence of clients under one name. Whenever the current client exits, a new client is started. */
+/** Runs a sequence of clients under one name. Starts a new client whenever the current one exits. */
 export class Seat<Client extends MortalActor> {
   readonly #lives: Promise<void>
   #present: Client | undefined

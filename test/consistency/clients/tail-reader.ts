@@ -6,12 +6,12 @@ import { followLeaders } from './follow-leaders.ts'
 import { MortalActor } from './mortal-actor.ts'
 
 const commitEveryMs = 1500
-/** On average, the reader crashes once per this many commits. */
+/** The average number of commits between crashes of the reader. */
 const restartOneIn = 12
 
 /**
- * A consumer that is assigned all partitions. It starts at its committed offsets or at the beginning, follows the log,
- * and commits its position. It crashes occasionally.
+ * A consumer that reads all partitions and commits its position. It starts from its committed offsets, or from the
+ * beginning if it has none. It crashes occasionally.
  */
 export class TailReader extends MortalActor {
   readonly #offsets: CommittedOffsets

@@ -12,8 +12,8 @@ const producers = [
 const readers = ['committed-reader-1', 'committed-reader-2'] as const
 
 /**
- * Runs `read_committed` readers and transactional producers. The producers use both `transaction.version` 2 and the
- * older protocol.
+ * Runs `read_committed` readers and transactional producers. Some producers use `transaction.version` 2, and others use
+ * the older protocol.
  */
 export class TransactionLoad {
   readonly #stage: Stage
@@ -44,8 +44,7 @@ export class TransactionLoad {
   }
 
   /**
-   * Stops starting new transactions, and waits for the open transactions to complete. Transactions of crashed producers
-   * are not awaited.
+   * Lets the open transactions complete but starts no new ones. Does not wait for transactions of crashed producers.
    */
   async stopWriting(): Promise<void> {
     this.#writing = false

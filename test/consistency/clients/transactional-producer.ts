@@ -5,13 +5,13 @@ import { type SessionOptions, type Step, TransactionalSession } from './transact
 
 const recordsMax = 4
 const pauseMs = 80
-/** The percentages of transactions that are aborted, interrupted by a crash, or left to time out. */
+/** The percentages of transactions that end in an abort, a crash or a timeout. */
 const abortsOf100 = 20
 const crashesOf100 = 3
 const dawdlesOf100 = 1
 const crashMs = 60
 
-/** Per-transactional-id counters that are preserved across producer restarts. */
+/** The counters of one transactional id. They survive producer restarts. */
 export interface Begun {
   transactions: number
   /** The number of batches sent to each partition. */
@@ -19,8 +19,8 @@ export interface Begun {
 }
 
 /**
- * A transactional producer that writes to several partitions per transaction, commits most transactions and aborts the
- * rest. It occasionally crashes mid-transaction, and exits when it is fenced.
+ * A transactional producer that writes to several partitions in each transaction. It commits most transactions and
+ * aborts the rest. It occasionally crashes mid-transaction. If it is fenced, it exits.
  */
 export class TransactionalProducer extends MortalActor {
   readonly #options: SessionOptions

@@ -17,7 +17,8 @@ export interface SessionOptions {
   readonly transactionalId: string
   readonly timeoutMs: number
   /**
-   * True for `transaction.version` 2, in which brokers add partitions and every transaction bumps the epoch (KIP-890).
+   * True for `transaction.version` 2 (KIP-890). Brokers then add partitions implicitly, and every transaction bumps the
+   * epoch.
    */
   readonly implicit: boolean
 }
@@ -46,15 +47,11 @@ const lostCoordinator: ReadonlySet<Verdict> = new Set([
 /** Fatal EndTxn errors. The producer must exit, and the failed request did not commit anything. */
 const endRefusals: ReadonlySet<number> = new Set([
   ErrorCode.PRODUCER_FENCED,
-  // The coordinator aborted the transaction after a timeout. The abort bumped the epoch in the same way as an EndTxn
-  // from the producer.
+  // The coordinator aborted the transaction after a timeout. That bumped the epoch, just as an EndTxn request would.
   ErrorCode.INVALID_TXN_STATE
 ])
 
-/**
- * The session of one producer process with a transactional id. The session tracks the epoch and runs transactions in
- * sequence.
- */
+/** The session of one transactional producer process. It tracks the epoch and runs one transaction at a time. */
 export class TransactionalSession {
   readonly #actor: MortalActor
   readonly #options: SessionOptions

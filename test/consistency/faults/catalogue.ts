@@ -17,9 +17,8 @@ interface SceneFault {
 
 const minuteMs = 60_000
 /**
- * The maximum clock jumps, which are small enough that they must not cause errors. Brokers reject timestamps more than
- * an hour ahead (`message.timestamp.after.max.ms`), and expire idle producers after a day
- * (`producer.id.expiration.ms`).
+ * The maximum clock jumps. They are too small to justify any error: brokers accept timestamps up to an hour ahead
+ * (`message.timestamp.after.max.ms`) and keep idle producers for a day (`producer.id.expiration.ms`).
  */
 const jumpMs = { back: 50 * minuteMs, ahead: 12 * 60 * minuteMs }
 
@@ -44,7 +43,7 @@ async function freeze({ operator, random }: Scene, id: number): Promise<void> {
   operator.thaw(id)
 }
 
-/** Cuts a broker off from the other brokers. Clients can still reach every broker. */
+/** Isolates a broker from the other brokers. Clients can still reach every broker. */
 async function isolate({ links, random }: Scene, id: number): Promise<void> {
   links.changeAround(id, { held: true })
   await seconds(random, 3, 14)

@@ -62,7 +62,7 @@ export class Links {
     for (const { pipes } of this.#links) for (const pipe of pipes) pipe.pump()
   }
 
-  /** Like `change`, for both directions between one broker and all others. */
+  /** Like `change`, but affects all traffic between one broker and the others, in both directions. */
   changeAround(id: number, change: Partial<Way>): void {
     for (const other of this.#ids) {
       if (other === id) continue

@@ -1,5 +1,5 @@
-// Preloaded into each broker process. On SIGUSR2, this module reads GREGOR_TEST_MACHINES/<broker>.json and simulates
-// the machine faults in that file, for example {"syncsFail": true, "clockAheadMs": -60000}. See machine.ts.
+// This module is preloaded into each broker process. On SIGUSR2, it reads GREGOR_TEST_MACHINES/<broker>.json and
+// simulates the faults listed there, for example {"syncsFail": true, "clockAheadMs": -60000}. See machine.ts.
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import process from 'node:process'

@@ -39,7 +39,7 @@ export class Observer {
   }
 
   /**
-   * Describes what is still unhealthy. Returns undefined once all brokers are ready, all replicas are in sync and all
+   * Describes what is still unhealthy. Returns undefined once all brokers are ready, all replicas are in sync, and all
    * nodes are voters.
    */
   async ailment(): Promise<string | undefined> {
@@ -72,7 +72,7 @@ export class Observer {
     return undefined
   }
 
-  /** Checks that the voters are the three nodes with their current directory ids. */
+  /** Checks that all three nodes are voters and that the quorum has their current directory ids. */
   async #quorumAilment(): Promise<string | undefined> {
     const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
     const { brokers } = this.#site.layout

@@ -86,7 +86,7 @@ export class Operator {
     await this.#expectEnd(id, { what: `the syncs of broker ${id} fail`, code: 1, withinMs: giveUpMs })
   }
 
-  /** Fills the small disk temporarily. Afterwards, restarts the disk's broker, because the broker may have exited. */
+  /** Fills the small disk temporarily. Then restarts the broker that uses it, because that broker may have exited. */
   async fillDisk(durationMs: number): Promise<void> {
     const ballast = this.#ballast!
     const { broker } = ballast
@@ -128,7 +128,7 @@ export class Operator {
     })
   }
 
-  /** Stops treating broker exits as violations. */
+  /** After this call, a broker can exit without causing a violation. */
   letEnd(): void {
     for (const id of this.ids) this.#mayEnd.add(id)
   }

@@ -3,7 +3,8 @@ import type { Socket } from 'node:net'
 /** The network conditions from one broker to another. They can change while connections are open. */
 export interface Way {
   /**
-   * If true, nothing is delivered. As after a network partition, the buffered bytes arrive once the link is restored.
+   * If true, nothing is delivered. The buffered bytes arrive once the link is restored, as they would after a network
+   * partition.
    */
   held: boolean
   /** The added latency. */
@@ -12,10 +13,7 @@ export interface Way {
 
 const queuedBytesMax = 1 << 20
 
-/**
- * One direction of a proxied connection. The pipe delivers the data and then the end of the stream, both with the
- * link's delay.
- */
+/** One direction of a proxied connection. The link's delay applies to both the data and the end of the stream. */
 export class Pipe {
   readonly #way: Way
   readonly #source: Socket

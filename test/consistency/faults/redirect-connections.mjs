@@ -1,6 +1,6 @@
-// Preloaded into each broker process. This module redirects connections to other brokers' RPC ports through one proxy
-// per pair of brokers, so that each link can be cut separately. GREGOR_TEST_LINKS has the mapping: {"<broker>": {"<RPC
-// port>": <proxy port>}}.
+// This module is preloaded into each broker process. It redirects RPC connections between brokers through proxies. Each
+// pair of brokers has its own proxy, so each link can be cut separately. GREGOR_TEST_LINKS has the mapping:
+// {"<broker>": {"<RPC port>": <proxy port>}}.
 import { Socket } from 'node:net'
 import process from 'node:process'
 import { ownBroker } from './own-broker.mjs'

@@ -7,7 +7,7 @@ import { repository } from '../../support/sources.ts'
 import { type RunReport, reportLines } from './report.ts'
 
 /**
- * Saves the report, the history (one entry per line) and the broker logs of a failed run, and returns the directory.
+ * Saves the report, history and broker logs of a failed run. The history has one entry per line. Returns the directory.
  */
 export async function keepEvidence(report: RunReport, output: TestCluster['output']): Promise<string> {
   const directory = join(repository, '.tmp', 'consistency', `seed-${report.seed}`)

@@ -2,7 +2,7 @@ import type { Anomaly } from '../checker/anomaly.ts'
 import type { History, Transaction } from '../checker/history.ts'
 import { type Stretch, acknowledgementsOf, longestGap } from './gaps.ts'
 
-/** An injected fault, with the interval from its start until the cluster recovered. */
+/** An injected fault. The interval runs from the injection until the cluster's recovery. */
 export interface Strike extends Stretch {
   readonly kind: string
 }

@@ -29,8 +29,8 @@ const healMs = 120_000
 const calmMs = 1000
 
 /**
- * These settings produce many small segments, snapshots and journal files. They also enable the journal even with few
- * partitions, and expire group members quickly.
+ * These settings produce many small segments, snapshots and journal files. They also enable the journal even when there
+ * are few partitions. Group sessions expire quickly.
  */
 export const smallSettings = {
   'log.journal.partitions.min': '2',
@@ -50,7 +50,9 @@ export interface RunOptions {
   readonly print: (line: string) => void
 }
 
-/** Runs clients under faults, heals the cluster and checks the history. The site is disposed afterwards. */
+/**
+ * Runs clients while injecting faults, then heals the cluster and checks the history. Disposes of the site afterwards.
+ */
 export async function runConsistency(site: Site, options: RunOptions): Promise<RunReport> {
   try {
     return await new Run(site, options).go()
@@ -184,7 +186,7 @@ class Run {
     await this.#writesGoOn(healMs)
   }
 
-  /** Waits until every partition has acknowledged a batch sent after this call. */
+  /** Waits until every partition has acknowledged a batch that was sent after this call. */
   async #writesGoOn(timeoutMs: number): Promise<void> {
     const { sends } = this.#history
     const nowMs = performance.now()

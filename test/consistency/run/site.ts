@@ -6,7 +6,7 @@ import type { Observer } from '../faults/observer.ts'
 /** The context available to every fault. */
 export interface Trial {
   readonly random: SeededRandom
-  /** Resolves when every partition has acknowledged a batch sent after the call, or when the timeout expires. */
+  /** Resolves when every partition has acknowledged a new batch, or when the timeout expires. */
   readonly writesGoOn: (timeoutMs: number) => Promise<void>
 }
 
@@ -27,7 +27,7 @@ export interface Site {
   /** The kinds of fault that this environment does not support, each with the reason. */
   readonly left: readonly string[]
   isRunning(id: number): boolean
-  /** Resolves when every running broker reports ready. */
+  /** Resolves when every running broker reports that it is ready. */
   ready(timeoutMs: number): Promise<void>
   /** Returns the id of a node's metadata directory. */
   directoryId(id: number): Promise<string>
@@ -35,7 +35,7 @@ export interface Site {
   faults(observer: Observer, complain: (message: string) => void): readonly Fault[]
   /** Returns whether fault injection may start. */
   prepared(): boolean
-  /** Shuts all brokers down cleanly, and returns a function that gives each broker's data directory. */
+  /** Shuts down all brokers cleanly. Returns a function that maps a broker id to its data directory. */
   stop(): Promise<(id: number) => string>
   /** Stops the brokers and deletes their data. */
   dispose(): Promise<void>

@@ -10,9 +10,9 @@ export function consoleUrl(cluster: Pick<LocalCluster, 'layout'>, path = '/', br
 }
 
 /**
- * Shares one browser between the tests of a file. Each `open` returns a tab without cookies or stored settings. A test
- * fails if its tabs contact another origin, violate the content security policy, log an error, leave a rejection
- * unhandled or receive status 500.
+ * Shares one browser between the tests of a file. Each call to `open` returns a tab without cookies or stored settings.
+ * A test fails if one of its tabs contacts another origin, violates the content security policy, logs an error, has an
+ * unhandled rejection, or receives status 500.
  */
 export function useBrowser(): { readonly open: (url: string) => Promise<Page> } {
   let browser: Browser

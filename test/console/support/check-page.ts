@@ -10,8 +10,8 @@ const wcag = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']
 const colours = ['color-contrast', 'link-in-text-block']
 
 /**
- * Themes change only colours, so the rules that are unrelated to colour run only once per width. The last variant stays
- * active after the check.
+ * Themes change only colours, so all other rules are checked only once per width. The last variant stays active after
+ * the check.
  */
 const looks = [
   { colorScheme: 'light', width: 320, rules: colours },
@@ -28,10 +28,7 @@ const violations = (rules: readonly string[]): string => `
       .slice(0, 3)
       .map(({ html, failureSummary }) => id + ': ' + html + ' ' + failureSummary)))`
 
-/**
- * A floating notice covers different elements at different scroll positions, so notices are laid out inline for the
- * check.
- */
+/** What a floating notice covers depends on the scroll position. The check therefore shows notices inline. */
 const unstickNotices = `
   document.adoptedStyleSheets = [new CSSStyleSheet()]
   document.adoptedStyleSheets[0].replaceSync('.notices, .connection-notice { position: static !important }')`

@@ -58,7 +58,7 @@ export class Orders {
     })
   }
 
-  /** Returns the committed offsets as a Kafka client sees them, with -1 for none. */
+  /** Returns the committed offsets as a Kafka client sees them. -1 means that no offset is committed. */
   async offsets(groupId: string): Promise<number[]> {
     const [topic] = await withAdmin(kafkaClient(this.#cluster.bootstrap), (admin) =>
       admin.fetchOffsets({ groupId, topics: ['orders'] })

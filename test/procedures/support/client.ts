@@ -16,7 +16,7 @@ export interface TopicSpec {
   readonly configs?: Configs
 }
 
-/** The timeout for all waits. It expires only if a test hangs. */
+/** The timeout for every wait. It expires only if a test hangs. */
 export const TIMEOUT_MS = 180_000
 const ATTEMPT_TIMEOUT_MS = 15_000
 const coordinatorTypes = { group: 0, transaction: 1 }
@@ -31,8 +31,8 @@ export function ok<Response extends { readonly errorCode: number }>(response: Re
 }
 
 /**
- * A client that routes requests to leaders and coordinators, and retries after any failure. It shares no code with
- * Gregor's own client, and also works with Apache Kafka.
+ * A client that routes requests to leaders and coordinators. It retries after any failure. It shares no code with
+ * Gregor's own client. It also works with Apache Kafka.
  */
 export class Client {
   readonly #ports: readonly number[]

@@ -31,8 +31,8 @@ export const messages = (label: string, count: number, bytes = 200): Message[] =
   Array.from({ length: count }, (_, index) => ({ key: `key-${index}`, value: `${label}-${index} `.padEnd(bytes, '.') }))
 
 /**
- * Writes to a topic, and records each acknowledged record with its offset. The records can later be compared with the
- * topic's contents.
+ * Writes to a topic and remembers each acknowledged record with its offset. A test can later compare these entries with
+ * the topic's contents.
  */
 export class Ledger {
   readonly client: Client
@@ -81,7 +81,7 @@ export class Ledger {
     return batch.map((message, index) => ({ ...message, partition, offset: baseOffset + index }))
   }
 
-  /** Runs `work` while small batches are written continuously. */
+  /** Runs `work` while continuously writing small batches. */
   async underLoad(work: () => Promise<void>): Promise<void> {
     const load = { running: true }
     const writer = async (): Promise<void> => {
@@ -95,7 +95,7 @@ export class Ledger {
   }
 
   /**
-   * Allows all entries after the first `count` entries to be lost. Entries that survive must still be at their original
+   * Tolerates the loss of any entry after the first `count`. Entries that survive must still be at their original
    * offsets.
    */
   acceptLossAfter(count: number): void {

@@ -11,8 +11,8 @@ const PROCEDURE_TIMEOUT_MS = 600_000
 export interface Stage {
   readonly site: Site
   /**
-   * A topic with six partitions and three replicas. 100 groups have committed offsets for this topic, and all
-   * procedures on the cluster share it.
+   * A topic with six partitions and three replicas. It has committed offsets from 100 groups. All procedures on the
+   * cluster share this topic.
    */
   readonly orders: Ledger
   /**
@@ -31,9 +31,9 @@ export interface Stage {
 export type Procedure = (pages: readonly string[], title: string, steps: (stage: Stage) => Promise<void>) => void
 
 /**
- * Starts a cluster for the enclosing `describe`, and returns a function that declares tests on that cluster. Each test
- * carries out a procedure, waits until doctor finds no problems, and kills one more node. The cluster must then accept
- * writes and metadata changes, and serve every acknowledged record and committed offset.
+ * Starts a cluster for the enclosing `describe`. Returns a function for declaring tests on that cluster. Each test
+ * carries out a procedure, waits until doctor finds no problems, and kills one more node. The cluster must then still
+ * accept writes and metadata changes. It must also serve every acknowledged record and committed offset.
  */
 export function proceduresOn(options: () => Promise<SiteOptions> | SiteOptions = () => ({})): Procedure {
   let site: Site

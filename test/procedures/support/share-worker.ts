@@ -7,7 +7,7 @@ import { type Client, ok } from './client.ts'
 import { committedEntries, type Entry } from './ledger.ts'
 
 const ACCEPT = 1
-/** The leader acquires at most `maxRecords` (KIP-1206). */
+/** In this mode, the leader acquires at most `maxRecords` records (KIP-1206). */
 const RECORD_LIMIT_MODE = 1
 
 export interface Delivery {
@@ -16,7 +16,10 @@ export interface Delivery {
   confirmed: boolean
 }
 
-/** Joins the share group named after the topic, fetches once from partition 0, accepts the jobs and leaves. */
+/**
+ * Joins the share group that has the same name as the topic. Fetches once from partition 0, accepts the jobs, and
+ * leaves the group.
+ */
 export async function acceptJobs(client: Client, topic: string, maxRecords: number): Promise<Delivery[]> {
   const member = { groupId: topic, memberId: randomBytes(16).toString('base64url') }
   const heartbeat = (memberEpoch: number) =>

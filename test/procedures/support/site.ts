@@ -27,7 +27,7 @@ export interface SiteOptions extends Pick<TestClusterOptions, 'commandOf' | 'pre
   readonly settings?: (broker: LocalBrokerLayout) => Settings
 }
 
-/** A cluster of three voters plus a spare host for broker 4, with methods for operator actions. */
+/** A cluster with three voters and a spare host for broker 4. Its methods perform operator actions. */
 export class Site {
   readonly cluster: TestCluster
   readonly client: Client
@@ -97,7 +97,7 @@ export class Site {
     await Promise.all(ids.map((id) => killBroker(this.cluster, id)))
   }
 
-  /** Restarts the brokers one at a time, waiting for a healthy cluster after each. */
+  /** Restarts the brokers one at a time. After each restart, waits until the cluster is healthy. */
   async restart(...ids: number[]): Promise<void> {
     for (const id of ids) {
       await this.stop(id)
@@ -106,7 +106,7 @@ export class Site {
     }
   }
 
-  /** Gives a stopped broker empty disks. */
+  /** Replaces a stopped broker's disks with empty ones. */
   async wipe(id: number): Promise<void> {
     for (const name of await readdir(this.home(id))) await rm(join(this.home(id), name), { recursive: true })
   }

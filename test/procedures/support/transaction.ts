@@ -45,7 +45,7 @@ export async function beginTransaction(
   }
 }
 
-/** Writes a committed and an aborted transaction, and waits for the marker of each. */
+/** Commits one transaction and aborts another. Waits for both markers. */
 export async function writeTransactions(ledger: Ledger, label: string, batch: readonly Message[]): Promise<void> {
   for (const outcome of ['commit', 'abort'] as const) {
     const transaction = await beginTransaction(ledger, `${ledger.topic}-${label}-${outcome}`, batch)

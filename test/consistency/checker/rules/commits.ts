@@ -2,10 +2,10 @@ import type { Anomaly } from '../anomaly.ts'
 import type { Commit, CommitRead, History } from '../history.ts'
 
 /**
- * Checks committed offsets. An offset that is read must have been committed, and must not be older than the last
- * acknowledged commit. During faults, this rule is checked separately for each coordinator, because a deposed
- * coordinator may return stale data until it learns of its replacement. After the faults are healed, the rule is
- * checked across all coordinators. A commit that got no response may take effect late and overwrite newer commits.
+ * Checks committed offsets. A coordinator may return only an offset that was committed. That offset must not be older
+ * than the last acknowledged commit. During faults, each coordinator is checked separately, because a deposed
+ * coordinator may return stale data until it learns that it was replaced. After the faults are healed, all coordinators
+ * are checked together. If a commit gets no response, it may take effect late and overwrite newer commits.
  */
 export function checkCommits({ commits, commitReads }: History): Anomaly[] {
   const histories = new Map<string, Commit[]>()

@@ -3,9 +3,9 @@ import type { EndResponse, Send } from '../history.ts'
 import { describeSend, type PartitionIndex } from '../partition-index.ts'
 
 /**
- * Checks the end offsets that leaders report. A deposed leader may return a stale offset until it learns of its
- * replacement. However, once an end offset has been reported in an epoch, later requests must not get a lower offset
- * from a leader in that epoch or a later epoch.
+ * Checks the end offsets that leaders report. A deposed leader may return a stale offset until it learns that it was
+ * replaced. However, once a leader has reported an end offset, no leader in the same or a later epoch may report a
+ * lower one.
  */
 export function checkEnds(index: PartitionIndex): Anomaly[] {
   return [...checkAnswers(index), ...checkAcknowledged(index)]
@@ -58,7 +58,7 @@ function checkAcknowledged({ partition, ends, sends, final }: PartitionIndex): A
       const send = acknowledged[next]!
       const { offset } = send.ack!
       const written = final.get(offset)?.leaderEpoch
-      // A retry may have been acknowledged by a later leader, so earlier leaders may never have received the batch.
+      // A later leader may have acknowledged a retry. In that case, earlier leaders may never have received the batch.
       if (written === undefined || send.attempts > 1) continue
       known.add(written, offset + send.values.length, send)
     }

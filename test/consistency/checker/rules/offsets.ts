@@ -1,7 +1,7 @@
 import type { Anomaly } from '../anomaly.ts'
 import type { PartitionIndex } from '../partition-index.ts'
 
-/** Checks that every reader always sees the same value at an offset, and only values that were sent. */
+/** Checks that all readers see the same value at each offset. Also checks that a producer sent that value. */
 export function checkOffsets(index: PartitionIndex): Anomaly[] {
   return [...checkHolders(index), ...checkVanished(index), ...checkReplicas(index)]
 }

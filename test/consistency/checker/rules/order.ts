@@ -2,10 +2,7 @@ import type { Anomaly } from '../anomaly.ts'
 import type { Send } from '../history.ts'
 import { describeSend, type PartitionIndex } from '../partition-index.ts'
 
-/**
- * Checks that batches appear in the log in the order in which they were sent, wherever the producers can determine that
- * order.
- */
+/** Checks that the log has the batches in send order. This applies only where the producers can know that order. */
 export function checkOrder(index: PartitionIndex): Anomaly[] {
   return [...checkProducers(index), ...checkRealTime(index)]
 }

@@ -3,8 +3,8 @@ import type { Send } from '../history.ts'
 import { describeSend, isThere, type PartitionIndex } from '../partition-index.ts'
 
 /**
- * Checks the outcome of each batch. An acknowledged batch must be at its reported offset, a rejected batch must be
- * absent, and no batch may be torn or duplicated.
+ * Checks the outcome of each batch. An acknowledged batch must be at the reported offset. A rejected batch must be
+ * absent. No batch may be torn or duplicated.
  */
 export function checkSends(index: PartitionIndex): Anomaly[] {
   return index.sends.flatMap((send) => [...checkPresence(index, send), ...checkPlaces(index, send)])
@@ -18,7 +18,7 @@ function checkPresence(index: PartitionIndex, send: Send): Anomaly[] {
   return [{ kind: 'lost-write', message: `${what} is lost: ${missing.join(', ')}` }]
 }
 
-/** Checks that a stored batch is at the offset that its acknowledgement reported. */
+/** Checks that a batch is stored at the offset given in its acknowledgement. */
 export function checkAckOffset({ partition, places, final }: PartitionIndex, send: Send): Anomaly[] {
   const { ack, values } = send
   if (ack === undefined) return []

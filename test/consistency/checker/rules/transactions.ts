@@ -26,7 +26,7 @@ export function checkTransactions({
   return found.map(({ kind, message }) => ({ kind, message: `with transactions, ${message}` }))
 }
 
-/** Checks that a transaction is atomic, and that its outcome and offsets match what was reported to the producer. */
+/** Checks that a transaction is atomic. Its outcome and offsets must match the responses that the producer received. */
 function checkEnd(transaction: Transaction, indexes: ReadonlyMap<number, PartitionIndex>): Anomaly[] {
   const { sends, outcome } = transaction
   const what = describeTransaction(transaction)
@@ -55,7 +55,7 @@ function checkEnd(transaction: Transaction, indexes: ReadonlyMap<number, Partiti
   return found
 }
 
-/** Checks that no record is read as committed before its producer requested the commit. */
+/** Checks that no reader sees a record as committed before the producer has requested the commit. */
 function checkDirtyReads(transactions: readonly Transaction[], polls: readonly CommittedPoll[]): Anomaly[] {
   const writers = new Map<string, Transaction>()
   for (const transaction of transactions) {
