@@ -1,7 +1,7 @@
 import type { Session } from '@gregor/admin'
 
 export interface TerminalSession extends Session {
-  /** Writes bytes to standard output. Resolves when the output can take more, or when the command is stopped. */
+  /** Writes bytes to standard output. Resolves when the stream can accept more data or the command is stopped. */
   readonly print: (bytes: Uint8Array) => Promise<void>
   /** Shows the number of records processed, and the total if it is known. Cheap enough to call often. */
   readonly progress: (done: number, total?: number) => void
@@ -9,7 +9,7 @@ export interface TerminalSession extends Session {
   readonly status: (line: string) => void
   /** The lines of standard input, grouped as they arrive. Throws if a line is longer than `bytesMax`. */
   readonly lines: (bytesMax: number) => AsyncIterable<readonly Buffer[]>
-  /** Reads a password without echo after `prompt`, or from standard input. Resolves with '' if there is none. */
+  /** Prompts for a password without echo, or reads it from piped input. Resolves with '' if there is none. */
   readonly secret: (prompt: string) => Promise<string>
   readonly terminal: boolean
 }

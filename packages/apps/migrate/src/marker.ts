@@ -11,9 +11,9 @@ export const CHECK_FILE = 'from-kafka.check.json'
 export const KAFKA_METADATA_DIRECTORY = '__cluster_metadata-0'
 
 /**
- * Name of a Gregor directory nested inside a Kafka directory. Kafka refuses to start if a log directory has a
- * subdirectory that is not named like a partition. It treats this name as a copy of its metadata log, which it neither
- * loads nor deletes.
+ * The name of a Gregor directory that is nested inside a Kafka directory. Kafka refuses to start if a log directory has
+ * a subdirectory that is not named like a partition. Kafka takes a directory with this name for a copy of its metadata
+ * log, and neither loads nor deletes it.
  */
 export const NESTED_DIRECTORY = `${KAFKA_METADATA_DIRECTORY}.gregor-future`
 
@@ -45,7 +45,7 @@ export interface Origin {
   readonly voters: readonly string[]
 }
 
-/** `origin` is absent at first. The metadata directory's marker gets it last, once everything else is durable. */
+/** `origin` is absent at first. The metadata directory's marker gets it only when everything else is durable. */
 export interface Marker {
   readonly origin?: Origin
   readonly borrowed?: readonly BorrowedSegment[]

@@ -1,4 +1,5 @@
-// Tests which differences the check accepts. test/cluster and test/interop run it against real coordinators.
+// Tests which differences the check accepts. The tests in test/cluster and test/interop run it against real
+// coordinators.
 import { expect, test } from '@jest/globals'
 import type { MetadataImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
@@ -13,7 +14,7 @@ interface Scenario {
   readonly leader?: number
   readonly epochEnd?: number
   readonly committedOffset?: number
-  /** The leader's records. An undefined element stands for a record removed by compaction. */
+  /** The leader's records. An undefined element represents a record that was compacted away. */
   readonly records?: readonly (Stored | undefined)[]
   /** What OffsetFetch returns in each round. The last value repeats. */
   readonly served: readonly (number | 'nothing' | 'loading')[]

@@ -6,7 +6,7 @@ import type { HostConfig } from './host/host-config.ts'
 import { openTls } from './io/open-tls.ts'
 import { readConfigOrExplain } from './io/read-config.ts'
 
-/** `gregor server --check FILE`: summarizes a config file, and returns 1 if a node would not start with it. */
+/** `gregor server --check FILE`: summarizes a config file. Returns 1 if the file would prevent a node from starting. */
 export async function checkConfig(file: string, print: (text: string) => void): Promise<number> {
   const host = readConfigOrExplain(file)
   if (host === undefined) return 1
@@ -48,7 +48,7 @@ const sharedByProcesses = ({ values, rack }: NodeConfig): Row[] => [
   ['shared rack', rack!]
 ]
 
-/** Returns the settings in which an additional process differs from the host's first process. */
+/** Returns the settings that differ between an additional process and the host's first process. */
 const additionalProcess = (config: NodeConfig): Row[] => [
   ['', ''],
   ...clusterRows(config).slice(0, 1),

@@ -22,7 +22,7 @@ export function gregorProgram(): Command {
   const program = new Command('gregor')
     .description("A distributed log that speaks Apache Kafka's protocol.")
     .version(version)
-    // Throw errors instead of exiting. This must be set before adding the subcommands, which inherit it.
+    // Throw errors instead of exiting. Set this before adding the subcommands, so that they inherit it.
     .exitOverride()
     .configureOutput({ outputError: (text, write) => write(inOneLine(text)) })
   program

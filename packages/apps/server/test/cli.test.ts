@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
 import { main } from '../src/cli.ts'
 
-/** Runs the command line in this process, to test arguments that are rejected before anything else happens. */
+/** Runs the CLI in this process. These tests cover arguments that are rejected before the command starts. */
 let output: string
 beforeEach(() => {
   output = ''

@@ -15,7 +15,7 @@ type Target =
 
 type Call = Target & Omit<AdminRequest, 'needsLogin'>
 
-/** The HTTP status with which a node of another cluster rejects a request. */
+/** A node responds with this HTTP status if the request was meant for another cluster. */
 const MISDIRECTED = 421
 
 /** Calls a JSON route on the target's admin port. Resolves with the body and the id of the node that responded. */
@@ -83,7 +83,7 @@ async function controllerServer(
   const member = members.find(({ id }) => id === leader)
   const host = broker?.host ?? member?.host
   if (leader < 0 || host == null) throw new KafkaError('there is no active controller; `gregor quorum` shows why')
-  // A dedicated controller reports its port only if admin.port is set. Otherwise assume that it uses a broker's port.
+  // A dedicated controller reports its port only if admin.port is set. Otherwise, assume the same port as on a broker.
   const port = member?.adminPort ?? (await portOf(broker?.id ?? brokers.find(({ fenced }) => !fenced)?.id ?? leader))
   return port === undefined ? [] : [{ id: leader, host, port }]
 }

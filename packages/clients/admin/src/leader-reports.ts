@@ -9,7 +9,7 @@ export interface LeaderReports<Report> {
   readonly missing: readonly string[]
 }
 
-/** Reports a failure in `missing` instead of throwing, because the reports are optional for callers. */
+/** A failure is reported in `missing` and is not thrown, because callers can do without the reports. */
 export async function queryLeaders<Reports extends LeaderReports<unknown>>(
   session: Session,
   url: string

@@ -19,18 +19,18 @@ export interface Permission {
 
 type OneOrMore<Item> = Item | readonly Item[]
 
-/** An operation, from which its command, its route under `/admin/v1` and its reference entry are derived. */
+/** Defines an operation. The command, the `/admin/v1` route and the reference entry are derived from it. */
 export interface Operation<Input = never, Result = unknown> {
   /** The command name, such as `topics create`. The command is generated unless there is a hand-written one. */
   readonly name: string
   /** One sentence that starts with a verb, such as "Creates a topic." */
   readonly summary: string
   /**
-   * The method and the path below `/admin/v1`. Each `{name}` in the path is an input field. The other fields are query
-   * parameters for GET and DELETE, and the JSON body for the other methods.
+   * The method and the path below `/admin/v1`. Each `{name}` in the path is an input field. For GET and DELETE, the
+   * remaining fields are query parameters. For other methods, they go in the JSON body.
    */
   readonly route: `${'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'} /${string}`
-  /** Marks an operation that changes nothing although its method is not GET, so that read-only mode allows it. */
+  /** Marks a non-GET operation that changes nothing, so that it is allowed in read-only mode. */
   readonly isReadOnly?: true
   /** Set this if the operation needs a broker's own state, which no Kafka request returns. */
   readonly runsOn?: 'leaders' | 'coordinator' | 'controller' | 'any broker'

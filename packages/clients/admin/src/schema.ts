@@ -1,8 +1,8 @@
 /**
  * Builders for the inputs and results of operations. Import them as `import * as s from '../schema.ts'`.
  *
- * A schema is a plain JSON Schema with a static type, from which the OpenAPI file and the command flags are derived.
- * Only a few keywords are needed, and a validation library would add its load time to every command.
+ * A schema is a plain JSON Schema with a static type. The OpenAPI file and the command flags are derived from the
+ * schemas. Only a few keywords are needed, and a validation library would slow the startup of every command.
  */
 
 export type JsonType = 'string' | 'integer' | 'number' | 'boolean' | 'array' | 'object' | 'null'
@@ -15,7 +15,7 @@ export interface Schema<Value = unknown> {
   readonly minimum?: number
   readonly maximum?: number
   readonly minLength?: number
-  /** Validation counts bytes. Default: 32,767, the limit of a string in a Kafka request. */
+  /** The length is measured in bytes. Defaults to 32,767, the limit for a string in a Kafka request. */
   readonly maxLength?: number
   readonly minItems?: number
   readonly items?: Schema
@@ -67,7 +67,7 @@ export function integer(description?: string, { min, max }: { min?: number; max?
 /** A partition number or a broker id. */
 export const id = (description?: string): Schema<number> => integer(description, { min: 0, max: INT32_MAX })
 
-/** The fields that identify a partition, in a result and in an input. */
+/** The fields that identify a partition. Both inputs and results use them. */
 export const partitionFields = { topic: string(), partition: integer() }
 export const partitionInput = { topic: name('The topic.'), partition: id('The partition.') }
 

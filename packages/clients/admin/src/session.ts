@@ -7,7 +7,7 @@ export interface AdminRequest {
   /** Default: GET. */
   readonly method?: 'GET' | 'POST'
   readonly url: string
-  /** Whether the route checks permissions, and therefore needs the caller's certificate and login. */
+  /** Whether the route checks permissions. If it does, it needs the caller's certificate and credentials. */
   readonly needsLogin?: boolean
   readonly timeoutMs?: number | undefined
 }
@@ -26,7 +26,7 @@ export interface Session extends ClientContext {
   readonly adminAddress?: Address | undefined
   /** The id of the broker in which the session runs. Undefined on the command line. */
   readonly nodeId?: number
-  /** Adds details to the audit log that the Kafka request lacks, such as an old value. Set only inside a broker. */
+  /** Logs audit details that are not in the Kafka request, such as an old value. Set only inside a broker. */
   readonly audit?: (change: {
     readonly operation: string
     readonly resource: string

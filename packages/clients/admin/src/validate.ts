@@ -2,9 +2,9 @@ import { InvalidInputError } from '@gregor/client'
 import { oneOf, type Schema } from './schema.ts'
 
 export interface Leniency {
-  /** Accept numbers as strings, as in a query, in a form or on a command line. */
+  /** Accepts numbers that arrive as strings, as they do in queries, forms and command lines. */
   readonly allowsQuotedNumbers?: boolean
-  /** Drop unknown fields instead of rejecting them. */
+  /** Drops unknown fields instead of rejecting them. */
   readonly ignoresUnknown?: boolean
 }
 
@@ -12,8 +12,8 @@ export interface Leniency {
 const STRING_BYTES_MAX = 32_767
 
 /**
- * Returns `value` as the type of `schema`, or throws an InvalidInputError that names the invalid field. An optional
- * field that is null is treated as absent. `path` is the name of `value` in messages, and is empty for the whole input.
+ * Returns `value` with the type of `schema`, or throws an InvalidInputError that names the invalid field. A null in an
+ * optional field is treated as absent. `path` names `value` in error messages, and is empty for the whole input.
  */
 export function validate<Value>(schema: Schema<Value>, value: unknown, leniency: Leniency = {}, path = ''): Value {
   const invalid = (expected = expectation(schema)): InvalidInputError =>

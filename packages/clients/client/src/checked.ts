@@ -13,7 +13,7 @@ export function checked(code: number, what: string, message?: string | null): vo
   throw new KafkaError(`${what}: ${responseText(code, message)}`, { code })
 }
 
-/** Returns undefined if the request fails with a KafkaError. `isTolerated` limits this to some errors. */
+/** Returns undefined if the request fails with a KafkaError. `isTolerated` restricts which errors are ignored. */
 export async function unlessFailed<Result>(
   pending: Promise<Result>,
   isTolerated: (error: KafkaError) => boolean = () => true

@@ -20,18 +20,18 @@ const keyTypes = { group: 0, transaction: 1 } as const
 export interface ClusterOptions {
   readonly bootstrap: readonly Address[]
   readonly dial: Dial
-  /** Returns the front end's advice, which is appended to the error if no broker is reachable. */
+  /** Returns advice from the front end. The advice is appended to the error if no broker is reachable. */
   readonly advice?: (failures: readonly KafkaError[]) => string
 }
 
-/** The connections to a cluster's brokers, which are opened on first use. */
+/** Manages the connections to a cluster's brokers. Each connection is opened on first use. */
 export class Cluster {
   readonly #bootstrap: readonly Address[]
   readonly #dial: Dial
   readonly #advice: ClusterOptions['advice']
   readonly #connections = new Map<string, Promise<Connection>>()
   readonly #separate = new Set<Connection>()
-  /** Cached leaders by topic, and within a topic by `partitionText`. */
+  /** The cached leaders, keyed by topic and then by `partitionText`. */
   readonly #leaders = new Map<string, Promise<ReadonlyMap<string, number>>>()
   #isClosed = false
   #brokers: ReadonlyMap<number, BrokerEndpoint> | undefined
@@ -85,7 +85,7 @@ export class Cluster {
     return this.at(await this.#endpoint(id))
   }
 
-  /** Opens a dedicated connection, for long-polling requests or for broker state that is tied to a connection. */
+  /** Opens a dedicated connection. Use it for long polls, or when the broker ties state to the connection. */
   async separate(id: number): Promise<Connection> {
     const connection = await this.#dial(await this.#endpoint(id))
     for (const earlier of this.#separate) if (!earlier.open) this.#separate.delete(earlier)
@@ -101,7 +101,7 @@ export class Cluster {
     return endpoint
   }
 
-  /** The live brokers, sorted by id, from the last metadata response. */
+  /** Returns the live brokers from the last metadata response, sorted by id. */
   async brokers(): Promise<ReadonlyMap<number, BrokerEndpoint>> {
     return this.#brokers ?? this.refresh()
   }
@@ -111,7 +111,7 @@ export class Cluster {
     return this.#brokers!
   }
 
-  /** Requests metadata for the given topics, or for all topics if null. Topic errors are returned, not thrown. */
+  /** Requests metadata for the given topics. Null means all topics. Topic errors are returned, not thrown. */
   async metadata(topics: readonly string[] | null): Promise<MetadataResponse> {
     const named = topics?.map((name) => ({ topicId: ZERO_TOPIC_ID, name })) ?? null
     const metadata = await this.request(MetadataApi, { topics: named, allowAutoTopicCreation: false }, { min: 4 })

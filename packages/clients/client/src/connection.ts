@@ -1,7 +1,7 @@
 import type { Api } from '@gregor/protocol'
 import type { Address } from './address.ts'
 
-/** The API versions that the caller supports. The newest one that the broker also supports is used. */
+/** The API versions that the caller supports. The request uses the newest version that the broker also supports. */
 export interface VersionRange {
   readonly min?: number
   readonly max?: number

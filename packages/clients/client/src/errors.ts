@@ -5,7 +5,7 @@ export class KafkaError extends Error {
   override readonly name: string = 'KafkaError'
   /** Undefined if no broker returned an error code, for example after a connection failure. */
   readonly code: number | undefined
-  /** Whether another attempt may succeed. Defaults to true for retriable Kafka codes and errors without a code. */
+  /** Whether another attempt may succeed. Defaults to true if the Kafka error code is retriable or there is no code. */
   readonly retriable: boolean
 
   constructor(
@@ -26,5 +26,5 @@ export class InvalidInputError extends KafkaError {
   }
 }
 
-/** Neither a bootstrap address nor any known broker accepted a connection. */
+/** Thrown if no bootstrap address and no known broker accepted a connection. */
 export class ClusterUnreachableError extends KafkaError {}

@@ -23,8 +23,8 @@ export interface OffsetResponse {
 }
 
 /**
- * Looks up the offset for a timestamp or a `logPlace`, keyed by `partitionText`. Omits partitions without a leader, and
- * returns partition errors instead of throwing. With `readCommitted`, the latest offset is the last stable offset.
+ * Looks up offsets by timestamp or `logPlace`. The result is keyed by `partitionText` and omits leaderless partitions.
+ * Partition errors are returned, not thrown. With `readCommitted`, "latest" means the last stable offset.
  */
 export async function listOffsets(
   cluster: Cluster,
@@ -102,7 +102,7 @@ export function endOffsets(
   return offsetsAt(cluster, partitions, logPlace.latest, isolation)
 }
 
-/** Returns the offsets in the order of `partitions`. Throws a KafkaError if a partition has no leader or an error. */
+/** Returns the offsets in the order of `partitions`. Throws a KafkaError if a partition has an error or no leader. */
 export function requireOffsets(
   partitions: readonly TopicPartition[],
   responses: ReadonlyMap<string, OffsetResponse>

@@ -23,7 +23,7 @@ export const unknownPartition = ({ topic, partition }: TopicPartition, count: nu
     code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   })
 
-/** Returns all partitions of a topic in order, or just the partition `only`. Throws if that one does not exist. */
+/** Returns all partitions of a topic in order. `only` selects a single partition, which must exist. */
 export function selectPartitions(
   topic: string,
   { partitions }: MetadataResponseTopic,

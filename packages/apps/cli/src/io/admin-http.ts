@@ -5,7 +5,7 @@ import type { AdminRequest, AdminResponse } from '@gregor/admin'
 import { addressText, asError, plainAddress } from '@gregor/base'
 import { type Address, type DialOptions, KafkaError, openSocket } from '@gregor/client'
 
-/** With `needsLogin`, the request uses the same certificate and login as the Kafka connections. */
+/** With `needsLogin`, the request uses the same certificate and credentials as the Kafka connections. */
 export async function adminHttp(
   dialing: DialOptions,
   address: Address,
@@ -27,7 +27,7 @@ export async function adminHttp(
       signal: AbortSignal.timeout(timeoutMs),
       ...(sasl !== undefined && { auth: `${sasl.user}:${sasl.password}` })
     })
-    // An error after the headers have arrived also fails the response stream.
+    // If an error occurs after the headers have arrived, the response stream reports it too.
     request.on('error', () => {}).end()
     const [response] = (await once(request, 'response')) as [IncomingMessage]
     return { status: response.statusCode ?? 0, text: await text(response), date: response.headers.date }

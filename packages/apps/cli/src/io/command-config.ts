@@ -8,7 +8,7 @@ export type ClientSecurity = Pick<DialOptions, 'tls' | 'sasl'>
 
 const hostKey = 'ssl.endpoint.identification.algorithm'
 
-/** Reads a client properties file, as for `kafka-topics --command-config`. Only the security settings are used. */
+/** Reads the security settings from a client properties file, in the format of `kafka-topics --command-config`. */
 export async function readCommandConfig(file: string): Promise<ClientSecurity> {
   const text = await readFile(file, 'utf8').catch((cause: unknown) => {
     throw new InvalidInputError(`--command-config ${file} cannot be read: ${asError(cause).message}`)

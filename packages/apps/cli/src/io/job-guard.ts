@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
 
-/** The script remembers its last input line, a list of process groups, and kills those groups when the input ends. */
+/** Each input line is a list of process groups. When the input ends, the script kills the groups on the last line. */
 const script = `trap '' HUP INT TERM
 while read -r line; do groups=$line; done
 for group in $groups; do kill -s KILL -- "-$group" 2>/dev/null; done`

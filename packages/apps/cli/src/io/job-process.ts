@@ -13,7 +13,7 @@ import { lastTasks } from './run.ts'
 
 /** The time between SIGTERM and SIGKILL. */
 const GRACE_MS = 5000
-/** With its own process group, a job does not receive Ctrl-C, and can be stopped together with its children. */
+/** A job has its own process group, so it does not receive Ctrl-C and can be stopped together with its children. */
 const hasGroups = process.platform !== 'win32'
 
 /** Rejects if the command cannot be started. With `keepsOutputFree`, all command output goes to stderr. */
@@ -24,7 +24,7 @@ export async function openProgram(
   // Windows has different rules for finding programs.
   if (hasGroups) await checkProgram(name)
   const inherited = Object.fromEntries(Object.entries(process.env).filter(([key]) => !isJobVariable(key)))
-  // Windows kills the children of a process when it exits.
+  // On Windows, child processes are killed when their parent exits.
   const guard = hasGroups ? new JobGuard(warnOfOrphans) : undefined
   const start = ({ variables }: JobInput): ChildProcess =>
     spawn(name, args, {

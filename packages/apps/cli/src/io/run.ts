@@ -110,10 +110,10 @@ async function print(output: string | Uint8Array, stopping?: AbortSignal): Promi
   }
 }
 
-/** A second signal within this time is ignored, because npm and timeout forward signals that the terminal also sent. */
+/** A second signal within this time is ignored, because npm and `timeout` forward the terminal's signals. */
 const REPEATED_SIGNAL_MS = 1000
 
-/** Cleanup tasks that run before a second signal kills the process. */
+/** These cleanup tasks run before a second signal kills the process. */
 export const lastTasks = new Set<() => void>()
 
 /** Aborts on the first SIGINT or SIGTERM, or when stdout is closed. The next signal kills the process immediately. */

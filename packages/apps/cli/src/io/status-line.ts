@@ -4,7 +4,7 @@ import type { WriteStream } from 'node:tty'
 const LINE_EVERY_MS = 60_000
 const CLEAR_LINE = '\r\u001B[K'
 
-/** Shows the status of long-running work on the last line of a terminal, or otherwise prints one line per minute. */
+/** Shows the status of a long task on the terminal's last line. Without a terminal, prints a line per minute. */
 export class StatusLine {
   readonly #output: Pick<WriteStream, 'write' | 'columns' | 'isTTY'>
   readonly #nowMs: () => number

@@ -4,7 +4,7 @@ import type { Schema } from '@gregor/admin/schema'
 import type { ClusterOptions } from '../io/run.ts'
 import { adminOption, clusterCommand, collectPair, family, onCluster } from './shared.ts'
 
-/** Generates commands for operations without a hand-written one. Path fields become arguments, the others options. */
+/** Generates a command for each operation that lacks one. Path fields become arguments. Other fields become options. */
 export async function addGeneratedCommands(program: Command, operations?: readonly Operation[]): Promise<void> {
   // The admin package is large, so it is loaded only if a generated command may be needed.
   const { routeOf } = await import('@gregor/admin')
@@ -14,7 +14,7 @@ export async function addGeneratedCommands(program: Command, operations?: readon
     let parent = program
     for (const [index, word] of words.entries()) {
       const known = parent.commands.find((command) => command.name() === word)
-      // A command with arguments handles the operations below it, because a subcommand could shadow an argument.
+      // A command with arguments handles its nested operations itself. A subcommand could shadow an argument.
       if (known !== undefined && known.registeredArguments.length > 0) break
       const isLast = index === words.length - 1
       parent =
@@ -31,7 +31,7 @@ function generate(parent: Command, word: string, operation: Operation, fields: r
   for (const field of flags) command.addOption(optionOf(field))
   if (operation.runsOn === 'leaders' || operation.runsOn === 'any broker') command.addOption(adminOption())
   return command.action(() => {
-    // If the parent command defines the same option, the parent consumes it, so include the parent's options.
+    // Include the parent command's options, because the parent consumes any option that both commands define.
     const options = command.optsWithGlobals<ClusterOptions & Readonly<Record<string, unknown>>>()
     return onCluster(options, async (session) => {
       const given = Object.fromEntries([

@@ -19,7 +19,7 @@ import { addUsers } from './users.ts'
 import { addWhy } from './why.ts'
 import { addDoctor } from './doctor.ts'
 
-/** Only what `--help` needs is loaded now. Each command loads its code when it runs. */
+/** This loads only the code for `--help`. Each command loads its own code when it runs. */
 export function addOperatorCommands(program: Command): void {
   addTopics(program)
   addBrokers(program)
@@ -36,8 +36,8 @@ export function addOperatorCommands(program: Command): void {
   addWhy(program)
   addDoctor(program)
   addRestore(program)
-  // These groups contain only generated commands. Declaring the groups here lets `gregor --help` skip loading the
-  // operations table.
+  // These groups contain only generated commands. They are declared here so that `gregor --help` does not have to load
+  // the operations table.
   family(program, 'tier', 'show the state of tiered storage')
   family(program, 'reassignments', 'start and cancel the reassignment of a partition')
   family(program, 'transactions', 'list and abort open transactions')

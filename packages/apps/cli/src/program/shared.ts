@@ -31,7 +31,7 @@ export function clusterCommand(parent: Command, name: string, description: strin
 export const adminOption = (): Option =>
   new Option('--admin <host:port>', 'the admin server of a broker; default: the first one that responds')
 
-/** A group of commands; without a subcommand it prints its help. */
+/** Adds a group of commands. The group prints its help if no subcommand is given. */
 export const family = (parent: Command, name: string, description: string): Command =>
   parent.command(name).description(description)
 

@@ -23,7 +23,7 @@ const SHARE_UPDATE_TYPE = 1
 /** Transaction state names, indexed by the state code in the log records. */
 const transactionStates = ['Empty', 'Ongoing', 'PrepareCommit', 'PrepareAbort', 'CompleteCommit', 'CompleteAbort']
 
-/** Represents a key's latest record when the coordinator would skip that record. */
+/** Marks a key whose latest record would be skipped by the coordinator. */
 export interface SkippedRecord {
   readonly key: Buffer
   readonly offset: number
@@ -51,7 +51,7 @@ export class EntryReplay {
   readonly #entries = new Map<string, StoredEntry>()
   /** Offsets in open transactions, by entry id and producer id. */
   readonly #pending = new Map<string, Map<number, Entry>>()
-  /** The latest record of each key whose earlier records do not matter. As a result, most records are never decoded. */
+  /** The latest record of each key, if it supersedes all earlier ones. This way, most records are never decoded. */
   readonly #deferred = new Map<string, Omit<KeyedRecord, 'key'>>()
   /** Keys that were written in a transaction. Their records and markers must be applied in order. */
   readonly #transactional = new Set<string>()
@@ -134,7 +134,7 @@ export class EntryReplay {
     const previous = this.#entries.get(id)
     if (value === null) {
       this.#pending.delete(id)
-      // The tombstone of a classic group does not delete the consumer group that has replaced it.
+      // A tombstone for a classic group does not delete the consumer group that replaced it.
       if (previous?.protocol === entryKey.protocol) this.#entries.delete(id)
       return
     }

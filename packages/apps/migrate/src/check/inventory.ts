@@ -47,7 +47,7 @@ export interface MetadataInventory {
   readonly acls: readonly string[]
 }
 
-/** The contents of a Kafka node's files, which the Gregor cluster must serve after the migration. */
+/** The contents of a Kafka node's files. The Gregor cluster must serve this data after the migration. */
 export interface Inventory extends MetadataInventory {
   readonly logs: readonly LogInventory[]
 }

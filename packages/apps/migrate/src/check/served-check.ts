@@ -37,7 +37,7 @@ const ROUNDS_FOR_MISMATCH = 5
 const recordIdOf = (entry: Entry): string =>
   entryId(entry.protocol === 'classic' ? { ...entry, kind: 'group', item: '' } : entry)
 
-/** Checks that the cluster serves the contents of this node's Kafka files, allowing for changes by clients. */
+/** Checks that the cluster serves the data in this node's Kafka files. Later changes by clients are allowed. */
 export class ServedCheck {
   lastProblem: string | undefined
   readonly #inventory: Inventory
@@ -73,7 +73,7 @@ export class ServedCheck {
     const logs = this.#inventory.logs.filter((log) => this.#pending.has(logName(log)))
     for (const [leader, led] of groupBy(logs, (log) => this.#partitionOf(log)?.leader)) {
       if (leader === NO_BROKER) continue
-      // `checkMetadata` found these topics, so they must have been deleted since.
+      // `checkMetadata` found these topics, so they must have been deleted since then.
       if (leader === undefined)
         for (const log of led) this.#finish(logName(log), { served: {}, changed: 1, mismatches: [] })
       else await this.#attempt(() => this.#checkAt(leader, led))

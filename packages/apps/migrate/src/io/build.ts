@@ -39,11 +39,11 @@ export interface Build {
   readonly records: Uint8Array | undefined
   readonly inventory: Inventory
   readonly random: Random
-  /** Called once the directories are locked, and again before they are marked complete. Throws to abort. */
+  /** Called after the directories are locked and again before they are marked complete. It may throw to abort. */
   readonly check: () => Promise<void>
 }
 
-/** Builds the directories, and removes them on failure. They become valid once the last marker is durable. */
+/** Builds the directories. They become valid once the last marker is durable, and are removed if the build fails. */
 export async function buildDirectories(build: Build): Promise<void> {
   const targets = build.dirs.map(({ path }) => gregorDirectoryOf(path))
   const created = targets.filter((target) => !existsSync(target))
@@ -119,7 +119,7 @@ async function fillDirectory(dir: DirPlan, { nodeId, clusterId, origin, random }
     [HIGH_WATERMARK_FILE]: checkpoint((log) => log.highWatermark),
     [LOG_START_FILE]: checkpoint((log) => log.logStartOffset),
     [CLEANER_OFFSET_FILE]: checkpoint((log) => log.cleanedOffset),
-    // Broker epochs restart in the new cluster.
+    // Broker epochs start over in the new cluster.
     ...(origin.run?.wasKilled === false && { [CLEAN_SHUTDOWN_FILE]: formatCleanShutdown(-1) }),
     'meta.properties': `version=1\nnode.id=${nodeId}\ncluster.id=${clusterId}\ndirectory.id=${randomUuid(random)}\n`
   }
@@ -158,7 +158,7 @@ async function fillLog(kafkaDir: string, { log, files, borrowed }: LogPlan): Pro
   return [{ path: join(log.name, borrowed.name), bytes: borrowed.bytes, endOffset: log.endOffset!, inode: String(ino) }]
 }
 
-/** Uses copy-on-write if possible. Keeps the mtime, which retention uses for records without timestamps. */
+/** Uses copy-on-write if possible. Preserves the mtime, because retention uses it if records lack timestamps. */
 async function copy(from: string, to: string): Promise<void> {
   await copyFile(from, to, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL)
   if (!to.endsWith(LOG_SUFFIX)) return

@@ -3,8 +3,8 @@ import { dirname, join, resolve } from 'node:path'
 import { siblingDirectory, nestedDirectory } from '../marker.ts'
 
 /**
- * Returns the path of the Gregor directory for a Kafka directory, whether or not it exists yet. It is not placed next
- * to a volume root, because it would then be on a different disk, or be lost along with the container.
+ * Returns the path of the Gregor directory for a Kafka directory. The path may not exist yet. It is never next to a
+ * volume root, because it would then be on a different disk or be lost along with the container.
  */
 export function gregorDirectoryOf(kafkaDirectory: string): string {
   const [inside, beside] = [nestedDirectory(kafkaDirectory), siblingDirectory(kafkaDirectory)]
@@ -12,7 +12,7 @@ export function gregorDirectoryOf(kafkaDirectory: string): string {
   return existsSync(beside) || !isVolumeRoot(resolve(kafkaDirectory)) ? beside : inside
 }
 
-/** Whether a directory is on a different volume than its parent, through a mount point or a symbolic link. */
+/** Whether a mount point or a symbolic link puts the directory on a different volume than its parent. */
 export function isVolumeRoot(directory: string): boolean {
   if (existsSync(join(directory, 'lost+found'))) return true
   const mounts = mountPoints()

@@ -22,8 +22,8 @@ export function hasRun(directory: string): boolean {
 }
 
 /**
- * Whether it is certain that Kafka never used this log directory. Gregor uses such a directory directly, because a
- * directory next to a new disk's mount point would fill up a different disk.
+ * True if Kafka has definitely never used this log directory. Gregor uses such a directory directly. A sibling of a new
+ * disk's mount point would fill up a different disk.
  */
 export function isAddedLater(directory: string): boolean {
   if (existsSync(gregorDirectoryOf(directory))) return false

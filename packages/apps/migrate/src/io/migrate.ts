@@ -25,7 +25,7 @@ export interface MigrateOptions {
   readonly onPlan: (plan: Plan) => void
 }
 
-/** Migrates one stopped Apache Kafka node. If this rejects with MigrationRefused, nothing has been changed. */
+/** Migrates one stopped Apache Kafka node. If it throws MigrationRefused, nothing has been changed. */
 export async function migrate(node: KafkaNode, options: MigrateOptions): Promise<Outcome> {
   try {
     return await checkAndBuild(node, options)

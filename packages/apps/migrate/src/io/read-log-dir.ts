@@ -36,7 +36,7 @@ import { readBytes, retryIfDeleted, scanFile } from './scan-file.ts'
 export const CONCURRENT_LOGS = 16
 const leftoverName = /\.[\w-]+-(?:delete|stray|future)$/
 
-/** Reads a log directory's file names and sizes, the contents of its small files, and a few bytes of each segment. */
+/** Lists the files in a log directory with their sizes. Also reads small files and a few bytes of each segment. */
 export async function readLogDir(path: string, state: KafkaState): Promise<FoundDir> {
   const entries = await readdir(path, { withFileTypes: true })
   const names = entries
@@ -60,7 +60,7 @@ export async function readLogDir(path: string, state: KafkaState): Promise<Found
       name,
       ...place,
       ...log,
-      // A dry run plans on the assumption that Kafka will shut down cleanly.
+      // A dry run assumes that Kafka will shut down cleanly.
       ...(state === 'running' && { endOffset: highWatermark }),
       recoveryPoint: recoveryPoints!.get(name) ?? 0,
       highWatermark,

@@ -20,7 +20,7 @@ export interface KafkaMetadata {
 const snapshotName = /^(\d{20})-(\d{10})\.checkpoint$/
 
 /**
- * Reads the newest snapshot and the log after it. Rejects torn or missing data, because any record could have been
+ * Reads the newest snapshot and the log after it. Throws if data is torn or missing, because any record could have been
  * lost. A partially written last batch is allowed only while Kafka is running.
  */
 export async function readMetadataLog(metadataDir: string, state: KafkaState): Promise<KafkaMetadata> {

@@ -98,9 +98,9 @@ async function clusterOf(directory: string, { nodeId }: KafkaNode): Promise<stri
 const marginMs = (fileBytes: number): number => 1_000 + fileBytes / 1_000
 
 /**
- * Distinguishes the original files of a killed Kafka from a copy taken while Kafka was running. The originals contain
- * every acknowledged record, but a copy is missing later records. The contents look the same, so a copy is recognized
- * by its files: they are hard links, or were created after their last record.
+ * Distinguishes the original files of a killed Kafka node from a copy that was taken while Kafka was running. The
+ * originals contain every acknowledged record, but a copy lacks the later ones. The contents look the same. However,
+ * the files of a copy are hard links or were created after their last record.
  */
 async function isOriginal({ lastWrite }: KafkaMetadata): Promise<boolean> {
   if (lastWrite === undefined) return false
@@ -125,7 +125,7 @@ async function checkKilled(
   )
 }
 
-/** `cleanEpochs` holds the broker epoch of each log directory's clean shutdown (KIP-966), or undefined if none. */
+/** `cleanEpochs` holds the broker epoch from each log directory's clean shutdown, if there was one (KIP-966). */
 function lastRun({ nodeId }: KafkaNode, { image }: KafkaMetadata, cleanEpochs?: readonly number[]): Origin['run'] {
   const broker = image.brokers.get(nodeId)
   if (broker === undefined) refuse(`Broker ${nodeId} is not registered in Kafka's metadata. ${restartKafka}`)

@@ -1,4 +1,4 @@
-// Handles migrated Kafka directories at startup. Brokers load only this module and its imports from the package.
+// Handles migrated Kafka directories at startup. This module is a broker's only entry point into the package.
 import { existsSync } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -17,13 +17,13 @@ interface Directories {
 
 const isBuilt = (directory: string): boolean => existsSync(join(directory, MARKER_FILE))
 
-/** Returns the settings that override Kafka's config file to use Gregor's directories. Empty if not migrated. */
+/** Returns config overrides that point to Gregor's directories. The result is empty if the node was not migrated. */
 export function settingsAfterMigration(
   config: Directories & { readonly cordonedDirs: readonly string[]; readonly hasVoters: boolean }
 ): Map<string, string> {
   const { logDirs, metadataDir, cordonedDirs, hasVoters } = config
   const isBeside = (directory: string): boolean => !isBuilt(directory) && isBuilt(gregorDirectoryOf(directory))
-  // Redirect a log directory even if its Gregor directory is missing, because Gregor must never write to Kafka's.
+  // Redirect a log directory even if its Gregor directory is missing. Gregor must never write to Kafka's directory.
   const areAll = isBeside(metadataDir)
   const moved = (directory: string): string =>
     isBeside(directory) || (areAll && !isBuilt(directory) && !isAddedLater(directory))
@@ -42,7 +42,7 @@ export function settingsAfterMigration(
   return settings
 }
 
-/** Throws before anything is written if the directories belong to Kafka, whose records would otherwise appear lost. */
+/** Rejects Kafka's own directories before anything is written. Otherwise Kafka's records would appear lost. */
 export function rejectKafkaDirectory({ logDirs, metadataDir }: Directories): void {
   // A Gregor topic could have the same name as Kafka's metadata log.
   if (existsSync(join(metadataDir, 'metadata'))) return
@@ -59,7 +59,7 @@ export interface MigratedNode {
   readonly metadata: (NonNullable<Origin['position']> & { read(): Promise<Buffer> }) | undefined
 }
 
-/** Checks and prepares the locked directories if `gregor migrate` built them. Otherwise returns undefined. */
+/** Checks and prepares the locked directories. Returns undefined if `gregor migrate` did not build them. */
 export async function openMigrated(
   { logDirs, metadataDir }: Directories,
   logger: Logger
@@ -79,8 +79,8 @@ export async function openMigrated(
 }
 
 /**
- * Before its first start, a broker does not know which log directories it had. If one were missing, the broker would
- * lead its partitions with empty logs.
+ * Before its first start, a broker does not know which log directories it had under Kafka. If one were missing, the
+ * broker would lead those partitions with empty logs.
  */
 function checkAllPresent({ logDirs, metadataDir }: Directories, origin: Origin): void {
   const there = [...new Set([metadataDir, ...logDirs])].filter(isBuilt)

@@ -73,7 +73,7 @@ interface ReadLog {
   readonly damage: string | undefined
 }
 
-/** Reads a coordinator log completely. For other logs, reads only the part that a killed Kafka had not flushed. */
+/** Reads a coordinator log in full. Other logs are read only if Kafka was killed, and only their unflushed part. */
 async function readLog(directory: string, log: FoundLog, state: KafkaState): Promise<ReadLog> {
   const { topic, recoveryPoint, logStartOffset = 0 } = log
   const replay = coordinatorTopics.includes(topic) ? new EntryReplay(topic, decoderOf(topic)) : undefined
@@ -138,7 +138,7 @@ function reportSkipped(records: readonly (SkippedRecord & { readonly log: FoundL
   }
 }
 
-/** Detects metadata problems that would fail the first-start check, so that they are found before the downtime. */
+/** Finds metadata problems before the downtime. They would otherwise fail the first-start check. */
 function checkImported(inventory: Inventory, imported: MetadataImage, findings: Findings): void {
   const misplaced = inventory.logs.flatMap((log) =>
     [...new Set(log.entries.map(({ owner }) => owner))]

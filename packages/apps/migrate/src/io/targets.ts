@@ -11,14 +11,14 @@ import { refuse } from '../refusal.ts'
 import { gregorDirectoryOf, isVolumeRoot } from './gregor-directory.ts'
 import { hasRun, kafkaLogEnd, readMarker } from './markers.ts'
 
-/** An empty Gregor directory may still contain entries created by the file system, locks and marker writes. */
+/** A Gregor directory counts as empty if it has only file system entries, lock files and files from marker writes. */
 export const isIgnorableEntry = (name: string): boolean =>
   name === 'lost+found' || name.startsWith('.lock') || name === `${MARKER_FILE}.tmp`
 
 /**
  * The state left by earlier attempts. 'built' and 'in use' need no further work. 'outdated', 'unfinished' and
- * 'unchecked' directories are rebuilt, because they contain no records of their own. 'unchecked' means that an earlier
- * release built them without a check.
+ * 'unchecked' directories are rebuilt, because they contain no records of their own. An 'unchecked' directory was built
+ * by an earlier release that had no check.
  */
 export type EarlierAttempt = 'none' | 'unfinished' | 'outdated' | 'unchecked' | 'built' | 'in use'
 
@@ -53,8 +53,8 @@ function nearestDirectory(kafkaDirectory: string): string {
 }
 
 /**
- * Checks that the Gregor directory can be created, and returns whether files can be hard-linked into it. A dry run does
- * not attempt a link, so it cannot detect that the directories are on two mounts of the same file system.
+ * Checks that the Gregor directory can be created. Returns whether files can be hard-linked into it. A dry run does not
+ * attempt a link, so it cannot detect two separate mounts of the same file system.
  */
 export async function canLinkFrom(
   kafkaDirectory: string,

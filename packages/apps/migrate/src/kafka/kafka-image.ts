@@ -22,7 +22,7 @@ export interface KafkaPartition {
   elr: readonly number[]
   lastKnownElr: readonly number[]
   leader: number
-  /** The current or most recent leader in the log, or -1 if there is none. */
+  /** The current or most recent leader according to the metadata log, or -1 if there is none. */
   lastLeader: number
   leaderEpoch: number
   partitionEpoch: number

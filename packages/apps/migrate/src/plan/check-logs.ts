@@ -70,8 +70,8 @@ export function noteRunning(image: KafkaImage, findings: Findings): void {
 }
 
 /**
- * Whether the log is newer than the metadata. That should be impossible, because a broker acts only on metadata in its
- * own metadata log, and renames the directories of deleted topics immediately.
+ * Whether the log is newer than the metadata. That should be impossible. A broker acts only on what is in its own
+ * metadata log, and it renames the directories of deleted topics immediately.
  */
 function isAheadOf({ topics }: KafkaImage, { topicId, partition, leaderEpoch, files }: FoundLog): boolean {
   const state = topicId === undefined ? undefined : topics.get(topicId)?.partitions[partition]
@@ -80,8 +80,8 @@ function isAheadOf({ topics }: KafkaImage, { topicId, partition, leaderEpoch, fi
 }
 
 /**
- * In a swap, Kafka first deletes the old segment that has the new segment's name. As long as that file exists, none of
- * the old segments is missing.
+ * In a swap, Kafka first deletes the old segment that has the same name as the new one. If that file still exists, so
+ * do all the other old segments.
  */
 function isHalfSwapped({ files }: FoundLog): boolean {
   return [...files.keys()].some((name) => name.endsWith(SWAP_SUFFIX) && !files.has(name.slice(0, -SWAP_SUFFIX.length)))

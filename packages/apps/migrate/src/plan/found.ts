@@ -12,11 +12,11 @@ export interface FoundLog {
   readonly files: ReadonlyMap<string, number>
   /** The last leader epoch in the log, or -1 if there is none. */
   readonly leaderEpoch: number
-  /** Undefined if Kafka was killed, because the last segment may be torn. The high watermark while Kafka runs. */
+  /** Undefined if Kafka was killed, since the last segment may be torn. Equals the high watermark if Kafka is up. */
   readonly endOffset: number | undefined
   /** The oldest message format in any segment of the log. */
   readonly magic: number
-  /** Read from the log directory's checkpoint files. */
+  /** Comes from the log directory's checkpoint files. */
   readonly recoveryPoint: number
   readonly highWatermark: number
   readonly logStartOffset: number | undefined

@@ -20,7 +20,7 @@ import { configKey, type KafkaConfigs, type KafkaImage } from '../kafka/kafka-im
 import { siblingDirectory, nestedDirectory } from '../marker.ts'
 import type { KafkaNode } from '../node.ts'
 
-/** The node that converts the metadata. Its broker settings limit the values that group configs may have. */
+/** The node that converts the metadata. Its broker settings determine the allowed values of group configs. */
 export interface ImportingNode extends Pick<KafkaNode, 'nodeId' | 'values'> {
   /** The keys that the node's config file sets explicitly. */
   readonly explicit: ReadonlyMap<string, string>
@@ -49,8 +49,8 @@ type Verdict =
   | { readonly type: 'left' | 'obstacle'; readonly why: string }
 
 /**
- * Imports Kafka's dynamic configs, except those for features that Gregor does not have. A value that Gregor rejects
- * blocks the migration, because falling back to the default might delete records.
+ * Imports Kafka's dynamic configs, except those for features that Gregor does not have. If Gregor rejects a value, the
+ * migration is blocked, because falling back to the default might delete records.
  */
 export function importConfigs(image: KafkaImage, node: ImportingNode, findings: Findings): ConfigRecord[] {
   const records = keepPlacement(image, node, findings)
@@ -117,8 +117,8 @@ function movedDirs(list: string, broker: string, { nodeId, targets }: ImportingN
 const BALANCE_KEY = 'gregor.balance.enable'
 
 /**
- * Kafka never moves replicas automatically and does not record which replicas an operator placed. The balancer
- * therefore starts disabled, unless the operator has configured it.
+ * Kafka never moves replicas automatically, and it does not record which replicas an operator placed. The balancer is
+ * therefore disabled at first, unless the operator has configured it.
  */
 function keepPlacement({ brokers, configs }: KafkaImage, node: ImportingNode, findings: Findings): ConfigRecord[] {
   const defaults = configs.get(configKey(ConfigResourceType.broker, ''))?.values

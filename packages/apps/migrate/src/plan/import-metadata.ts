@@ -41,7 +41,7 @@ export function importMetadata(
   ]
 }
 
-/** The broker stays fenced until it registers, which is also when its inter-broker port becomes known. */
+/** The broker stays fenced until it registers. Its inter-broker port is also unknown until then. */
 function importBroker({ id, incarnationId, endpoints, rack }: KafkaBroker): MetadataRecord {
   const registration = {
     id: BrokerId(id),

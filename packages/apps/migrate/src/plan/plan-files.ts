@@ -32,7 +32,7 @@ export interface DirPlan {
   readonly logs: readonly LogPlan[]
 }
 
-/** A node's active segments are copied, smallest first, up to this total size. */
+/** A node's active segments are copied, smallest first, until their total size reaches this limit. */
 const COPIED_BYTES_MAX = 256 * 1024 * 1024
 const indexSuffixes = [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX]
 
@@ -45,7 +45,7 @@ export function planFiles(
   dirs: readonly (FoundDir & Pick<DirPlan, 'target' | 'canLink'>)[]
 ): DirPlan[] {
   const settledOffset = ({ topicId, partition, highWatermark, recoveryPoint, endOffset }: FoundLog): number => {
-    // Kafka may truncate a follower's log to the high watermark. After being killed, it also rebuilds the indexes from
+    // Kafka may truncate a follower's log to the high watermark. If Kafka was killed, it also rebuilds the indexes from
     // the recovery point onward.
     const isAlone = image.topics.get(topicId!)?.partitions[partition]?.replicas.length === 1
     return Math.min(isAlone ? Infinity : highWatermark, endOffset ?? recoveryPoint)
@@ -107,7 +107,7 @@ function planLog(
   return { log, files: [...segments, ...snapshots, ...small], borrowed }
 }
 
-/** Returns the offsets in the names of the log's files with this suffix, in ascending order. */
+/** Returns the offsets from the file names that end with `suffix`, in ascending order. */
 export function offsetsOf({ files }: Pick<FoundLog, 'files'>, suffix: string): number[] {
   return [...files.keys()].flatMap((name) => parseOffsetFileName(name, suffix) ?? [])
 }

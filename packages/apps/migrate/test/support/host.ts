@@ -52,7 +52,7 @@ export class Host {
     return { outcome, plan: plan!, notes: plan?.notes.join('\n') ?? '' }
   }
 
-  /** Returns the reasons for a rejected migration, after verifying that nothing on the host has changed. */
+  /** Returns the reasons why the migration is rejected. Also verifies that nothing on the host has changed. */
   async refusal(node: Partial<KafkaNode> = {}): Promise<string> {
     const before = await directoryChecksums(this.folder)
     const error: unknown = await this.migrate(node).catch((thrown: unknown) => thrown)
@@ -67,7 +67,7 @@ export class Host {
     return store
   }
 
-  /** Lists the files of a migrated log whose names end with `suffix`, formatted like `4.log linked`. */
+  /** Lists a migrated log's files that end with `suffix`. Each entry looks like `4.log linked`. */
   async files(log: string, suffix = ''): Promise<string[]> {
     const directory = this.path('data-gregor', log)
     const names = (await readdir(directory)).filter((name) => name.endsWith(suffix)).toSorted()

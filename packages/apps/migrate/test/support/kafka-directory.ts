@@ -28,7 +28,7 @@ export interface DirectorySpec {
   readonly voters?: Buffer
   readonly quorumEpoch?: number
   readonly logs?: Readonly<Record<string, LogSpec>>
-  /** Defaults to a clean shutdown in the broker epoch that `broker` registers. */
+  /** Defaults to a clean shutdown, with the same broker epoch as in the `broker` record. */
   readonly ended?: 'killed' | { readonly brokerEpoch: number }
 }
 

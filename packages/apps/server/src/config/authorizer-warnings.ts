@@ -6,7 +6,7 @@ const key = 'authorizer.class.name'
 export function authorizerWarnings({ values, explicit }: BrokerConfig, peers: SecurityProtocol): string[] {
   const name = values[key]
   if (name === '') {
-    // With TLS between nodes, super.users also identifies the nodes, so it has an effect without an authorizer.
+    // With TLS between nodes, super.users also identifies the nodes, so it matters even without an authorizer.
     const names = peers === 'SSL' ? [] : ['super.users']
     const ineffective = [...names, 'allow.everyone.if.no.acl.found'].filter((other) => explicit.has(other))
     return ineffective.map((other) => `${other} has no effect without ${key}=${standardAuthorizer}`)

@@ -119,7 +119,7 @@ function shown(key: string, value: string | undefined): string | undefined {
   return value !== undefined && brokerKey(key)?.type === 'password' ? '(hidden)' : value
 }
 
-/** Warns about settings in the file that have no effect, unless they have their default value. */
+/** Warns about settings that have no effect. Settings that equal their default are skipped. */
 function effectWarnings(entries: ReadonlyMap<string, string>, locationOf: (key: string) => string): string[] {
   const warnings: string[] = []
   const ineffective: string[] = []

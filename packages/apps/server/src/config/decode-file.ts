@@ -3,8 +3,8 @@ import { isUtf8 } from 'node:buffer'
 const byteOrderMark = '\ufeff'
 
 /**
- * Decodes a config file as UTF-8, as UTF-16 (which PowerShell writes), or otherwise as Latin-1 (Java's encoding for
- * properties). Removes the byte-order mark, which would otherwise become part of the first key.
+ * Decodes a config file as UTF-8 or as UTF-16, which PowerShell writes. Falls back to Latin-1, which is Java's encoding
+ * for properties. Removes the byte-order mark, so that it does not become part of the first key.
  */
 export function decodeConfigFile(bytes: Buffer): string {
   const text = bytes.toString(encodingOf(bytes))

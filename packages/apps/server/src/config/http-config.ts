@@ -10,8 +10,8 @@ export function clientPortsOf(values: BrokerConfigValues): ReadonlyMap<number, s
 }
 
 /**
- * Returns the Kafka listeners whose security settings apply to HTTP. By default these are the strictest listeners,
- * because an additional, less secure listener is usually meant for a few trusted clients.
+ * Returns the Kafka listeners whose security settings apply to HTTP. The default is the strictest listeners, because
+ * any less secure listener is usually meant for a few trusted clients.
  */
 export function readHttpListeners(
   config: BrokerConfig,
@@ -36,7 +36,7 @@ export function readHttpListeners(
   })
 }
 
-/** Returns 2 if the listener authenticates clients, 1 if it only encrypts, and 0 otherwise. */
+/** Returns 2 if the listener authenticates clients, 1 if it only encrypts traffic, and 0 otherwise. */
 function strictness(config: BrokerConfig, listener: ClientListenerAddress): number {
   const tls = listenerTlsValues(config, listener)
   if (listener.securityProtocol.startsWith('SASL_') || tls?.['ssl.client.auth'] === 'required') return 2

@@ -17,7 +17,7 @@ export function listenerTlsValues(
   return applies ? values : { ...values, 'ssl.client.auth': 'none' }
 }
 
-/** Rejects unsupported classes on secured listeners, because ignoring them would weaken security. */
+/** Rejects unsupported classes on secured listeners, because ignoring such a class would weaken security. */
 export function rejectUnsupportedClasses(config: BrokerConfig, listeners: readonly Listener[], reject: Reject): void {
   const unsupportedKeys = [...allBrokerKeys.values()].filter(
     (key) => key.scope === 'listener' && key.unsupported !== undefined

@@ -168,7 +168,7 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
   const securesClients = clientListeners.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT')
   const isSecured =
     securesClients || peerListener.securityProtocol !== 'PLAINTEXT' || values['authorizer.class.name'] !== ''
-  // Security keys have no effect on a node without TLS, SASL or ACLs, and the first release ignored them.
+  // Security keys have no effect on a node without TLS, SASL or ACLs. The first release ignored them too.
   if (problems.some(({ key }) => isSecured || !isSecurityKey(key))) throw new ConfigFileError(problems)
   warnings.push(
     ...problems.map(
@@ -245,7 +245,7 @@ function strayListenerWarnings({ explicit }: BrokerConfig, names: readonly strin
   })
 }
 
-/** Returns the voters of a new quorum, or the nodes to query for an existing one. Only controllers pass `rpc`. */
+/** Returns the voters of a new quorum, or the bootstrap nodes of an existing one. Only controllers pass `rpc`. */
 function readQuorum(
   values: BrokerConfigValues,
   nodeId: number,
@@ -290,7 +290,7 @@ function advertisedRpc(options: {
   readonly nodeId: number
   readonly voters: readonly VoterAddress[]
   readonly rpc: ListenerAddress
-  /** The advertised host of the corresponding client listener, used if the file has no inter-node listener. */
+  /** The advertised host of the corresponding client listener. It is used if the file has no inter-node listener. */
   readonly besideHost: string | undefined
 }): HostPort {
   const { values, nodeId, voters, rpc, besideHost } = options

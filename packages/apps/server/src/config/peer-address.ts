@@ -1,7 +1,7 @@
 import type { BrokerConfigValues } from '@gregor/config'
 import type { ListenerAddress } from './listeners.ts'
 
-/** Large enough to avoid the client ports of other brokers on the same host. */
+/** This offset is large enough to avoid the client ports of other brokers on the same host. */
 const PORT_OFFSET = 10_000
 const PORT_MAX = 65_535
 

@@ -18,9 +18,8 @@ export function peerTlsValues(
 }
 
 /**
- * Returns the principals that may act as nodes, besides this node's own principal. Undefined means that any trusted
- * certificate is accepted. In Kafka, nodes need the ClusterAction permission, and only super users have it until the
- * ACLs are loaded.
+ * Returns the other principals that may act as nodes. Undefined means that any trusted certificate is accepted. In
+ * Kafka, nodes need the ClusterAction permission. Until the ACLs are loaded, only super users have it.
  */
 export function namedNodes(values: BrokerConfigValues): ReadonlySet<string> | undefined {
   const users = superUsersOf(values['super.users'])

@@ -33,7 +33,7 @@ export function readSaslConfig(options: {
   return { listeners, bootstrapUsers: [...brokerAccounts([...listeners.values()]), ...(named.ok ? named.value : [])] }
 }
 
-/** Reads the JAAS file that `KAFKA_OPTS` passes to Kafka's JVM, where older setups define their login modules. */
+/** Reads the JAAS file that `KAFKA_OPTS` passes to Kafka's JVM. Older setups define login modules in that file. */
 function readJaasFile(
   { environment, readFile }: VariableSources,
   reject: Reject

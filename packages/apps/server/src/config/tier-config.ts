@@ -13,7 +13,7 @@ interface Findings {
   readonly warn: (message: string) => void
 }
 
-/** A Kafka config file that enables tiered storage without a bucket is accepted, with tiered storage disabled. */
+/** If a Kafka config file enables tiered storage but names no bucket, it is accepted and tiered storage stays off. */
 export function checkTierConfig(config: BrokerConfig, findings: Findings): BrokerConfig {
   const { values, explicit } = config
   const own = [...explicit.keys()].find((key) => key.startsWith('gregor.tier.'))

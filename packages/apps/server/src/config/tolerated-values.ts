@@ -16,7 +16,7 @@ const overrides = 'max.connections.per.ip.overrides'
 const isAllowed = (name: string, text: string): boolean => parseConfigValue(brokerKey(name)!, text).ok
 
 /**
- * Values that Gregor cannot use, but that Kafka or Gregor's first release accepts. None of them affects security, so
+ * Kafka or Gregor's first release accepts these values, but Gregor cannot use them. None of them affects security, so
  * they cause a warning instead of preventing startup.
  */
 const tolerances = new Map<string, Tolerance>([
@@ -44,7 +44,7 @@ const tolerances = new Map<string, Tolerance>([
   ]
 ])
 
-/** Returns a replacement value and a warning, or undefined if the value is valid or must prevent startup. */
+/** Returns a replacement value and a warning. Returns undefined if the value is valid or cannot be tolerated. */
 export function toleratedValue(
   name: string,
   text: string

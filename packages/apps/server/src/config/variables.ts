@@ -19,8 +19,8 @@ const variable = /\$\{([^}:]*):(?:([^}]*?):)?([^}]*)\}/g
 const prefix = 'config.providers'
 
 /**
- * Resolves the variables in config values with the providers in `config.providers` (KIP-297), and removes the
- * providers' own keys. A variable whose provider is not configured stays literal text.
+ * Resolves variables in config values, using the providers in `config.providers` (KIP-297). Also removes the providers'
+ * own keys. A variable is left as it is if its provider is not configured.
  */
 export function resolveVariables(
   properties: readonly Property[],

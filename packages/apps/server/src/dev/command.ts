@@ -144,7 +144,7 @@ function stopSignal(): AbortSignal {
 const RESTART_DELAY_MS = 3000
 const RESTARTS_MAX = 20
 
-/** Restarts a broker after a delay if it exits unexpectedly. The number of restarts is limited. */
+/** If a broker exits unexpectedly, restarts it after a delay. The number of restarts is limited. */
 async function keepRunning(
   cluster: LocalCluster,
   id: number,

@@ -9,7 +9,7 @@ import type { BrokerSettings } from './broker-settings.ts'
 
 const origin = 'settings of startBroker'
 
-/** If the settings mention no other nodes, they describe a single-broker cluster, which needs only `log.dirs`. */
+/** Settings that mention no other nodes describe a single-broker cluster. In that case, only `log.dirs` is required. */
 export function embeddedConfig(settings: BrokerSettings): NodeConfig {
   reject(
     Object.keys(settings)

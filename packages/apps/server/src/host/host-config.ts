@@ -12,7 +12,7 @@ export interface ProcessConfig {
   readonly properties: readonly Property[]
 }
 
-/** The processes that a config file defines. There is one, unless `gregor.processes` specifies more. */
+/** The processes that a config file defines. There is only one process unless `gregor.processes` specifies more. */
 export interface HostConfig {
   /** The config exactly as the file defines it. */
   readonly file: NodeConfig
@@ -46,7 +46,7 @@ export function readHostConfig(
   return { file: first, processes, warnings: [...warnings] }
 }
 
-/** Too few cores cause only a warning, because a host must start every broker to serve all of its data. */
+/** Having too few cores is only a warning, because a host must start every broker to serve all of its data. */
 export function warnOfCores({ processes: { length } }: Pick<HostConfig, 'processes'>, cores: number): string[] {
   if (length <= cores) return []
   return [
@@ -73,7 +73,7 @@ const PORT_MAX = 65_535
 const idsText = (ids: readonly number[]): string =>
   ids.length > 4 ? `${ids[0]}, ${ids[1]} … ${ids.at(-1)}` : ids.join(', ')
 
-/** Returns the keys that conflict with running several processes, each with a suggested fix. */
+/** Returns the keys that are incompatible with multiple processes, each with a suggested fix. */
 function conflicts(first: NodeConfig): [key: string, message: string][] {
   const { clientListeners, rpc, advertised, admin, roles, values, voters, nodeId } = first
   const count = values['gregor.processes']

@@ -12,7 +12,7 @@ export interface HostedBrokerPorts {
   readonly logger: Logger
 }
 
-/** Prometheus times out after 10 s, so stop waiting for a frozen process before the whole scrape fails. */
+/** Prometheus times out after 10 s. Give up on a frozen process before then, or the whole scrape would fail. */
 const RESPONSE_TIMEOUT_MS = 8_000
 /** A balance plan takes longer, because the controller first queries all brokers. */
 const PLAN_MS = 60_000
@@ -43,7 +43,7 @@ export class HostedBroker {
     return this.#config
   }
 
-  /** Starts a process. Resolves with whether it became ready. */
+  /** Starts a process. Resolves with true if it becomes ready. */
   start(): Promise<boolean> {
     if (this.#closed) return Promise.resolve(false)
     const { startProcess, clock } = this.#ports
@@ -67,7 +67,7 @@ export class HostedBroker {
     return this.#stop()
   }
 
-  /** Restarts the process cleanly with a new config. Resolves with whether the new process became ready. */
+  /** Restarts the process cleanly with a new config. Resolves with true if the new process becomes ready. */
   async restart(config: ProcessConfig): Promise<boolean> {
     await this.#stop()
     this.#config = config

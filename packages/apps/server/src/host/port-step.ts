@@ -1,9 +1,9 @@
 import { PROCESSES_MAX } from '@gregor/config'
 
 /**
- * Returns the port offset between consecutive processes: 1, or the smallest step that avoids port collisions. The step
- * depends only on the ports, so existing brokers keep their ports when processes are added. Each entry in `groups`
- * lists the ports of one host.
+ * Returns the port offset between consecutive processes. This is the smallest step that avoids collisions, usually 1.
+ * The step depends only on the ports, so existing brokers keep their ports when processes are added. Each entry in
+ * `groups` lists the ports of one host.
  */
 export function portStep(groups: readonly (readonly number[])[]): number {
   const distances = groups.flatMap((ports) => ports.flatMap((port) => ports.map((other) => other - port)))

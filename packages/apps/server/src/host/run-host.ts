@@ -44,7 +44,7 @@ export async function runHost(file: string, host: HostConfig): Promise<number> {
       stop.abort()
     }
   )
-  /** The operation in progress, if any. A restart would interfere with it. */
+  /** The operation in progress, if any. A restart would interfere with that operation. */
   let busy: string | undefined = 'are starting'
   onHangup({
     closed: () => stop.abort(),

@@ -13,7 +13,7 @@ export class Supervisor {
   /** The broker that is currently starting with an untested config. */
   #trying: HostedBroker | undefined
 
-  /** `onGiveUp` is called if a broker cannot run, in which case the whole host should exit. */
+  /** `onGiveUp` is called if a broker cannot run. The whole host should then exit. */
   constructor(ports: HostedBrokerPorts, onGiveUp: () => void) {
     this.#ports = ports
     this.#onGiveUp = onGiveUp
@@ -23,7 +23,7 @@ export class Supervisor {
     return this.#brokers
   }
 
-  /** Starts all brokers. Resolves with whether all of them became ready. */
+  /** Starts all brokers. Resolves with true if all of them become ready. */
   async start({ processes }: HostConfig): Promise<boolean> {
     this.#brokers = processes.map((config) => this.#host(config))
     const serve = await Promise.all(this.#brokers.map((broker) => broker.start()))
@@ -32,7 +32,7 @@ export class Supervisor {
 
   /**
    * Stops all brokers. The first broker stops last, because it may be the controller that moves leadership away from
-   * the other brokers. They stop together, so that leadership does not hop from one stopping broker to the next.
+   * the others. The others stop together, so that leadership does not hop from one stopping broker to the next.
    */
   async stop(): Promise<void> {
     this.#stopping = true

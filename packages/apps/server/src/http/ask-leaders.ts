@@ -29,7 +29,7 @@ export function leadersIn(node: HttpRequest['node'], scope: Scope): number[] {
   return [...new Set(leaders)].filter((leader) => leader >= 0)
 }
 
-/** A report on state that only partition leaders have. */
+/** A report whose data is available only from partition leaders. */
 interface Report<Query, Part> extends Pick<Route, 'path' | 'doc' | 'permission'> {
   /** Parses the query, and throws if the caller is not authorized to run it. */
   readonly parseQuery: (request: HttpRequest) => Query
@@ -38,7 +38,7 @@ interface Report<Query, Part> extends Pick<Route, 'path' | 'doc' | 'permission'>
   readonly join: (parts: readonly Part[]) => object
 }
 
-/** Returns two routes: a public one that gathers the report, and an internal one that returns one leader's part. */
+/** Returns two routes. The public one assembles the report, and the internal one returns a single leader's part. */
 export function reportRoutes<Query, Part>({
   parseQuery,
   brokersFor,

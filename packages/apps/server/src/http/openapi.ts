@@ -34,7 +34,7 @@ export function openApi(operations: readonly Operation[]): object {
     openapi: '3.1.0',
     info: { title: 'Gregor admin API', version, license: { name: 'Apache-2.0', identifier: 'Apache-2.0' } },
     servers: [{ url: '/', description: 'The admin port of any broker.' }],
-    // The empty requirement covers clusters without authentication, or with client certificates.
+    // The empty requirement covers clusters that use client certificates or no authentication.
     security: [{}, { basic: [] }, { bearer: [] }],
     paths,
     components: {

@@ -74,15 +74,15 @@ async function inputOf(request: HttpRequest, fields: readonly InputField[]): Pro
 }
 
 /**
- * Checks permissions on the cluster and on the resources named in the input. Brokers check the remaining permissions
- * when they handle the operation's requests.
+ * Checks the caller's permissions for the cluster and for the resources that the input names. Brokers check the
+ * remaining permissions when they handle the operation's requests.
  */
 function requirePermission(caller: Caller, permission: Permission, input: Input): void {
   for (const resource of ['cluster', 'topic', 'group', 'transactionalId'] as const) {
     const name = input[resource]
     if (resource !== 'cluster' && typeof name !== 'string') continue
     for (const operation of [permission[resource] ?? []].flat()) {
-      // As in Kafka, Create on the cluster allows the creation of any topic.
+      // As in Kafka, the Create permission on the cluster allows the caller to create any topic.
       if (resource === 'topic' && operation === 'Create' && caller.may(permissions.cluster.create)) continue
       const required = Object.values<AclPermission>(permissions[resource]).find((known) => known.name === operation)!
       caller.require(required, resource === 'cluster' ? undefined : String(name))

@@ -23,7 +23,7 @@ export function leaderTiers({ http, running }: Wiring): LeaderTier[] {
   return (running().tier?.reports() ?? []).map((report) => ({ ...report, ...here }))
 }
 
-/** Requires Describe on the cluster, because the messages contain the name and address of the bucket. */
+/** Requires the Describe permission on the cluster, because the messages contain the bucket's name and address. */
 function parseQuery(request: HttpRequest): TierQuery {
   const { query, caller } = request
   const topic = query.get('topic') ?? undefined

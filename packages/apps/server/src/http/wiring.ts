@@ -4,8 +4,8 @@ import type { AdminSources } from '../node/admin-responses.ts'
 import type { RunningNode } from '../node/node.ts'
 
 /**
- * The parts of a node that routes can use. Call these functions only while handling a request, because there is no node
- * when the routes are listed for the reference page.
+ * The parts of a node that routes can use. Call these functions only while handling a request. The routes are also
+ * listed to generate the reference page, and no node exists then.
  */
 export interface Wiring {
   readonly http: () => HttpNode

@@ -10,11 +10,11 @@ import { recogniseProtocol } from './recognise-protocol.ts'
 export interface AdminHttpOptions {
   /** Handles the metrics and health paths. */
   readonly answer: (url: string) => Promise<AdminResponse>
-  /** Handles all other paths, or resolves with an error response if it cannot. */
+  /** Handles all other paths. Resolves with an error response if it cannot serve the request. */
   readonly serve: (exchange: NodeExchange) => Promise<AdminResponse | void>
   /**
-   * Hands a connection for one of the other paths to another process, along with the bytes read so far. Returns false
-   * if no process is available.
+   * Passes a connection to another process, along with the bytes read so far. This is used for paths other than metrics
+   * and health. Returns false if no process is available.
    */
   readonly handOver?: (socket: Socket, first: Buffer) => boolean
   /** Ports that are intended for clients rather than only for metrics. */
@@ -61,11 +61,11 @@ export class AdminHttp {
   }
 
   async listen(address: HostPort): Promise<number> {
-    // A minimal buffer stops the socket after the first bytes. Anything read later would be lost in a handover.
+    // A minimal buffer limits the socket to its first read. Any further bytes would be lost in a handover.
     const buffer = this.#options.handOver === undefined ? {} : { highWaterMark: 1 }
     const listener = createTcpServer({ ...buffer, noDelay: true, keepAlive: true }, (socket) => this.accept(socket))
     await new Promise<void>((resolve, reject) => {
-      // Any later error only means that one connection could not be accepted, and can be ignored.
+      // Later errors can be ignored. They only mean that a single connection could not be accepted.
       listener.on('error', reject)
       listener.listen(whereToListen(address), resolve)
     })

@@ -16,14 +16,14 @@ interface Job extends Omit<PreparationTask, 'batch'> {
   readonly reject: (error: Error) => void
 }
 
-/** Maximum bytes in flight, which is enough to keep the worker busy. A larger batch is sent on its own. */
+/** The limit on bytes in flight. It is high enough to keep the worker busy. A larger batch is sent on its own. */
 const WINDOW_BYTES = 4 * 1024 * 1024
 /** An idle worker exits after this time to free its memory. Starting a new one takes about 100 ms. */
 const IDLE_MS = 300_000
 
 /**
- * Runs `prepareBatch` in a worker thread. If the worker dies, its batches are rejected and the next batch gets a new
- * worker. If a worker cannot start because file descriptors or memory have run out, the batches wait.
+ * Runs `prepareBatch` in a worker thread. If the worker dies, its batches are rejected, and the next batch starts a new
+ * worker. Batches wait if there are not enough file descriptors or memory to start a worker.
  */
 export class BatchPreparer {
   readonly #thread: WorkerThread<PreparationTask, PreparedBatch>

@@ -4,8 +4,8 @@ import type { NodeConfig } from '../config/node-config.ts'
 import { clientListenFailure, peerListenFailure } from '../node/listen-problem.ts'
 
 /**
- * Rejects if this node cannot listen on its ports. The node binds the ports only after it has opened its directories
- * and joined the cluster, so this check makes startup fail early.
+ * Rejects if this node cannot listen on its ports. The node binds them only after it has opened its directories and
+ * joined the cluster. This check reports the problem earlier.
  */
 export async function checkPorts({ rpc, clientListeners }: Pick<NodeConfig, 'rpc' | 'clientListeners'>): Promise<void> {
   const probes: Server[] = []

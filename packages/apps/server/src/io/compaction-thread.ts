@@ -11,7 +11,7 @@ export type CompactionTask = { readonly pass: number } & (
 )
 export type CompactionReply = Result<Offset | CleanedBatches | undefined, DamagedAt>
 
-/** The worker exits after this idle time. The logs of a log directory are compacted one at a time. */
+/** The worker exits after it has been idle this long. The logs in a log directory are compacted one at a time. */
 const IDLE_MS = 10_000
 
 /** Compacts logs in a worker thread, because compaction decodes millions of records. */

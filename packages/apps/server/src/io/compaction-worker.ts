@@ -9,7 +9,7 @@ import type { CompactionReply, CompactionTask } from './compaction-thread.ts'
 /** The worker of `CompactionThread`. It handles one message at a time and responds in order. */
 const port = parentPort!
 const collect = garbageCollector()
-/** The active passes by number, at most one per log directory. */
+/** The active passes, keyed by number. Each log directory has at most one. */
 const passes = new Map<number, CompactionPass>()
 
 // Give client requests priority when the CPU is busy. Only Linux has per-thread priorities.
@@ -32,7 +32,7 @@ function handle(task: CompactionTask): void {
   port.postMessage(ok(undefined) satisfies CompactionReply)
 }
 
-/** Transfers the cleaned batches without copying, except for small buffers, which use pooled memory. */
+/** Transfers the cleaned batches without a copy. Small buffers are copied, because they use pooled memory. */
 function replyCleaned(cleaned: Result<CleanedBatches, DamagedAt>): void {
   if (!cleaned.ok) return port.postMessage(cleaned satisfies CompactionReply)
   const given = cleaned.value.left

@@ -3,7 +3,7 @@ import { isatty } from 'node:tty'
 
 const standardStreams = [0, 1, 2]
 
-/** SIGHUP means either that the terminal was closed, or that an operator wants the config file reloaded. */
+/** SIGHUP means either that the terminal was closed or that an operator wants to reload the config file. */
 export function onHangup(actions: { readonly closed: () => void; readonly reload: () => void }): void {
   const terminals = standardStreams.filter((descriptor) => isatty(descriptor))
   process.on('SIGHUP', () => {

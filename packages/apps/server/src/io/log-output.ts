@@ -2,7 +2,7 @@ import { fstatSync, writeSync } from 'node:fs'
 import { Socket } from 'node:net'
 import { isatty } from 'node:tty'
 
-/** Maximum bytes to buffer for a slow log reader. Further lines are dropped. */
+/** The maximum number of bytes to buffer for a slow log reader. Any further lines are dropped. */
 const WAITING_BYTES_MAX = 1 << 20
 /** How long the process delays its exit if the output is not being read. */
 const CLOSE_MS = 1_000

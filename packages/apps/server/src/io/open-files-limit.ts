@@ -22,7 +22,7 @@ interface ReportedLimits {
 function fromReport(): number | string | undefined {
   const report: { excludeNetwork?: boolean; getReport(): object } = process.report
   const { excludeNetwork } = report
-  // Without this option, the report resolves the names of all hosts that the process is connected to.
+  // Without this option, the report would resolve the name of every host that the process is connected to.
   report.excludeNetwork = true
   const { userLimits } = report.getReport() as ReportedLimits
   report.excludeNetwork = excludeNetwork ?? false

@@ -6,13 +6,13 @@ import { MetricFamily } from '../metrics/metric-family.ts'
 export interface PrometheusMetrics extends Metrics {
   scrape(): Promise<{ readonly text: string; readonly contentType: string }>
   readonly family: (definition: MetricDefinition) => MetricFamily
-  /** Refreshes the gauges as a scrape does, unless they were refreshed within `freshMs`. */
+  /** Refreshes the gauges as a scrape would, unless they were already refreshed in the last `freshMs`. */
   readonly collect: (freshMs: number) => void
   /** The monotonic time of the last refresh. */
   readonly collectedMs: () => number
 }
 
-/** Approximate number of series to format before yielding to the event loop to serve requests. */
+/** The approximate number of series to format at a time. In between, the event loop can serve requests. */
 const SERIES_PER_YIELD = 500
 
 /**
@@ -67,7 +67,7 @@ export function createPrometheusMetrics({ tables, clock, ofProcess }: Prometheus
     remove(definition, labels) {
       const family = familyOf(definition)
       family.remove(labels)
-      // Client metrics are removed when empty. Declared metrics are kept, so that dashboards find them.
+      // Client metrics are removed once they have no series. Declared metrics are kept, so that dashboards find them.
       if (family.size === 0 && !declared.has(definition.name)) families.delete(definition.name)
     },
     async scrape() {

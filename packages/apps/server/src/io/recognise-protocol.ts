@@ -1,9 +1,9 @@
-/** The protocol of a client that connected to the wrong port, for the log. */
+/** The protocol of a client that connected to the wrong port. It is used in the log message. */
 export type ClientProtocol = 'kafka' | 'tls' | 'http2' | 'other'
 
 /** The shortest Kafka request: size, API key, version, correlation id. */
 const KAFKA_BYTES_MIN = 12
-/** Higher than all existing API keys, with headroom for new ones. */
+/** This is higher than all existing API keys, with headroom for new ones. */
 const KAFKA_KEY_MAX = 200
 const KAFKA_VERSION_MAX = 50
 

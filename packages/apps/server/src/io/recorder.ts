@@ -44,7 +44,7 @@ export class Recorder {
     this.#before = { atMs: nodeClock.monotonicMs(), totals: { ...this.#totals(), damages: 0 } }
     this.#timer = this.#schedule()
     this.#unsubscribe = node.controller.onDelta((delta, image) => {
-      // Changes that a node replays while catching up happened earlier, so they get no timestamp.
+      // A node that is catching up replays old changes, so those changes get no timestamp.
       if (node.readiness.ready) this.onsets.apply(delta, image, nodeClock.wallMs())
       else for (const id of delta.brokers) this.onsets.fencedMs.delete(id)
     })
@@ -92,7 +92,7 @@ export class Recorder {
     try {
       this.metrics.collect(freshMs)
     } catch {
-      // Some gauges read files, and keep their old values if no descriptor is free. The console reports the shortage.
+      // Gauges that read files keep their old values if no descriptor is free. The console reports the shortage.
     }
   }
 
@@ -139,7 +139,7 @@ export class Recorder {
   }
 }
 
-/** Node reads this value from a file, which fails if the process has run out of descriptors. */
+/** Node reads this value from a file. The read fails if the process has run out of descriptors. */
 function residentBytes(): number {
   try {
     return process.memoryUsage.rss()

@@ -6,8 +6,8 @@ import { listenProblem } from '../node/listen-problem.ts'
 import type { AdminHttp } from './admin-http.ts'
 
 /**
- * Opens the configured HTTP ports. If the default admin port is in use, for example by another cluster on this host,
- * the broker starts without it.
+ * Opens the configured HTTP ports. The default admin port may be in use, for example by another cluster on this host.
+ * In that case, the broker starts without an admin port.
  */
 export async function startAdmin(
   server: AdminHttp,

@@ -2,7 +2,7 @@ import { dirname } from 'node:path'
 import type { DirectorySurvey, SurveyedDirectory } from '@gregor/log'
 import { workerFile, WorkerThread } from './worker-thread.ts'
 
-/** Each file's name, size, modification time, and the number of leading bytes that were read. */
+/** For each file: its name, size and modification time, and the number of leading bytes that were read. */
 export type SurveyedNames = readonly (readonly [string, number, number, number])[]
 
 /** `heads` contains the leading bytes of all files, concatenated. */

@@ -23,7 +23,7 @@ function headsOf({ name, type, help }: MetricDefinition): readonly string[] {
 }
 
 /**
- * One metric with all its series. Each instrument is bound to its series, so counting is a single addition. The
+ * One metric with all its series. Each instrument is bound to its series, so an increment is a single addition. The
  * constant part of each line is formatted once, so that scraping thousands of series does not block the event loop.
  */
 export class MetricFamily {
@@ -76,7 +76,7 @@ export class MetricFamily {
     return Array.from(this.#series, ([key, { value }]) => [key.split('\u0000'), value])
   }
 
-  /** Counts the observations above `bound` in a histogram without labels. `bound` must be a bucket boundary. */
+  /** Counts the observations above `bound`, which must be a bucket boundary. The histogram must have no labels. */
   countAbove(bound: number): number {
     return (this.#of({}) as HistogramSeries).countAbove(bound)
   }
@@ -102,7 +102,7 @@ export class MetricFamily {
     return series
   }
 
-  /** Missing labels are omitted. This allows a total alongside the per-topic series, as in Kafka. */
+  /** Missing labels are omitted. As in Kafka, a metric can therefore have both a total and per-topic series. */
   #keyOf(labels: Labels): string {
     return (this.definition.labels ?? []).map((name) => labels[name] ?? '').join('\u0000')
   }

@@ -5,7 +5,7 @@ const isIntact = ({ leader, isr, replicas }: PartitionImage): boolean => leader 
 
 /**
  * Tracks when partitions lost replicas and when brokers were fenced, because the metadata does not record these times.
- * Empty in a healthy cluster.
+ * In a healthy cluster, there are no entries.
  */
 export class Onsets {
   /** Each change replaces the partition object in the image, so entries for deleted topics are garbage collected. */

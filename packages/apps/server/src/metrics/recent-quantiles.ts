@@ -1,6 +1,6 @@
 /** Smaller values (under a hundredth of a millisecond, or under a byte) are treated as 0. */
 const SMALLEST = 0.01
-/** The ratio between adjacent buckets, which makes quantiles accurate to 5%. */
+/** The ratio between adjacent buckets. With this ratio, quantiles are accurate to within 5%. */
 const GROWTH = 1.1
 const LOG_GROWTH = Math.log(GROWTH)
 const LOG_SMALLEST = Math.log(SMALLEST)

@@ -15,7 +15,7 @@ export interface AdminSources {
   readonly caughtUp: () => Readiness
   /** Returns the history of a consumer group, or undefined while there is no coordinator. */
   readonly groupHistory: (group: string) => Promise<HistoryResponse> | undefined
-  /** Returns the balancer's current and planned moves, or undefined unless this node is the active controller. */
+  /** Returns the balancer's current and planned moves, or undefined if this node is not the active controller. */
   readonly balance: () => Promise<object> | undefined
 }
 
@@ -24,7 +24,7 @@ interface AdminRoute {
   readonly answer: (sources: AdminSources, url: string) => AdminResponse | Promise<AdminResponse>
 }
 
-/** The routes that every node serves from startup, without authentication. */
+/** Every node serves these routes as soon as it starts. They require no authentication. */
 export const adminRoutes = {
   '/metrics': {
     doc: 'Returns all metrics in Prometheus format.',

@@ -11,7 +11,7 @@ import { endpointText } from './listen-problem.ts'
 import type { RunningNode } from './node.ts'
 import { httpConnectionsMax } from './plan-descriptors.ts'
 
-/** The server handles metrics and health itself, and loads all other services on first use. */
+/** The server handles metrics and health checks itself. It loads all other services on first use. */
 export function createAdminServer(options: {
   readonly config: NodeConfig
   readonly answer: (url: string) => Promise<AdminResponse>
@@ -38,7 +38,7 @@ export function createAdminServer(options: {
   })
 }
 
-/** HTTPS uses the certificate of the first TLS listener whose settings apply to HTTP. */
+/** HTTPS uses the certificate of the first TLS listener in `httpListeners`. */
 export function secureAdminServer(server: AdminHttp, { httpListeners }: NodeConfig, { clients }: NodeTls): void {
   const name = httpListeners.find((listener) => clients.has(listener.name))?.name
   if (name !== undefined) server.useTls(name, clients.get(name)!)

@@ -8,15 +8,15 @@ type Controller = Pick<ControllerNode, 'image' | 'onDelta' | 'quorumStatus'>
 const keyOf = ({ topicId, partition }: PartitionImage): string => `${topicId}-${partition}`
 
 /**
- * Tracks whether a node has caught up since it started or was fenced, so that it is safe to stop the next node.
+ * Tracks whether a node has caught up since it started or was fenced. Once it has, it is safe to stop the next node.
  * Readiness probes use the result, and clients bootstrap only from ready nodes. The check therefore ignores conditions
- * that could make all nodes unready together: replicas that fall behind later, replicas that are being added, and
- * leaderless partitions, which may be waiting for a node that has not started yet.
+ * that could make all nodes unready at once. These are replicas that fall behind later, replicas that are being added,
+ * and leaderless partitions. A leaderless partition may be waiting for a node that has not started yet.
  */
 export class CaughtUp {
   readonly #controller: Controller
   readonly #nodeId: BrokerId
-  /** The replicas that have not been in sync since the broker's registration changed. Undefined means all. */
+  /** The replicas that have not caught up since the broker's registration changed. Undefined means all replicas. */
   #pending: ReadonlySet<string> | undefined
 
   constructor(controller: Controller, nodeId: BrokerId) {

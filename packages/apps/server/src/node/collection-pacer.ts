@@ -1,7 +1,7 @@
-/** Garbage is collected only when buffers use this fraction of their memory limit. */
+/** A collection is triggered only once buffers have reached this fraction of their memory limit. */
 const FULL = 3 / 4
 
-/** The fraction of the limit to allocate between collections, so that live buffers do not cause constant GC. */
+/** This fraction of the limit must be allocated between collections, so that live buffers do not cause constant GC. */
 const GROWTH = 1 / 8
 
 /**

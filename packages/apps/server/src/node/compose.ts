@@ -35,7 +35,7 @@ export interface NodeResources {
   readonly onFailure: (error: Error) => void
 }
 
-/** The callbacks from a node's parts to the node. */
+/** The callbacks that a node provides to its parts. */
 interface NodeCallbacks {
   /** Returns undefined while the client listeners are open. */
   readonly whyNotServing: () => string | undefined
@@ -103,7 +103,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
       previousBrokerEpoch: logs.cleanShutdownEpoch,
       storageId: identities.storageId
     }),
-    // Unfencing directs clients to this broker, so the controller must wait until the broker can serve them.
+    // Once this broker is unfenced, clients are sent to it. The controller must therefore wait until it can serve them.
     appliedIndex: node.servedIndex,
     lacksRoom: () => logs.isShort,
     isCordoned: () => logs.isCordoned,

@@ -63,7 +63,7 @@ export class DirectoryIdentities {
     return storageIdOf(this.#identities, this.#config)
   }
 
-  /** Must complete before other nodes learn the directory ids, because the ids have to survive a crash. */
+  /** This must complete before other nodes learn the directory ids, because the ids have to survive a crash. */
   persist(): Promise<void> {
     const { logDirs, metadataDir } = this.#config
     if (metadataDir !== logDirs[0]) this.#setInMetadataDir({ storageId: this.storageId })
@@ -80,7 +80,7 @@ export class DirectoryIdentities {
     return this.#lastWrite
   }
 
-  /** Gives the metadata log a new directory id, but keeps the storage id that identifies the broker's disks. */
+  /** Gives the metadata log a new directory id. The storage id, which identifies the broker's disks, stays the same. */
   replaceDirectoryId(directoryId: DirectoryIdentity['directoryId']): Promise<void> {
     this.#setInMetadataDir({ directoryId, storageId: this.storageId })
     return this.update({})

@@ -8,7 +8,7 @@ import { OffsetSpec } from '@gregor/replication'
 import type { BrokerRequests } from './broker-requests.ts'
 import { offsetsOf } from './offsets-of.ts'
 
-/** The newest API versions in which all the fields used here still identify topics by name. */
+/** The newest API versions that still identify topics by name in all the fields used here. */
 const LIST_OFFSETS_VERSION = 7
 const FETCH_VERSION = 12
 const READ_UNCOMMITTED = 0

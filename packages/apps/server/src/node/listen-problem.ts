@@ -1,7 +1,7 @@
 import { addressText, type HostPort } from '@gregor/base'
 import type { Endpoint } from '@gregor/metadata'
 
-/** Returns a sentence fragment that explains why an address cannot be listened on and how to fix it. */
+/** Returns a sentence fragment that explains why the node cannot listen on an address and how to fix the problem. */
 export function listenProblem(error: NodeJS.ErrnoException): string {
   switch (error.code) {
     case 'EADDRINUSE':

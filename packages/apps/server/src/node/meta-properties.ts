@@ -3,7 +3,7 @@ import { crc32 } from 'node:zlib'
 import { asError, type FileSystem, type Logger, type Random, randomUuid } from '@gregor/base'
 import { parseProperties } from '@gregor/config'
 
-/** The contents of `meta.properties` in a data directory, which is Kafka's format with additional keys. */
+/** The contents of `meta.properties` in a data directory. The file has Kafka's format, with additional keys. */
 export interface DirectoryIdentity {
   readonly folder: string
   readonly nodeId: number
@@ -13,12 +13,12 @@ export interface DirectoryIdentity {
   /** `gregor.quorum.member`: this node has a metadata log, so a missing log must be treated as data loss. */
   readonly quorumMember: boolean
   /**
-   * `gregor.storage.id`: the storage id that this node registers with. It is stored in the metadata directory, and only
-   * if it differs from the `directory.id` of the first log directory. The ids differ if that directory is offline, or
-   * got a new id when the metadata log was recreated.
+   * `gregor.storage.id`: the storage id that this node registers with. It is stored in the metadata directory, but only
+   * if it differs from the `directory.id` of the first log directory. That happens if the log directory is offline or
+   * was given a new id when the metadata log was recreated.
    */
   readonly storageId?: string | undefined
-  /** `gregor.metadata.sealed`: since this key was set, only versions that seal the metadata log have written it. */
+  /** `gregor.metadata.sealed`: every version that has written the metadata log since this key was set seals it. */
   readonly sealed: boolean
 }
 
@@ -40,7 +40,7 @@ export async function readDirectoryIdentities(options: {
   readonly fileSystem: FileSystem
   readonly random: Random
   readonly logger: Logger
-  /** Called for an unreadable directory, which is then skipped. Throws if the node cannot run without it. */
+  /** Called for an unreadable directory, which is then skipped. Throws if the node needs that directory. */
   readonly leaveOut: (folder: string, error: Error) => void
 }): Promise<DirectoryIdentity[]> {
   const { folders, nodeId, random, leaveOut } = options

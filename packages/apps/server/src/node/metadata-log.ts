@@ -10,7 +10,7 @@ export interface MetadataLog {
   /**
    * This node's directory id in the quorum. Normally this is the directory's own id. If the log was lost, the node
    * needs a new id, because the other voters rely on the promises recorded in the old log. The new id is stored only
-   * after the other voters have admitted the node with it.
+   * after the other voters have admitted the node under that id.
    */
   readonly directoryId: string
   readonly isLost: boolean
@@ -47,7 +47,7 @@ export async function openMetadataLog(
   }
 }
 
-/** Passes the loaded log to the first caller and then releases it, because the log may use many megabytes. */
+/** Passes the loaded log to the first caller and then drops the reference, because the log may use many megabytes. */
 function alreadyLoaded(storage: RaftStorage, stored: StoredRaft): RaftStorage {
   let waiting: StoredRaft | undefined = stored
   return {

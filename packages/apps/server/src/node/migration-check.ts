@@ -8,12 +8,12 @@ import type { RunningNode } from './node.ts'
 const DEADLINE_MS = 10_000
 
 interface MigrationCheck {
-  /** The migration state to pass to the node instead of the original. */
+  /** The node must be given this migration state instead of the original one. */
   readonly takenOver: MigratedNode
   readonly start: (node: RunningNode) => { stop(): Promise<void> } | undefined
 }
 
-/** On a node migrated from Apache Kafka, sets up a check that the cluster serves the data in Kafka's files. */
+/** After a migration from Apache Kafka, starts verifying that the cluster serves the data in Kafka's files. */
 export async function openMigrationCheck(
   { run, metadata }: MigratedNode,
   { config, logger }: { readonly config: NodeConfig; readonly logger: Logger }

@@ -7,7 +7,7 @@ import type { NodeConfig } from '../config/node-config.ts'
 const CATCH_UP_MS = 2000
 const POLL_MS = 250
 
-/** Returns an error if the node has no bucket although the current metadata contains tiered topics. */
+/** Returns an error if the current metadata contains tiered topics but the node has no bucket. */
 export function missingBucketError(image: MetadataImage, { values }: NodeConfig): Error | undefined {
   if (values['remote.log.storage.system.enable']) return undefined
   const topic = [...image.topics.values()].find(({ name }) => isTieredTopic(image, name))
@@ -17,7 +17,7 @@ export function missingBucketError(image: MetadataImage, { values }: NodeConfig)
   )
 }
 
-/** Runs the same check on a controller-only node, which does not register and so has to wait for its metadata. */
+/** Runs the same check on a controller-only node. Such a node does not register, so it has to wait for its metadata. */
 export function checkBucketOfController(
   controller: Pick<ControllerNode, 'image' | 'leaderId'>,
   options: { readonly config: NodeConfig; readonly scheduler: Scheduler; readonly onFailure: (error: Error) => void }

@@ -102,7 +102,7 @@ export class NodeTier {
     return this.#manager?.reports() ?? []
   }
 
-  /** Why this node has been unable to use the bucket since startup, and how to fix it. */
+  /** Explains why this node has not been able to use the bucket since startup, and how to fix the problem. */
   get claimProblem(): string | undefined {
     return this.#claimProblem
   }

@@ -48,18 +48,18 @@ export interface RunningNodeOptions {
   readonly platform: Platform
   /** Set if the node's directories were migrated from Apache Kafka. */
   readonly takenOver?: TakenOver | undefined
-  /** Called on a failure after which the process must exit. */
+  /** Called on a fatal error. The process must then exit. */
   readonly onFailure: (error: Error) => void
 }
 
-/** How long a stopping broker waits for the controller to transfer its partition leadership. */
+/** How long a broker that is shutting down waits for the controller to move leadership to other brokers. */
 const CONTROLLED_SHUTDOWN_MS = 5000
 /** How long in-flight requests may take after the listeners are closed. */
 const REQUEST_GRACE_MS = 1000
 
 export async function runNode(options: RunningNodeOptions): Promise<RunningNode> {
   const { config, platform } = options
-  // Everything that can prevent startup is checked before any directory is changed.
+  // Check everything that can prevent startup before changing any directory.
   const { identities: found, unreadable } = await readIdentities(config, platform)
   const metadataLog = await openMetadataLog(config, platform, found)
   const descriptors = planDescriptors(platform.openFilesLimit ?? Infinity, descriptorUses(config))
@@ -255,7 +255,7 @@ class Node {
     this.#serveOnceCaughtUp()
   }
 
-  /** Opens the listeners once the metadata contains this broker's registration, and therefore all earlier changes. */
+  /** Opens the listeners once the metadata has caught up to this broker's registration. */
   #serveOnceCaughtUp(): void {
     const { config, onFailure } = this.#resources
     const { controller, broker } = this.parts

@@ -11,7 +11,7 @@ export interface OffsetsQuery {
 
 const DEADLINE_MS = 5_000
 
-/** Queries a leader for one offset per partition. The result is undefined for partitions with an error. */
+/** Queries a leader for one offset per partition. If a partition returns an error, its offset is undefined. */
 export async function offsetsOf(
   brokers: BrokerRequests,
   broker: number,

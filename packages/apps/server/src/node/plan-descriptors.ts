@@ -23,7 +23,7 @@ const RESERVED = 100
 const RESERVED_PER_DIR = 16
 /** Reserved for connections to the bucket and the open files of its cache. */
 const RESERVED_FOR_TIER = 64
-/** The minimum number of HTTP connections is already included in the reserve. */
+/** The reserve already covers the minimum number of HTTP connections. */
 const httpConnections = { min: 50, max: 1000, share: 1 / 64 }
 
 export function httpConnectionsMax(limit: number): number {

@@ -5,10 +5,10 @@ import { coordinatorVersion, levelsOf, type MetadataImage } from '@gregor/metada
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { BrokerRequests } from './broker-requests.ts'
 
-/** Longer than the time that a coordinator waits for the appends triggered by a request. */
+/** This must exceed how long a coordinator waits for the writes that a request triggers. */
 const DEADLINE_MS = 35_000
 
-/** Lets the coordinators of an internal topic move state that a migration left in the wrong partition. */
+/** Lets an internal topic's coordinators relocate state that is in the wrong partition after a migration. */
 export function relocationPorts(options: {
   readonly topic: string
   readonly image: MetadataImage

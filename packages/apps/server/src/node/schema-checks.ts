@@ -10,7 +10,7 @@ const decompressOnly: BatchRules = {
   compression: { codec: CompressionCodec.NONE, level: undefined }
 }
 
-/** Connects Produce to the schema registry, which is loaded when a topic first requires registered schemas. */
+/** Connects the Produce API to the schema registry, which is loaded once a topic requires registered schemas. */
 export function schemaChecks(http: () => Promise<HttpNode>, prepareBatch: PrepareBatch): CheckSchemas {
   const unpack = (batch: Buffer): ReturnType<PrepareBatch> => prepareBatch(batch, decompressOnly)
   let checker: RecordChecker | undefined

@@ -55,7 +55,7 @@ function valueText(schema: Schema): string {
   return additionalProperties === undefined ? expectation(schema) : `a map (each ${valueText(additionalProperties)})`
 }
 
-/** Lists all fields under `schema` by path, such as `topics[].name`. A field shared by alternatives appears once. */
+/** Lists all fields under `schema` by path, such as `topics[].name`. A union's shared fields are listed once. */
 function nestedFields({ properties = {}, items, anyOf = [] }: Schema, path: string): [string, Schema][] {
   const fields = Object.entries(properties).flatMap(([key, field]): [string, Schema][] => {
     const name = path === '' ? key : `${path}.${key}`
@@ -69,7 +69,7 @@ function nestedFields({ properties = {}, items, anyOf = [] }: Schema, path: stri
   )
 }
 
-/** Combines the schemas that the alternatives of a union have for one field, such as `kind`. */
+/** Merges the schemas of one field, such as `kind`, across the variants of a union. */
 function merged(schemas: readonly Schema[]): Schema {
   const values = schemas.flatMap((schema) => schema.enum ?? [])
   const description = [...new Set(schemas.flatMap((schema) => schema.description ?? []))].join(' ')

@@ -2,7 +2,7 @@ import { groupBy } from '@gregor/base'
 import { type ConfigKey, defaultConfigText, describeAllowed } from '@gregor/config'
 import { table } from './table.ts'
 
-/** Renders config keys as a Markdown table. Keys that have no effect are grouped by the reason. */
+/** Renders config keys as a Markdown table. Keys that have no effect are grouped by reason. */
 export function configReference(keys: ReadonlyMap<string, ConfigKey>): string {
   const sorted = [...keys.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1))
   const ignored = sorted.filter((key) => key.ignored === true)
@@ -33,7 +33,7 @@ function defaultOf(key: ConfigKey): string {
 const markers = ({ own, dynamic, dynamicForListener }: ConfigKey): string =>
   [own && '(own) ', dynamic && '(dynamic) ', dynamicForListener && '(dynamic for a listener) '].filter(Boolean).join('')
 
-/** Describes the allowed values as error messages do, but omits the limits of the numeric type. */
+/** Describes the allowed values in the same words as error messages, but omits the limits of the numeric type. */
 function allowedValues(key: ConfigKey): string {
   const { type, min, max, also } = key
   if (type === 'string' || type === 'class' || type === 'password' || type === 'list' || type === 'boolean') {

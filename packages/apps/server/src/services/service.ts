@@ -14,11 +14,11 @@ export interface Service<State = unknown> {
   /** The heading of the service's section in the HTTP reference. */
   readonly title: string
   readonly introduction: string
-  /** First called when an HTTP request arrives, so it should import its code dynamically. */
+  /** This is not called until an HTTP request arrives, so it should import its code dynamically. */
   operations(wiring: Wiring): Promise<readonly Route[]>
   /** Starts background work. This runs whenever a node starts, so it should load as little code as possible. */
   start?(context: ServiceContext): State
-  /** Called while the node still serves requests. */
+  /** Called while the node is still serving requests. */
   stop?(state: State): void | Promise<void>
 }
 

@@ -10,7 +10,7 @@ export const consoleService: Service<Recorder> = {
   stop: (recorder) => recorder.stop()
 }
 
-/** Every service of a broker, in start order. A new service needs only a row here. */
+/** All of a broker's services, in startup order. To add a service, just add a row here. */
 export const services: readonly Service[] = [
   {
     title: 'Metrics and health',

@@ -12,7 +12,7 @@ const bin = join(repository, 'packages', 'apps', 'server', 'bin', 'gregor.cjs')
 const directory = mkdtempSync(join(tmpdir(), 'gregor-bin-'))
 const probe = join(directory, 'probe.cjs')
 
-/** Preloaded into the command. On exit, it writes the paths of all files loaded with `require` to descriptor 3. */
+/** This script is preloaded. On exit, it writes the path of every file loaded with `require` to descriptor 3. */
 const probeText = `process.on('exit', () => require('node:fs').writeSync(3, JSON.stringify(Object.keys(require.cache))))`
 
 interface Run {
@@ -66,7 +66,7 @@ beforeAll(() => {
 afterAll(() => rmSync(directory, { recursive: true, force: true }))
 
 describe('lazy loading in the gregor command', () => {
-  /** A config whose log directory is a file, so that the broker fails after loading all its code. */
+  /** In this config, the log directory is a file. The broker therefore fails after it has loaded all its code. */
   let unusable: string
   beforeAll(() => {
     unusable = join(directory, 'server.properties')
@@ -140,7 +140,7 @@ describe('lazy loading in the gregor command', () => {
   })
 })
 
-// The bundle includes only part of the key store library, so verify that nothing required is missing.
+// The bundle includes only part of the key store library, so verify that this part is sufficient.
 test.each([
   ['rsa.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, { store: 'changeit' })"],
   ['ec.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, { store: 'changeit' })"],

@@ -39,7 +39,7 @@ test.each(['20.19.0', '22.9.0', '24.0.0'])('the command accepts Node %s', (versi
   expect(runOn(version, [bin, '--version']).status).toBe(0)
 })
 
-// A broker that does not set the flag still exits, because its log directory is a file.
+// The log directory is a file, so the broker exits even if it does not set the flag.
 const properties = join(directory, 'server.properties')
 writeFileSync(
   properties,

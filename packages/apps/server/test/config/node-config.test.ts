@@ -191,7 +191,7 @@ log.retention.check.interval.ms=300000
     expect(config.advertised).toEqual([
       { name: 'PLAINTEXT', host: 'localhost', port: 9092, securityProtocol: 'PLAINTEXT' }
     ])
-    // One warning lists the settings that have no effect, excluding those at their default values.
+    // A single warning lists the settings that have no effect. It omits settings that equal their default.
     expect(config.warnings).toEqual([expect.stringMatching(/without effect: .*num\.recovery\.threads\.per\.data\.dir/)])
     expect(config.warnings[0]).not.toContain('num.io.threads')
   })

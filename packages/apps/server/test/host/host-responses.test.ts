@@ -4,7 +4,7 @@ import type { AdminResponse } from '../../src/node/admin-responses.ts'
 
 type BrokerResponses = Readonly<Record<string, AdminResponse>>
 
-/** Queries a host with brokers 1 and 2, given their responses by path. */
+/** Queries a host that has brokers 1 and 2. `responses` holds each broker's responses, keyed by path. */
 const ask = (url: string, ...responses: readonly BrokerResponses[]) =>
   hostResponse(
     responses.map((own, index) => ({ id: index + 1, ask: (asked) => Promise.resolve(own[asked.split('?')[0]!]!) })),

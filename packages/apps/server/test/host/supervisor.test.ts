@@ -7,7 +7,7 @@ import type { HostConfig, ProcessConfig } from '../../src/host/host-config.ts'
 import type { HostProcess } from '../../src/host/io/start-process.ts'
 import { Supervisor } from '../../src/host/supervisor.ts'
 
-/** A process that the test controls, and that exits when it is asked to stop. */
+/** A process that the test controls. It exits when it is asked to stop. */
 class FakeProcess implements HostProcess {
   readonly handOver = (): boolean => false
   readonly pid = 1

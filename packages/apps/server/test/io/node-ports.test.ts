@@ -4,7 +4,7 @@ import { nodeScheduler } from '../../src/io/node-ports.ts'
 
 const dayMs = 86_400_000
 
-/** Maps each distinct upper limit among the duration configs to one key with that limit. */
+/** For each distinct upper limit among the duration configs, this holds one key that has that limit. */
 const largestTimes = new Map(
   [...allBrokerKeys.values(), ...Object.values<ConfigKey>(topicKeys)]
     .filter(({ name, type }) => name.endsWith('.ms') && type !== 'string')

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import type { PartitionImage } from '@gregor/metadata'
 import { Onsets } from '../../src/metrics/onsets.ts'
 
-/** Returns the onset after a partition has had these ISRs at the times 1, 2 and so on. */
+/** Applies these ISRs to a partition at times 1, 2 and so on, and returns the resulting onset. */
 function onsetAfter(...isrs: number[][]) {
   const onsets = new Onsets()
   const states = isrs.map((isr) => ({ replicas: [1, 2, 3], isr, leader: isr[0] ?? -1 }) as unknown as PartitionImage)

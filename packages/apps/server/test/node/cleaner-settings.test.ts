@@ -14,7 +14,7 @@ const { config } = parseBrokerConfig(
   ])
 )
 
-/** Returns the metadata after these values were set dynamically for all brokers. */
+/** Returns metadata in which these values are set dynamically for all brokers. */
 function imageWith(values: Readonly<Record<string, string>>): MetadataStore {
   const image = new MetadataStore()
   for (const [index, [key, value]] of Object.entries(values).entries())

@@ -219,8 +219,8 @@ async function tokenOf(cluster: TestCluster, via: number): Promise<Buffer> {
 }
 
 /**
- * Kills a broker and waits until it is back in the ISR. Returns the partitions whose preferred leader is that broker
- * but whose current leader is not.
+ * Kills a broker and waits until it is back in the ISR. Returns the partitions for which it is the preferred leader but
+ * not the current one.
  */
 async function withoutPreferredLeader(cluster: TestCluster, via: number): Promise<number[]> {
   const away = BrokerId(cluster.ids.find((id) => id !== via && id !== cluster.activeId)!)

@@ -19,7 +19,7 @@ export const accessFields = {
   name: s.optional(s.name('The name of the resource, or * for all. Required unless the resource is the cluster.'))
 }
 
-/** An input always identifies exactly one ACL, even in a removal: omitted fields are defaults, not wildcards. */
+/** An input identifies exactly one ACL, even in a removal. Omitted fields take defaults and are not wildcards. */
 export const aclInput = s.object({
   ...accessFields,
   prefixed: s.optional(s.boolean('Apply the ACL to all resources whose names start with the given name.')),

@@ -64,7 +64,7 @@ export async function drainStatus(
   return { broker: id, state, up: !broker.fenced, replicas: left.length, bytes, moving, stuck }
 }
 
-/** Detects what blocks a move without querying the controller: a missing leader, or a target broker that is down. */
+/** Checks whether a move is blocked by a missing leader or a dead target broker. Does not query the controller. */
 function obstacleOf(partition: LeftPartition, id: number, live: ReadonlySet<number>): StuckReplica | undefined {
   const { topic, leader, replicas, move } = partition
   const name = partitionText(partition)
@@ -96,7 +96,7 @@ async function bytesLeft(cluster: Cluster, left: readonly LeftPartition[], sourc
   }, 0)
 }
 
-/** Returns the replicas for which the controller finds no target, or none if its admin server is unreachable. */
+/** Returns the replicas that the controller cannot place. The list is empty if its admin server is unreachable. */
 export async function reasonsOfController(session: Session, id: number): Promise<readonly StuckReplica[]> {
   const stuck = (await unlessFailed(balanceReport(session)))?.stuck ?? []
   return stuck

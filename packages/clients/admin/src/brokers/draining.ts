@@ -6,12 +6,12 @@ import { requestName } from '../configs/resources.ts'
 import { ConflictError } from '../errors.ts'
 import type { KnownBroker } from './known.ts'
 
-/** If this broker config is true, the controller moves all replicas of the broker to other brokers. */
+/** If this broker config is true, the controller moves all replicas off the broker. */
 const drainKey = 'gregor.drain'
 
 const resourceOf = (id: number): ReturnType<typeof requestName> => requestName({ kind: 'broker', name: String(id) })
 
-/** The request goes to the broker itself. If that broker is down, the request goes to any other broker. */
+/** The request goes to the broker itself, or to any other broker if that one is down. */
 export async function isDraining(cluster: Cluster, broker: KnownBroker): Promise<boolean> {
   const { id, fenced } = broker
   const connection = fenced ? await cluster.any() : await cluster.at(broker)

@@ -10,7 +10,7 @@ export interface LogDir {
   readonly totalBytes: number | null
   /** The sizes of the requested logs in this directory, keyed by `topic-partition`. */
   readonly logs: ReadonlyMap<string, number>
-  /** The bytes copied so far of each log that is moving here from another directory, keyed by `topic-partition`. */
+  /** The bytes copied so far for each log that is moving here from another directory. Keyed by `topic-partition`. */
   readonly futures: ReadonlyMap<string, number>
 }
 

@@ -19,7 +19,7 @@ export const lostRecordsSchema = s.object(
 
 export type LostRecords = s.Infer<typeof lostRecordsSchema>
 
-/** Returns the partitions that lose records if a stopped broker never comes back. */
+/** Returns the partitions that would lose records if the stopped broker never came back. */
 export async function lostRecords(cluster: Cluster, id: number): Promise<LostRecords[]> {
   const { topics } = await cluster.metadata(null)
   const waiting = topics
@@ -97,7 +97,7 @@ export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly
   }
 }
 
-/** Replaces stopped brokers with running ones where possible, rotating by partition to spread the leaders. */
+/** Replaces stopped brokers with running ones where possible. The choice rotates by partition to spread the leaders. */
 function newReplicas(replicas: readonly number[], running: readonly number[], partition: number): number[] {
   if (running.length === 0) throw new KafkaError('no other broker is running that could lead the partitions')
   const start = partition % running.length

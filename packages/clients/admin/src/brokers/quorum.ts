@@ -6,7 +6,7 @@ import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { noDirectory, quorumSchema, quorumState, type QuorumState, requestQuorum } from './quorum-state.ts'
 
-/** A new voter must catch up, and the change of voters must be committed. */
+/** This allows time for a new voter to catch up and for the voter change to be committed. */
 const CHANGE_TIMEOUT_MS = 30_000
 
 export const describeQuorum = operation({

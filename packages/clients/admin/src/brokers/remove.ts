@@ -35,7 +35,7 @@ export const removeBroker = operation({
     audit?.({ operation: 'UnregisterBroker', resource: `broker ${id}` })
     const member = members.find((candidate) => candidate.id === id)
     if (member === undefined) return { removed: id, wasVoter: false }
-    // The quorum may list an observer as a voter that has not caught up yet, for example after `gregor recover-quorum`.
+    // An observer may be listed as a voter that has not caught up yet, for example after `gregor recover-quorum`.
     const response = await requestVoterRemoval(cluster, member)
     if (member.role === 'observer' && response.errorCode === ErrorCode.VOTER_NOT_FOUND)
       return { removed: id, wasVoter: false }
@@ -102,7 +102,7 @@ function lossMessage({ nodeId }: Session, id: number, lost: readonly LostRecords
 /** How long to wait for an observer with the controller role to replace the removed voter. */
 const REPLACEMENT_MS = 5_000
 
-/** Waits briefly for a replacement voter. `remaining` is the number of voters left if no replacement joins. */
+/** Waits briefly for a replacement voter. `remaining` is the voter count if no replacement joins. */
 async function votersAfterReplacement(session: Session, removed: number, remaining: number): Promise<number[]> {
   const { cluster, clock, pause, stopping } = session
   const deadlineMs = clock.monotonicMs() + REPLACEMENT_MS

@@ -48,7 +48,7 @@ export function requestName({ kind, name }: Resource): {
 
 export const resourceText = ({ kind, name }: Resource): string => `${kind} ${name}`
 
-/** Connects to the broker that the resource names, or otherwise to any broker. */
+/** Connects to the named broker if the resource is a broker. Otherwise connects to any broker. */
 export async function connectionFor(cluster: Cluster, { kind, name }: Resource): Promise<Connection> {
   if (kind !== 'broker' || name === 'default') return cluster.any()
   if (!/^\d{1,10}$/.test(name)) throw new InvalidInputError(`broker ${name}: expected the id of a broker, or "default"`)
@@ -97,6 +97,6 @@ function entryOf(config: DescribeConfigsResourceResult): ConfigEntry {
   }
 }
 
-/** Detects from a config's documentation string whether the config has no effect. */
+/** Whether the config's documentation string says that the config has no effect. */
 const hasNoEffect = ({ configSource, documentation }: DescribeConfigsResourceResult): boolean =>
   sourceText(configSource) !== 'default' && /\bwithout effect\b|^Takes only its default\b/.test(documentation ?? '')

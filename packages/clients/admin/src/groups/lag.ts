@@ -97,7 +97,7 @@ export interface LagSummary<Lag extends PartitionLag = PartitionLag> {
   /** The sum of the known lags, or null if no lag is known. */
   readonly lag: number | null
   readonly lagSeconds: number | null
-  /** Null if no partition is behind. */
+  /** The partition with the worst lag, or null if no partition is behind. */
   readonly worst: Lag | null
 }
 
@@ -123,7 +123,7 @@ export interface GroupOffsetsLag extends ListedGroup {
 const GROUPS_PER_REQUEST = 50
 
 /**
- * Returns all groups, with the lag of those that pass `mayDescribe`. `unlisted` explains why groups may be absent, and
+ * Returns all groups. Lag is included for those that pass `mayDescribe`. `unlisted` explains why groups may be absent.
  * `missing` explains why groups or their offsets may be absent.
  */
 export async function groupLags(

@@ -42,7 +42,7 @@ export interface OffsetChange extends TopicPartition {
   /** Null if the group has no offset in this partition yet. */
   readonly from: number | null
   readonly to: number
-  /** The requested offset. `to` is the nearest offset that is in the log. */
+  /** The requested offset. `to` is the closest offset that lies within the log. */
   readonly wanted: number
   readonly end: number
 }
@@ -83,7 +83,7 @@ async function wantedOffsets({ cluster, pause }: ClusterAccess, request: OffsetR
     case 'offset':
       return allAt(target.offset)
     case 'time': {
-      // ListOffsets gives negative timestamps special meanings.
+      // In ListOffsets, negative timestamps have special meanings.
       const responses = await listOffsets(cluster, partitions, Math.max(0, target.timestampMs))
       // If no record has this timestamp or a later one, use the end of the log.
       return requireOffsets(partitions, responses).map((at) => (at.offset < 0 ? { ...at, offset: Infinity } : at))

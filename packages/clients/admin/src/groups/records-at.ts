@@ -5,7 +5,7 @@ import { ErrorCode, type KafkaRecord, recordsOf } from '@gregor/protocol'
 const READS_MAX = 3
 const DECOMPRESSED_BYTES_MAX = 2 << 20
 
-/** Reads the first batch from an offset. Returns 'end' if only markers follow, and undefined if the read fails. */
+/** Reads the first batch at an offset. Returns 'end' if only markers follow, and undefined if the read fails. */
 export async function recordsAt(
   leader: Connection,
   position: FetchPosition
@@ -34,7 +34,7 @@ export function firstRecord({ bytes, batches, fromOffset }: FetchedRecords): Kaf
   return undefined
 }
 
-/** Accurate to a second, so that few batches need decompressing. Negative if the record has no timestamp. */
+/** Negative if the record has no timestamp. It may be off by a second, so that few batches are decompressed. */
 export function firstTimestamp(records: FetchedRecords): number {
   const { baseTimestamp, maxTimestamp } = records.batches[0]!
   if (Math.abs(maxTimestamp - baseTimestamp) < 1000) return maxTimestamp

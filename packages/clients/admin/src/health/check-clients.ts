@@ -4,7 +4,7 @@ import { type CheckResult, notChecked, type Observation, partitionSubject } from
 import { thresholdOf } from './conditions.ts'
 import type { Facts, GroupFacts } from './facts.ts'
 
-/** An empty group that is further behind than this is considered abandoned, so that it is not reported forever. */
+/** An empty group that lags by more than this is considered abandoned. Otherwise it would be reported forever. */
 const ABANDONED_SECONDS = 86_400
 /** Only this many groups get a finding of their own. */
 export const NAMED_GROUPS_MAX = 3
@@ -14,7 +14,7 @@ export const isLate = ({ lagSeconds, state }: Pick<GroupFacts, 'lagSeconds' | 's
   lagSeconds >= thresholdOf('group-behind') &&
   (state !== 'Empty' || lagSeconds < ABANDONED_SECONDS)
 
-/** Returns the groups that are late and not catching up, worst first. */
+/** Returns the groups that are lagging and not catching up, worst first. */
 export const groupsBehind = <Group extends GroupFacts>(groups: readonly Group[]): Group[] =>
   groups.filter((group) => isLate(group) && group.growth >= 0).sort((a, b) => b.lagSeconds! - a.lagSeconds!)
 

@@ -48,7 +48,7 @@ function brokerRules(own: BrokerVitals): Rule[] {
   const events = (name: RateName, minutes: number) => eventsOf(own, name, minutes)
   // A single burst is over before anyone can react, so only events in the last minute count.
   const ongoing = (name: RateName): Measurement => ({ ...events(name, 15), count: events(name, 1).count })
-  // Brokers count the samples above the threshold. If more than 1% of samples are above it, so is the 99th percentile.
+  // Brokers count the samples that exceed the threshold. If more than 1% do, the 99th percentile exceeds it too.
   const p99 = (slow: RateName, all: RateName): Measurement =>
     events(slow, 5).count > events(all, 5).count / 100 ? ongoing(slow) : { count: 0 }
   const shrinks = events('isrShrinks', 4).count > 0 ? events('isrShrinks', 10) : { count: 0 }

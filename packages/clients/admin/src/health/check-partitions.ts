@@ -18,7 +18,7 @@ export function partitionHealth({ leader, isr, required, minIsr }: PartitionFact
 export function checkPartitions(facts: Facts): CheckResult {
   const { partitions, failedLogs } = facts
   if (partitions.value === undefined) return notChecked(partitions.failure)
-  // Without a controller, the metadata still lists failed brokers as leaders and as in sync.
+  // Without a controller, the metadata still lists failed brokers as leaders and ISR members.
   if (isLeaderless(facts)) return notChecked('the metadata may be stale while the quorum has no leader')
   // List user topics before internal topics, because users recognize their own topics.
   const all = partitions.value.toSorted((a, b) => Number(a.topic[0] === '_') - Number(b.topic[0] === '_'))

@@ -19,7 +19,7 @@ export function lostVoters({ quorum }: Facts): { ids: number[]; detail: string; 
   return detail === undefined ? undefined : { ids: detail.match(/\d+/g)!.map(Number), detail, todo: todo! }
 }
 
-/** True if a member has not fetched from the leader recently, by the leader's clock. */
+/** True if a member has not fetched from the leader recently, according to the leader's clock. */
 export function isSilent({ members }: QuorumState, id: number, isFenced: boolean): boolean {
   const nowMs = members.find(({ role }) => role === 'leader')?.lastFetchMs ?? 0
   const silentMs = nowMs - (members.find((member) => member.id === id)?.lastFetchMs ?? 0)

@@ -2,7 +2,7 @@ import type { TopicPartition } from '@gregor/client'
 import type { ConditionId } from './conditions.ts'
 import type { Subject } from './result.ts'
 
-/** A condition that currently holds. Its texts start in lower case and have no final period. */
+/** A condition that is currently true. Its messages start in lower case and have no final period. */
 export interface Observation {
   readonly condition: ConditionId
   /** Distinguishes observations of the same condition. */

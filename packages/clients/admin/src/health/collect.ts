@@ -42,7 +42,7 @@ function explain404(error: unknown): never {
   throw new KafkaError('the broker does not report this; it probably runs an older version', { cause: error })
 }
 
-/** Also reads the admin routes that need no login and that all versions serve. */
+/** Also queries the admin routes that are available in all versions and need no login. */
 async function readBroker(session: Session, broker: KnownBroker): Promise<BrokerFacts> {
   const { clock, http } = session
   const probe = await attempt(probeBroker(session, broker))

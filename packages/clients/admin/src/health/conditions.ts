@@ -1,10 +1,10 @@
 export interface Condition {
   readonly severity: 'critical' | 'warning' | 'info'
-  /** A problem makes `gregor doctor` exit with 1. Conditions based on load or on past events are remarks. */
+  /** A 'problem' makes `gregor doctor` exit with 1. Conditions that reflect load or past events are only a 'remark'. */
   readonly level: 'problem' | 'remark'
   /** Describes when the condition holds. `{}` is a placeholder for the threshold. */
   readonly when: string
-  /** The threshold, in the unit used in `when`. Zero if every occurrence is reported. */
+  /** The threshold, in the same unit as in `when`. Zero if every occurrence is reported. */
   readonly threshold: number
   /** A finding is pending until it has lasted this long. */
   readonly forMinutes: number

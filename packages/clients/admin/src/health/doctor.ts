@@ -32,7 +32,7 @@ export const checkHealth = operation({
   }
 })
 
-/** A broker opens its client ports only after it has registered, which requires a quorum. */
+/** A broker opens its client ports only after it has registered, and it cannot register without a quorum. */
 function explainClosedPort(error: unknown): never {
   if (!(error instanceof KafkaError) || !error.message.includes('nothing listens')) throw error
   const hint = `A broker that is waiting for the quorum reports this in its log and at /readyz. ${recoveryHint}`

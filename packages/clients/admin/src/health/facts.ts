@@ -9,7 +9,7 @@ import type { TierTrouble } from '../tier/troubles.ts'
 import type { QueueFacts } from '../why/queue-facts.ts'
 import type { RecentHistory } from './history.ts'
 
-/** `isUnknown` means that the failure says nothing about the cluster, as with a missing permission. */
+/** `isUnknown` means that the failure says nothing about the cluster. A missing permission is an example. */
 export type Fact<Value> =
   | { readonly value: Value; readonly failure?: undefined; readonly isUnknown?: undefined }
   | { readonly value?: undefined; readonly failure: string; readonly isUnknown?: boolean }
@@ -27,7 +27,7 @@ export interface Facts extends InternalFacts {
   readonly tier: TierFacts | undefined
 }
 
-/** Facts that no Kafka request returns. Other Gregor versions read them over HTTP, so only add fields. */
+/** Facts that no Kafka request returns. Other Gregor versions read them over HTTP, so changes must be additive. */
 export interface InternalFacts {
   readonly vitals: Fact<readonly BrokerVitals[]>
   readonly groups: Fact<Listing<GroupFacts>>
@@ -44,7 +44,7 @@ export interface Listing<Item> {
 export interface BrokerFacts extends KnownBroker {
   readonly fencedMs?: number | undefined
   readonly probe: Fact<BrokerProbe>
-  /** Read from the broker's own admin port. Checks fall back to the vitals for missing fields. */
+  /** Comes from the broker's own admin port. If a field is missing, the checks use the vitals instead. */
   readonly status?: Partial<BrokerStatus>
 }
 
@@ -59,9 +59,9 @@ export interface BrokerProbe {
 }
 
 export interface BrokerStatus {
-  /** The offset of the broker's clock from the requesting process's clock, and the measurement error. */
+  /** The difference between the broker's clock and the caller's clock, along with the measurement error. */
   readonly clock: { readonly aheadMs: number; readonly uncertainMs: number }
-  /** Why clients are delayed or rejected, each as `cause: advice`. */
+  /** The reasons why clients are being delayed or rejected. Each has the form `cause: advice`. */
   readonly shortages: readonly string[]
   readonly certificateDays: readonly (readonly [listener: string, days: number])[]
 }
@@ -81,7 +81,7 @@ export interface PartitionFacts extends TopicPartition {
   readonly leader: number
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
-  /** The number of replicas that should be in sync. Replicas that a reassignment adds are not counted. */
+  /** The number of replicas that should be in sync. Replicas that are being added by a reassignment do not count. */
   readonly required: number
   readonly minIsr: number
   /** When the partition stopped being fully replicated, and when it last lost a replica or its leader. */
@@ -100,7 +100,7 @@ export interface GroupFacts {
   readonly lag: number | null
   readonly lagSeconds: number | null
   readonly worst: TopicPartition | null
-  /** The recent change of the lag, in records. */
+  /** The recent change in lag, measured in records. */
   readonly growth: number
   /** Describes the last member that left the group. */
   readonly lastLoss?: string | undefined

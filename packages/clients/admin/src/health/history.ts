@@ -2,7 +2,7 @@ type TrafficRate = 'bytesIn' | 'bytesOut' | 'recordsIn' | 'replicationIn'
 type LoadRate = 'busy' | 'flushes' | 'slowFlushes' | 'turns' | 'lateTurns'
 type FailureRate = 'failedProduces' | 'failedFetches' | 'damages' | 'droppedLetters'
 
-/** Series that hold a rate per second. These names are exchanged between brokers of different versions. */
+/** The series whose values are per-second rates. These names are exchanged between brokers of different versions. */
 export type RateName = TrafficRate | LoadRate | FailureRate | 'isrShrinks' | 'elections' | 'uncleanElections'
 
 export type LevelName = 'produceP99' | 'lagSeconds' | 'memory'
@@ -10,14 +10,14 @@ export type LevelName = 'produceP99' | 'lagSeconds' | 'memory'
 /** `free:PATH` is the free space of a log directory. */
 export type SeriesName = RateName | LevelName | `free:${string}`
 
-/** A broker's samples of the last hour, oldest first. */
+/** A broker's samples from the last hour, oldest first. */
 export interface History {
   readonly timesMs: readonly number[]
   readonly series: Readonly<Partial<Record<SeriesName, readonly (number | null)[]>>>
 }
 
 export interface RecentHistory {
-  /** The broker's time when it reported the history. */
+  /** The time on the broker's clock when it reported the history. */
   readonly clockMs: number
   readonly history: History
 }

@@ -1,4 +1,4 @@
-// These readers send Kafka requests, so they work from the command line and inside a broker.
+// These readers send Kafka requests, so they work both in the CLI and inside a broker.
 import { Semaphore } from '@gregor/base'
 import { ifAllowed, KafkaError, partitionText } from '@gregor/client'
 import { DescribeClusterApi } from '@gregor/protocol/messages/describe-cluster'

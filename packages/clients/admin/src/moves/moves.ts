@@ -32,7 +32,7 @@ export async function movesOf(cluster: Cluster): Promise<ReadonlyMap<string, Mov
   return new Map(moves.map((move) => [partitionText(move), move]))
 }
 
-/** The number of replicas that should be in sync. During a reassignment, the smaller of the old and new count. */
+/** The number of replicas that should be in sync. During a reassignment, the smaller replica count applies. */
 export function requiredReplicas(replicas: readonly number[], move: Move | undefined): number {
   const present = (brokers: readonly number[] = []): number => brokers.filter((id) => replicas.includes(id)).length
   return replicas.length - Math.max(present(move?.adding), present(move?.removing))

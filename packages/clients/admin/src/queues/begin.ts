@@ -17,8 +17,8 @@ import { offsetResetKey, partitionsOfQueue, type Queue, settingsOf } from './que
 import { requireShareGroups } from './share-level.ts'
 
 /**
- * Makes the group start at the oldest record, unless it sets share.auto.offset.reset. Call this before a worker joins,
- * because by default a share group starts at the end of a partition and skips the jobs that are already waiting.
+ * Makes the group start at the oldest record, unless the group has its own share.auto.offset.reset. Call this before a
+ * worker joins. By default, a share group starts at the end of a partition and skips the jobs that are already waiting.
  */
 export async function beginAtEarliest(session: Session, queue: Queue): Promise<void> {
   const { cluster, pause, remark } = session

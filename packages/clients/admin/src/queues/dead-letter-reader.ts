@@ -18,13 +18,13 @@ import { type DeadLetter, letterOf } from './letters.ts'
 import { deadLetterTopicIn, findPartitions, settingsOf } from './queue.ts'
 
 /**
- * Returns the memberless share group whose start offsets record which dead letters of a queue were resent. A consumer
- * group would not work, because its offsets expire and the dead letters would then be resent a second time.
+ * Returns the name of a memberless share group. Its start offsets track which of a queue's dead letters were resent. A
+ * consumer group would not work, because its offsets expire. The dead letters would then be resent again.
  */
 const redriveGroupOf = (group: string): string => `${group}.redrive`
 export const isRedriveGroup = (group: string): boolean => group.endsWith(redriveGroupOf(''))
 
-/** Reads a group's dead letters as of the time the reader was opened. Other groups may share the dead-letter topic. */
+/** Reads the dead letters that a group had when the reader was opened. Other groups may share the dead-letter topic. */
 export class DeadLetterReader {
   readonly group: string
   readonly topic: string
@@ -73,7 +73,7 @@ export class DeadLetterReader {
       }
   }
 
-  /** Marks these dead letters, and all earlier ones in their partitions, as resent. */
+  /** Marks dead letters as resent. This covers the given ones and all earlier ones in their partitions. */
   async markRedriven(letters: readonly DeadLetter[]): Promise<void> {
     const next = new Map(letters.map(({ place }) => [place.partition, { ...place, offset: place.offset + 1 }]))
     await this.save([...next.values()])

@@ -16,7 +16,7 @@ export async function deadLetterRules(
   return { prefix: values.get(prefixKey), createsTopics: values.get(createsKey) === 'true' }
 }
 
-/** Returns why a group's dead letters cannot be written to its topic, or undefined if no config prevents it. */
+/** Returns the reason why a group's dead-letter topic cannot be written to, or undefined if the configs allow it. */
 export async function deadLetterFault(cluster: Cluster, group: string, topic: string): Promise<Finding | undefined> {
   const lost = (why: string, todo: string): Finding => problem(`group ${group} drops its dead letters: ${why}`, todo)
   if ((await shareLevelOf(cluster)) < ShareLevel.deadLetters)

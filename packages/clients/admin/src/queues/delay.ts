@@ -2,7 +2,7 @@ import { duration } from '@gregor/base/format'
 import type { Session } from '../session.ts'
 import { retentionMsOf } from './queue.ts'
 
-/** Skips the check if the topic's configs are unreadable. The leader then dead-letters jobs with too long a delay. */
+/** Skips the check if the topic's configs are unreadable. The leader then dead-letters any job over the limit. */
 export async function whyDelayIsTooLong(
   { cluster }: Session,
   topic: string,

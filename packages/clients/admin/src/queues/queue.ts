@@ -59,7 +59,7 @@ export const deadLetterTopicIn = (settings: Settings): string | undefined =>
 /** For example `jobs-0@17`. */
 export const recordText = ({ topic, partition, offset }: FetchPosition): string => `${topic}-${partition}@${offset}`
 
-/** Returns the age at which a record may be deleted. Infinity if records never expire or the configs are unreadable. */
+/** Returns the topic's retention time, or Infinity if records never expire or the configs are unreadable. */
 export async function retentionMsOf(cluster: Cluster, topic: string): Promise<number> {
   const settings = await ifAllowed(settingsOf(cluster, { kind: 'topic', name: topic }))
   const ms = Number(settings?.get('retention.ms')?.value)

@@ -35,10 +35,10 @@ type SetupOptions = s.Infer<typeof input>
 /** Makes one change, or only validates it in a dry run. Resolves with a description of the change. */
 type Step = (dryRun: boolean) => Promise<string>
 
-/** A dead letter has the headers of its record plus several of its own. */
+/** A dead letter carries the original record's headers plus several of its own. */
 const LETTER_OVERHEAD_BYTES = 16 << 10
 
-/** Validates every step before it runs the first. A second run changes nothing. */
+/** Validates all steps before running any of them. Running the operation again changes nothing. */
 export const setUpQueue = operation({
   name: 'queue setup',
   summary:
@@ -167,7 +167,7 @@ function configStep(session: Session, group: string, changed: Readonly<Record<st
   const keys = Object.keys(changed)
   if (keys.length === 0) return undefined
   return async (dryRun) => {
-    // Do not validate the dead-letter topic's name, because an earlier step may still have to create that topic.
+    // A dry run skips the dead-letter topic's name, because that topic may not have been created yet.
     const { [deadLetterTopicKey]: _, ...checkable } = changed
     const change = { set: dryRun ? checkable : changed, unset: [], validateOnly: dryRun }
     await applyConfigs(session, { kind: 'group', name: group }, change)

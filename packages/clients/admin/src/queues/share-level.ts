@@ -9,7 +9,7 @@ export const ShareLevel = { groups: 1, deadLetters: 2 } as const
 export const shareLevelOf = async (cluster: Cluster): Promise<number> =>
   (await cluster.any()).features[shareFeature] ?? 0
 
-/** While share groups are off, brokers respond as if no share group existed. */
+/** While share groups are disabled, brokers respond as if no share group existed. */
 export async function requireShareGroups(cluster: Cluster): Promise<void> {
   if ((await shareLevelOf(cluster)) >= ShareLevel.groups) return
   const advice = 'once all brokers are upgraded, turn them on with `gregor queue enable`'

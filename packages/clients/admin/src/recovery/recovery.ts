@@ -2,7 +2,7 @@ import { callAdminPort } from '../admin-port.ts'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 
-/** The broker routes for recovering topics. The caller needs no credentials for the bucket. */
+/** The broker routes that are used to recover topics. The caller needs no credentials for the bucket. */
 export const deletedPath = '/tier/deleted'
 export const undeletePath = '/tier/undelete'
 export const restorePath = '/tier/restore'

@@ -18,7 +18,7 @@ export interface TierReports extends LeaderReports<LeaderTier> {
   readonly withoutBucket: readonly { readonly broker: number; readonly message: string }[]
 }
 
-/** With a topic, only its leaders are queried. Otherwise all brokers are queried. */
+/** If a topic is given, only its leaders are queried. Otherwise all brokers are queried. */
 export interface TierQuery {
   readonly topic?: string | undefined
   readonly partition?: number | undefined

@@ -8,11 +8,11 @@ const BEHIND_MS_MAX = thresholdOf('uploads-behind') * 1000
 
 export interface TierTrouble {
   readonly kind: 'fails' | 'behind'
-  /** Such as `uploads fail`. */
+  /** For example `uploads fail`. */
   readonly what: string
   readonly cause: string
   readonly todo: string
-  /** How long the problem has lasted in the partition that has been affected the longest. */
+  /** The longest time that any partition has had this problem. */
   readonly forMs: number
   readonly places: readonly TopicPartition[]
 }
@@ -24,11 +24,11 @@ const failures: Readonly<Record<Activity, string>> = {
   read: 'consumers get no old records'
 }
 
-/** Groups partitions that have the same problem, and uses the message of the first partition. */
+/** Groups partitions that have the same problem. Each group uses the message of its first partition. */
 export function tierTroubles(reports: readonly LeaderTier[]): TierTrouble[] {
   const all = reports.flatMap((report) => {
     const fails = (wanted: Activity): boolean => report.problems.some(({ activity }) => activity === wanted)
-    // If listing the bucket fails, the leader attempts no uploads or deletions, so their last failures are stale.
+    // If the leader cannot list the bucket, it attempts no uploads or deletions. Their last errors are then stale.
     const current = report.problems.filter(
       ({ activity }) => !fails('list') || activity === 'list' || activity === 'read'
     )
@@ -68,7 +68,7 @@ const tooSlow = {
   todo: 'check the bucket, the network and remote.log.manager.copy.max.bytes.per.second; wait if the backlog shrinks'
 }
 
-/** The object store's own response is in parentheses, and belongs to the cause rather than to the advice. */
+/** The object store's own response appears in parentheses. It is part of the cause, not of the advice. */
 export function causeAndTodo(message: string): Pick<TierTrouble, 'cause' | 'todo'> {
   const [, cause, first = '', rest] = /^(.+?)\. ([A-Z])([^()]*)$/s.exec(message) ?? []
   if (cause === undefined) return { cause: message, todo: 'see docs/runbooks/bucket-fails.md' }

@@ -5,7 +5,7 @@ import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { operation, type ResultOf } from '../operation.ts'
 import * as s from '../schema.ts'
 
-/** How long the broker may wait for the leaders. */
+/** How long the broker may wait for the new partitions to get leaders. */
 const CREATION_MS = 15_000
 
 export const createTopic = operation({

@@ -74,7 +74,7 @@ async function openWrites(cluster: Cluster, partitions: readonly TopicPartition[
   return steps.flat().sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
 }
 
-/** A partition can have many producers, so request them only if the last stable offset is below the end offset. */
+/** A partition can have many producers, so list them only if the last stable offset is below the end offset. */
 async function openWritesOfStep(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<OpenWrite[]> {
   const ends = await logEnds(cluster, partitions)
   const endOf = (partition: TopicPartition) => ends.get(partitionText(partition))

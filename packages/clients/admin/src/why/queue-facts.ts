@@ -24,7 +24,7 @@ export interface QueueFacts {
   readonly offsetReset: string | undefined
   readonly deadLetterTopic: string | undefined
   readonly deadLetterFault: Finding | undefined
-  /** The retention of each topic that has a lag and deletes records by age. */
+  /** The retention of each topic that has lag and uses time-based retention. */
   readonly retentionMs: ReadonlyMap<string, number>
 }
 
@@ -91,7 +91,7 @@ export function retentionFindings({ state, partitions, retentionMs }: QueueFacts
 }
 
 export function workerFindings({ state: { id, members }, partitions, reports }: QueueFacts): Finding[] {
-  // The members that serve HTTP workers fetch without an assignment.
+  // Members that fetch on behalf of HTTP workers have no assignment.
   const fetched = new Set(
     reports.partitions.filter(({ sessions }) => members.length > 0 && sessions > 0).map(partitionText)
   )

@@ -4,7 +4,7 @@ import { type Finding, problem, remark } from '../health/finding.ts'
 import { recordText } from '../queues/queue.ts'
 import type { LeaderReport } from './share-reports.ts'
 
-/** The state of a record in a few words, plus sentences on what it is waiting for and what happens next. */
+/** A short description of a record's state. The sentences say what it is waiting for and what happens next. */
 export interface RecordSentences {
   readonly status: string
   readonly details: readonly string[]
@@ -76,7 +76,7 @@ function availableSentences(report: LeaderReport, nextAttempt: string): RecordSe
   const status = 'it waits for a worker'
   if (stall !== undefined) return { status: 'it waits, because its partition is held up', details: [] }
   if (record.offset > readyOffset) return { status, details: [`The workers have reached offset ${readyOffset}.`] }
-  // A record's headers and key take effect only once the leader has read it.
+  // A record's headers and key take effect only after the leader has read the record.
   const next =
     record.state === 'unread' ? 'is the next record that the leader will read' : 'goes to the next worker that fetches'
   return { status, details: [`It ${next}, for ${nextAttempt}.`] }

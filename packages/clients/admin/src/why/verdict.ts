@@ -15,7 +15,7 @@ export interface ReplicaFacts {
   /** The copy rate of a lagging replica, if it was measured. */
   readonly growth?: Growth
   readonly offlineDirs: readonly string[]
-  /** The log directory that the log is moving to, and the bytes copied so far. */
+  /** The destination log directory of a move, and the number of bytes copied so far. */
   readonly move?: { readonly to: string; readonly copiedBytes: number } | undefined
 }
 

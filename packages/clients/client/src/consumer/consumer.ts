@@ -13,26 +13,26 @@ import { Cursor, type Fetched } from './cursor.ts'
 import { FetchSlot } from './fetch-slot.ts'
 import { Subscription, type SubscriptionOptions } from './subscription.ts'
 
-/** How long a leader may hold a fetch, and the longest wait of one poll. */
+/** How long a leader may hold a fetch. This is also the longest that one poll waits. */
 const WAIT_MS_MAX = 1000
 const DEFAULT_FETCH_BYTES_MAX = 4 << 20
-/** Limits the work of a `pollRecords` call that does nothing but skip records before the position. */
+/** Limits the work that one `pollRecords` call spends on skipping records before the current position. */
 const STEPS_MAX = 10_000
-/** The minimum size counted for each header. Even an empty header takes about this much space as text. */
+/** Each header counts as at least this many bytes. Even an empty header takes about this much space as text. */
 const HEADER_BYTES_MIN = 24
 
 export interface ConsumerOptions extends Isolation {
   /** Returns the exclusive end offset at which to stop reading a partition. By default, the consumer never stops. */
   readonly endOf?: (place: TopicPartition) => number
-  /** Returns the new offset for a position outside the log, or throws. By default, gaps are skipped and reported. */
+  /** Returns a new offset if the position is out of range, or throws. By default, gaps are skipped and reported. */
   readonly outOfRange?: (position: FetchPosition, log: { readonly start: number; readonly end: number }) => number
-  /** The size limit of a fetch from one leader. A larger batch is still returned in full. */
+  /** The size limit for a fetch from one leader. A batch that exceeds it is still returned in full. */
   readonly fetchBytesMax?: number
   /** Makes `poll` start the next fetches before it returns. */
   readonly prefetch?: boolean
-  /** Records buffered for longer than this are refetched, because they may have been compacted or deleted since. */
+  /** Records that stay buffered longer than this are refetched, because they may have been compacted or deleted. */
   readonly bufferedMsMax?: number
-  /** Refreshes the leaders at this interval, which detects a hung leader before its fetch times out. */
+  /** Leaders are refreshed at this interval, so that a hung leader is detected before its fetch times out. */
   readonly leadersAgeMsMax?: number
   /** Waits for an unavailable leader indefinitely. Storage errors still fail after the retry timeout. */
   readonly waitsForLeaders?: boolean
@@ -64,7 +64,7 @@ export class Consumer {
   #leaders: ReadonlyMap<string, number> = new Map()
   #leadersExpireMs = -Infinity
   #failure: unknown
-  /** True if the last poll did nothing but skip records before a position. Refetching would restart that work. */
+  /** True if the last poll only skipped records that precede a position. A refetch would restart that work. */
   #isSkipping = false
 
   constructor(context: ClientContext, options: ConsumerOptions = {}) {
@@ -96,7 +96,7 @@ export class Consumer {
     if (places.length > 0) this.#restartFetches()
   }
 
-  /** Subscribes, so that the group determines the assignment. The caller applies changes with `Subscription.sync`. */
+  /** Lets the group assign the partitions. The caller applies each change with `Subscription.sync`. */
   async subscribe(options: SubscriptionOptions): Promise<Subscription> {
     const subscription = new Subscription(this.#context, this, options)
     await subscription.join()
@@ -111,7 +111,7 @@ export class Consumer {
     await subscription?.leave()
   }
 
-  /** Drops the fetched records that were not returned yet. They are fetched again when needed. */
+  /** Drops the fetched records that have not been returned yet. They are fetched again when needed. */
   dropBuffered(): void {
     for (const cursor of this.#cursors.values()) cursor.clear()
   }
@@ -135,7 +135,7 @@ export class Consumer {
     return fetched.sort((a, b) => byPlace(a.place, b.place))
   }
 
-  /** Assigns the partitions, polls until each reaches its `endOf` or the context stops, and closes the consumer. */
+  /** Assigns the partitions and reads each one to its `endOf`, unless the context stops. Closes the consumer. */
   async *readToEnd(start: readonly FetchPosition[]): AsyncGenerator<Fetched> {
     this.assign(start)
     try {
@@ -145,7 +145,7 @@ export class Consumer {
     }
   }
 
-  /** Like `poll`, but decodes records. Stops at `limits.records`, or after the record that reaches `limits.bytes`. */
+  /** Like `poll`, but decodes the records. Stops once it has reached `limits.records` or `limits.bytes`. */
   async pollRecords(
     options: PollOptions,
     limits: { readonly records: number; readonly bytes: number; readonly unpack: UnpackLimits }
@@ -229,7 +229,7 @@ export class Consumer {
     }
   }
 
-  /** Closes the connections of in-flight fetches, whose wait could otherwise delay the new assignment. */
+  /** Closes the connections that have fetches in flight. Those fetches could otherwise delay the new assignment. */
   #restartFetches(): void {
     for (const [leader, slot] of this.#slots) {
       if (slot.cursors.length === 0 && this.#cursors.size > 0) continue
@@ -268,7 +268,7 @@ export class Consumer {
     } else this.#failure = error
   }
 
-  /** Returns undefined for a late result: the position has moved, or another leader has already responded. */
+  /** Returns undefined if the position has moved since the fetch, or if another leader has already responded. */
   #cursorAwaiting(result: FetchedPartition): Cursor | undefined {
     const cursor = this.#cursors.get(partitionText(result))
     return cursor?.offset === result.records.fromOffset && !cursor.isFilled ? cursor : undefined
@@ -344,7 +344,7 @@ export class Consumer {
   }
 }
 
-/** A storage error that has outlasted a leader election. Fetch responses carry no message that gives the cause. */
+/** A storage error that persists even after a leader election. Fetch responses carry no message about the cause. */
 export class StorageError extends KafkaError {
   constructor(position: FetchPosition) {
     const name = partitionText(position)

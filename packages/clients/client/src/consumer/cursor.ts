@@ -22,7 +22,7 @@ export class UndecodableBatchError extends KafkaError {
   }
 }
 
-/** A position in one partition, and the records fetched from there. Batches are decompressed one at a time. */
+/** Holds the position and the fetched records of one partition. Batches are decompressed one at a time. */
 export class Cursor implements FetchPosition {
   readonly topic: string
   readonly partition: number
@@ -71,7 +71,7 @@ export class Cursor implements FetchPosition {
     return { place: { topic: this.topic, partition: this.partition }, records, nextOffset }
   }
 
-  /** Decodes at most one record. Returns undefined for a record before the position, and at the end of a batch. */
+  /** Decodes at most one record. Returns undefined if the record precedes the position or the batch has ended. */
   step(limits: UnpackLimits): KafkaRecord | undefined {
     const { records, nextOffset } = this.#fetched!
     const header = this.#open?.header ?? records.batches[this.#nextBatch++]

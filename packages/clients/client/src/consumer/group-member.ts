@@ -14,7 +14,7 @@ import { neverAborted, retry } from '../retry.ts'
 
 /** How long this member may take to release partitions before the coordinator removes it. */
 const REBALANCE_TIMEOUT_MS = 60_000
-/** How long the coordinator may be unavailable after the user has stopped the command. */
+/** After the user stops the command, an unavailable coordinator is retried for at most this long. */
 const STOP_TIMEOUT_MS = 5000
 const LEAVE_TIMEOUT_MS = 1000
 
@@ -23,7 +23,7 @@ const JOINING = 0
 const LEAVING = -1
 
 export interface Assignment {
-  /** Incremented each time the member is removed from the group, after which others may consume its partitions. */
+  /** Incremented each time the member is removed from the group. Other members may then consume its partitions. */
   readonly incarnation: number
   /** Sorted by topic id. Topics without assigned partitions are omitted. */
   readonly topics: readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
@@ -34,7 +34,7 @@ export interface MemberOptions {
   readonly subscription:
     | { readonly subscribedTopicNames: readonly string[] }
     | { readonly subscribedTopicRegex: string }
-  /** If true, a member that has joined waits indefinitely for an unavailable coordinator. */
+  /** If true, the member waits indefinitely for an unavailable coordinator once it has joined. */
   readonly outlastsCoordinator?: boolean
   readonly onAssignment?: () => void
 }
@@ -46,7 +46,7 @@ export interface MemberIdentity {
 
 /**
  * A consumer group member (KIP-848). It sends heartbeats in the background, regardless of how long processing takes.
- * `assignment` is the target assignment, and `own` acknowledges it.
+ * `assignment` holds the target assignment. Call `own` to acknowledge it.
  */
 export class GroupMember {
   readonly id: string
@@ -62,7 +62,7 @@ export class GroupMember {
   #failure: unknown
   #ended = false
   #heartbeatLoop: Promise<unknown> = Promise.resolve()
-  /** The first heartbeat after the process was suspended. Undefined if it was not suspended. */
+  /** The first heartbeat after the process resumed from a suspension. Undefined if it was never suspended. */
   #heartbeatAfterSuspension: Promise<unknown> | undefined
   readonly #alarm: Alarm
 
@@ -79,7 +79,7 @@ export class GroupMember {
     session.stopping.addEventListener('abort', this.#alarm.ring, { once: true })
   }
 
-  /** Sends heartbeats until `leave`. Resolves early if the context stops. Throws if the group rejects the member. */
+  /** Joins and starts the heartbeats. Resolves early if the context stops. Throws if the member is rejected. */
   async join(): Promise<void> {
     const delayMs = await this.#runHeartbeats(() => this.#epoch !== JOINING || this.#session.stopping.aborted)
     this.check()
@@ -114,8 +114,8 @@ export class GroupMember {
   }
 
   /**
-   * Sends a request to the coordinator on behalf of the member, and retries transient errors. Returns undefined if the
-   * member has been removed since `incarnation`; the heartbeat loop then rejoins. Errors are prefixed with `what`.
+   * Sends a request to the coordinator on behalf of the member, and retries on transient errors. Returns undefined if
+   * the member has been removed since `incarnation`. The heartbeat loop then rejoins. Errors are prefixed with `what`.
    */
   async request<Value>(
     { what, incarnation }: { readonly what: string; readonly incarnation: number },
@@ -151,7 +151,7 @@ export class GroupMember {
     }
   }
 
-  /** Frees the partitions immediately. A failure is only reported, because the session timeout frees them anyway. */
+  /** Frees the partitions immediately. A failure is not fatal, because the session timeout frees them anyway. */
   async leave(): Promise<void> {
     this.#ended = true
     this.#session.stopping.removeEventListener('abort', this.#alarm.ring)
@@ -175,7 +175,7 @@ export class GroupMember {
     }
   }
 
-  /** Sends heartbeats until `done`, starting after `delayMs`. Returns the delay until the next heartbeat. */
+  /** After `delayMs`, sends heartbeats until `done` returns true. Returns the delay until the next one. */
   async #runHeartbeats(done: () => boolean, delayMs = 0): Promise<number> {
     const isOver = (): boolean => done() || this.#failure !== undefined
     while (!isOver()) {

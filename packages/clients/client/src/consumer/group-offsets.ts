@@ -18,7 +18,7 @@ export interface GroupIdentity {
   readonly generationIdOrMemberEpoch: number
 }
 
-/** The identity for a commit from outside the group. */
+/** The identity that a non-member uses to commit offsets. */
 export const noMember: GroupIdentity = { memberId: '', generationIdOrMemberEpoch: -1 }
 
 /** Returns the offsets and the first error. A pending transactional offset causes a retriable error (KIP-447). */

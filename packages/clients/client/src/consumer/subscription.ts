@@ -4,7 +4,7 @@ import { type FetchPosition, type TopicPartition, without } from '../partitions.
 import { type Assignment, GroupMember, type MemberOptions } from './group-member.ts'
 import { type CommittedOffset, fetchCommitted, sendCommit } from './group-offsets.ts'
 
-/** The heartbeat interval of a member that is polled but has no partitions. */
+/** The heartbeat interval while the consumer is polling but has no partitions. */
 const IDLE_HEARTBEAT_MS = 500
 
 type NamedTopic = Assignment['topics'][number] & { readonly name: string }
@@ -17,11 +17,11 @@ interface Assignable {
 }
 
 export interface SubscriptionOptions extends MemberOptions {
-  /** Returns the start positions for partitions without a committed offset. */
+  /** Returns the start positions for partitions that have no committed offset. */
   readonly startOf: (places: readonly TopicPartition[]) => Promise<FetchPosition[]> | FetchPosition[]
   /** The last chance to commit offsets for partitions that are moving to another member. */
   readonly onRevoke?: (positions: readonly FetchPosition[]) => Promise<void>
-  /** Called after an assignment was applied, with the committed offsets of the added partitions. */
+  /** Called after an assignment has been applied. It receives the committed offsets of the newly added partitions. */
   readonly onAssigned?: (topics: Assignment['topics'], committed: readonly CommittedOffset[]) => void
 }
 
@@ -63,14 +63,14 @@ export class Subscription {
     return this.#member.leave()
   }
 
-  /** Whether the consumer is reading the latest assignment. After a suspension, this waits for a heartbeat. */
+  /** Whether the consumer has the latest assignment. If the process was suspended, this waits for a heartbeat. */
   async isCurrent(): Promise<boolean> {
     await this.#member.awake()
     this.#member.check()
     return this.#member.assignment === this.#applied
   }
 
-  /** Applies the latest assignment. Call this before each poll, after processing the previous poll's records. */
+  /** Applies the latest assignment. Call this before each poll, once the previous poll's records are processed. */
   async sync(): Promise<void> {
     const isCurrent = await this.isCurrent()
     const { assignment } = this.#member

@@ -22,7 +22,7 @@ export interface DialOptions {
   readonly tls?: ClientTls | undefined
   /** Undefined to skip SASL authentication. */
   readonly sasl?: SaslLogin | undefined
-  /** The front end's advice. It is appended to the error if a response times out or the listener may require TLS. */
+  /** Advice from the front end. It is added to the error on a timeout, or if the listener may require TLS. */
   readonly advice?: { readonly timeout: string; readonly tls: string }
 }
 

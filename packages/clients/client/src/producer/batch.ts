@@ -11,7 +11,7 @@ export interface RecordMetadata {
 
 export type SendResult = RecordMetadata | { readonly error: KafkaError }
 
-/** A record whose sender waits for its individual result. */
+/** A record whose sender is waiting for a per-record result. */
 export interface TrackedRecord {
   readonly record: NewRecord
   result: SendResult | undefined
@@ -23,7 +23,7 @@ export interface Batch {
   readonly tracked?: readonly TrackedRecord[]
   /** The first codec is used. The others are fallbacks for a single record that is too large. */
   readonly codecs: readonly CompressionCodec[]
-  /** False once the batch has been sent, after which it must not change. */
+  /** False once the batch has been sent. From then on, the batch must not change. */
   isOpen: boolean
   /** The pipelined attempt. Resolves with undefined if it failed. */
   pipelined?: Promise<Acknowledgement | undefined> | undefined
@@ -36,9 +36,9 @@ export function trackedBatch(tracked: readonly TrackedRecord[], codecs: Batch['c
 }
 
 /**
- * Returns the batches to send in place of a rejected batch. The error is stored in the tracked records that caused the
+ * Returns the batches that replace a rejected batch. The error is stored in the tracked records that caused the
  * rejection. A leader rejects a batch as a whole, so the remaining records are resent in two halves. Throws the error
- * if an appended record caused it.
+ * if it was caused by a record from `append`.
  */
 export function splitRejected(batch: Batch, error: RecordRejectedError): Batch[] {
   const { builder, tracked, codecs } = batch

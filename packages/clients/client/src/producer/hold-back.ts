@@ -1,4 +1,4 @@
-/** Buffering ends at `bytesMax`, or when the input is idle for `quietMs`. */
+/** Buffering stops when `bytesMax` is reached or the input has been idle for `quietMs`. */
 export interface HoldLimits {
   readonly bytesMax: number
   readonly quietMs: number
@@ -6,8 +6,8 @@ export interface HoldLimits {
 }
 
 /**
- * Buffers a stream until it ends, goes idle or exceeds `bytesMax`, and then passes items through as they arrive. This
- * way, an error anywhere in a typical file is found before any of the file is written.
+ * Buffers a stream until it ends, goes idle or exceeds `bytesMax`. After that, items pass through as they arrive. For a
+ * typical file, any error is therefore found before the first record is written.
  */
 export async function* holdBack<Piece>(
   source: AsyncIterable<Piece>,

@@ -5,7 +5,7 @@ const LINE_FEED = 0x0a
 const CARRIAGE_RETURN = 0x0d
 
 /**
- * Yields the lines of each chunk together, without line breaks. The last line does not need a line break. Throws a
+ * Yields one array of lines per chunk, with the line breaks removed. The last line does not need a line break. Throws a
  * LongLineError as soon as a line exceeds `bytesMax`.
  */
 export async function* linesOf(
@@ -85,7 +85,7 @@ function begin(head: Buffer): { readonly decoder: TextDecoder | undefined; reado
   return { decoder: mark.encoding === 'utf-8' ? undefined : new TextDecoder(mark.encoding, { fatal: true }), chunk }
 }
 
-/** A call without a chunk marks the end of the input, and throws if a character is incomplete. */
+/** Omit `chunk` to signal the end of the input. That call throws if a character is incomplete. */
 function decoded(decoder: TextDecoder, chunk?: Buffer): Buffer {
   try {
     return Buffer.from(chunk === undefined ? decoder.decode() : decoder.decode(chunk, { stream: true }))

@@ -9,7 +9,7 @@ import { advance, type BatchIdentity, type IdentitySource } from './producer-ids
 
 /** A leader detects duplicates among a producer's last five batches. */
 const IN_FLIGHT_MAX = 5
-/** Approximate encoded size of a record without key, value and headers. */
+/** The approximate encoded size of a record, excluding its key, value and headers. */
 const RECORD_OVERHEAD_BYTES = 16
 /** Larger records go straight to a fallback codec, because a broker disconnects if a request is far above its limit. */
 const UNCOMPRESSED_BYTES_MAX = 8_000_000
@@ -31,7 +31,7 @@ export interface WriterOwner {
   readonly ids: IdentitySource | undefined
   /** Size of the queued batches, including those in flight. */
   bufferedBytes: number
-  /** Set when appended records could not be written. No new batch is sent after that. */
+  /** Set if records from `append` could not be written. No new batch is sent after that. */
   failure: { readonly error: unknown } | undefined
   onWritten(place: TopicPartition, records: number, baseOffset: number): void
 }
@@ -46,7 +46,7 @@ export class PartitionWriter {
   readonly #place: TopicPartition
   readonly #name: string
   readonly #queue: Batch[] = []
-  /** The identity of the first batch in the queue. Held only while draining. */
+  /** The identity of the first batch in the queue. It is held only while the queue is draining. */
   #identity: BatchIdentity | undefined
   #isPipelining = false
   #draining: Promise<void> | undefined
@@ -62,7 +62,7 @@ export class PartitionWriter {
     const { batchBytesMax, codecs } = this.#owner
     let batch = this.#queue.at(-1)
     if (batch?.isOpen !== true || batch.builder.bytes + sizeOf(record) > batchBytesMax) {
-      // The batch after a full one will probably fill up too.
+      // If the previous batch filled up, this one probably will too.
       const builder = new BatchBuilder(batch?.isOpen === true ? { bytesExpected: batchBytesMax } : {})
       this.#splice(this.#queue.length, 0, [(batch = { builder, codecs, isOpen: true })])
     }
@@ -137,8 +137,8 @@ export class PartitionWriter {
     try {
       return await retry(context, attempt, { signal, retryIf })
     } catch (error) {
-      // Appended records and transactions must fail rather than restart the sequence, because their earlier records may
-      // have been lost.
+      // For records from `append` and for transactions, fail instead of restarting the sequence, because earlier
+      // records may have been lost.
       const mayRestart = batch.tracked !== undefined && transactionalId === null && !!this.#identity?.baseSequence
       if (error instanceof RecordRejectedError) this.#splice(0, 1, splitRejected(batch, error))
       else if (mayRestart && error instanceof KafkaError && lostStateErrors.has(error.code)) {
@@ -154,7 +154,7 @@ export class PartitionWriter {
     if (!this.#isPipelining || identity === undefined || this.#owner.failure !== undefined) return
     for (const [index, batch] of this.#queue.slice(0, IN_FLIGHT_MAX).entries()) {
       // Do not pipeline the last batch, so that it can grow while others are in flight. Do not pipeline tracked batches
-      // either: removing a rejected record from one would shift the later sequence numbers.
+      // either, because removing a rejected record would shift the later sequence numbers.
       const isGrowing = batch.isOpen && index > 0 && index === this.#queue.length - 1
       if (isGrowing || batch.tracked !== undefined) return
       batch.isOpen = false

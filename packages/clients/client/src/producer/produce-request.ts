@@ -21,7 +21,7 @@ const contentErrors: ReadonlySet<number> = new Set([
 /** Each field is -1 if the leader did not report it. */
 export type Acknowledgement = Pick<PartitionProduceResponse, 'baseOffset' | 'logAppendTimeMs'>
 
-/** The leader rejected records because of their size or content. It may still accept others for the partition. */
+/** The leader rejected records because of their size or content. The partition may still accept other records. */
 export class RecordRejectedError extends KafkaError {
   /** The invalid records of the batch, if the leader identified them (KIP-467). */
   readonly recordErrors: PartitionProduceResponse['recordErrors']

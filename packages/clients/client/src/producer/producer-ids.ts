@@ -12,7 +12,7 @@ export interface ProducerId {
   readonly producerEpoch: number
 }
 
-/** The fields by which a leader recognizes a resent batch (KIP-98). */
+/** The fields that a leader uses to recognize a resent batch (KIP-98). */
 export interface BatchIdentity extends ProducerId {
   readonly baseSequence: number
 }
@@ -20,7 +20,7 @@ export interface BatchIdentity extends ProducerId {
 /** Provides a partition writer with the identity of its next batch. Partitions are keyed by `partitionText`. */
 export interface IdentitySource {
   acquire(partition: string): Promise<BatchIdentity>
-  /** `next` is the identity for the batch after the last acknowledged one. */
+  /** `next` is the identity of the batch that follows the last acknowledged one. */
   release(partition: string, next: BatchIdentity): void
   /** The batch with this identity failed, but may have been written. */
   discard(partition: string, failed: BatchIdentity): void
@@ -33,9 +33,9 @@ export const advance = (identity: BatchIdentity, records: number): BatchIdentity
 })
 
 /**
- * Idle producer ids, shared by short-lived producers. A log remembers each id for a day, so a new id for every HTTP
- * request would exhaust the broker's memory. With a pool, a partition sees only as many ids as it has had concurrent
- * writers.
+ * A pool of idle producer ids that short-lived producers share. A log remembers each id for a day, so a new id for
+ * every HTTP request would exhaust the broker's memory. With a pool, the number of ids in a partition is limited to its
+ * peak number of concurrent writers.
  */
 export class ProducerIdPool extends LruMap<BatchIdentity[]> {
   constructor() {
@@ -46,7 +46,7 @@ export class ProducerIdPool extends LruMap<BatchIdentity[]> {
 export class IdempotentIds implements IdentitySource {
   readonly #cluster: Cluster
   readonly #pool: ProducerIdPool
-  /** One new id can be used for all partitions, but it can start at sequence 0 only once per partition. */
+  /** A new id can be used for all partitions, but it can start at sequence 0 only once in each. */
   #fresh: { readonly id: Promise<ProducerId>; readonly usedIn: Set<string> } | undefined
 
   constructor(cluster: Cluster, pool = new ProducerIdPool()) {

@@ -10,22 +10,22 @@ import { PartitionWriter, type WriterOwner } from './partition-writer.ts'
 import { IdempotentIds, type ProducerIdPool } from './producer-ids.ts'
 import { TransactionManager, type TransactionOptions } from './transaction-manager.ts'
 
-/** Below the default of max.message.bytes. */
+/** This is below the default of max.message.bytes. */
 export const DEFAULT_BATCH_BYTES_MAX = 1_000_000
-/** `ready` waits while this many bytes are unacknowledged. */
+/** `ready` waits while at least this many bytes are unacknowledged. */
 const BUFFERED_BYTES_MAX = 32 << 20
-/** Limits the requests that `send` has in flight for a topic with many partitions. */
+/** Limits the number of in-flight requests when `send` writes to a topic with many partitions. */
 const CONCURRENT_PARTITIONS_MAX = 32
 
 export interface ProducerOptions {
-  /** The producer is idempotent with -1 (all), which is the default. */
+  /** Defaults to -1 (all), which makes the producer idempotent. */
   readonly acks?: -1 | 0 | 1
   readonly compression?: CompressionCodec
-  /** Codecs to try, in order, for a single record that the leader rejects as too large. */
+  /** If the leader rejects a single record as too large, these codecs are tried in order. */
   readonly fallbackCompression?: readonly CompressionCodec[]
   /** A batch that is still too large for the topic is split. */
   readonly batchBytesMax?: number
-  /** Ends the retries. By default they continue after `stopping` aborts, so that queued records are still written. */
+  /** Stops the retries. By default, they outlast `stopping`, so that queued records are still written. */
   readonly signal?: AbortSignal
   readonly idPool?: ProducerIdPool
   readonly transaction?: TransactionOptions
@@ -36,11 +36,11 @@ export interface ProducerOptions {
 export interface ProducerRecord extends NewRecord, TopicPartition {}
 
 /**
- * Writes records in order within each partition. `send` returns a result per record, and a rejected record does not
- * block the others. `append` is for streams: it keeps no per-record state, pipelines batches, and stops on a failure.
+ * Writes records in order within each partition. `send` returns a result per record, so a rejected record does not
+ * block the others. `append` is for streams. It keeps no per-record state, pipelines batches, and stops on a failure.
  */
 export class Producer {
-  /** Rejects after an appended record first fails, as soon as no batches are in flight. */
+  /** Rejects once a record from `append` has failed and no batches are in flight. */
   readonly failed: Promise<never>
   readonly #owner: WriterOwner
   readonly #transactions: TransactionManager | undefined
@@ -103,7 +103,7 @@ export class Producer {
     return this.#sendUntil(() => this.#owner.bufferedBytes < BUFFERED_BYTES_MAX)
   }
 
-  /** Resolves when all appended records are acknowledged, and all calls of `send` have finished. */
+  /** Resolves when all appended records are acknowledged and all calls to `send` have finished. */
   flush(): Promise<void> {
     return this.#sendUntil(() => this.#running.size === 0)
   }
@@ -122,7 +122,7 @@ export class Producer {
     return this.#track(this.#manager.sendOffsets(group, offsets, member))
   }
 
-  /** After a retriable error the outcome is unknown, so commit again. After any other error, abort. */
+  /** If this throws a retriable error, the outcome is unknown, so retry the commit. On any other error, abort. */
   async commitTransaction(): Promise<void> {
     await this.flush()
     await this.#manager.end('commit')

@@ -22,14 +22,14 @@ export interface TransactionOptions {
 }
 
 /**
- * The transaction state of a producer. With transaction.version 2 (KIP-890), which is required, brokers add partitions
+ * The transaction state of a producer. This requires transaction.version 2 (KIP-890), in which brokers add partitions
  * and groups implicitly. Each transaction has its own epoch, so a delayed request cannot affect the next transaction.
  */
 export class TransactionManager implements IdentitySource {
   readonly #context: ClientContext
   readonly #options: TransactionOptions
   readonly #signal: AbortSignal
-  /** 'commit' and 'abort' mean that EndTxn has been sent, and its outcome is not known yet. */
+  /** 'commit' and 'abort' mean that EndTxn has been sent but its outcome is not known yet. */
   #state: 'uninitialized' | 'ready' | 'open' | 'commit' | 'abort' = 'uninitialized'
   #id: ProducerId = { producerId: -1, producerEpoch: -1 }
   readonly #sequences = new Map<string, number>()

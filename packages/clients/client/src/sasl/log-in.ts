@@ -12,7 +12,7 @@ export interface SaslLogin {
   readonly password: string
 }
 
-/** Authenticates a connection. Only ApiVersions may be sent before this. `nonce` must be unique for each login. */
+/** Authenticates a connection. Only ApiVersions may precede the login. `nonce` must be unique for each login. */
 export async function logIn(
   connection: Pick<Connection, 'request'>,
   { mechanism, user, password }: SaslLogin,

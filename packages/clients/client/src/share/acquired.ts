@@ -10,7 +10,7 @@ export interface AcquiredRange {
 
 export interface Acquired {
   readonly records: readonly (KafkaRecord & { readonly deliveryCount: number })[]
-  /** Offsets without a record, because of compaction or a transaction marker. */
+  /** Offsets that have no record, because they were compacted away or hold a transaction marker. */
   readonly gaps: readonly number[]
   /** Offsets in batches that cannot be decoded within the limits. */
   readonly unreadable: readonly number[]
@@ -38,7 +38,7 @@ export class UnpackBudget {
   }
 }
 
-/** A leader returns complete batches, but only the records in `ranges` are acquired by this member (KIP-932). */
+/** A leader returns complete batches, but this member has acquired only the records in `ranges` (KIP-932). */
 export function readAcquired(bytes: Buffer, ranges: readonly AcquiredRange[], budget: UnpackBudget): Acquired {
   const counts = new Map<number, number>()
   for (const { firstOffset, lastOffset, deliveryCount } of ranges)

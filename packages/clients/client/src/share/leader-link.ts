@@ -13,7 +13,7 @@ export interface Fetched {
   readonly deliveries: readonly Delivery[]
   /** One error for each partition that could not be read. */
   readonly faults: readonly KafkaError[]
-  /** True if some acquired offsets had no record, so more records may be available than were returned. */
+  /** True if some acquired offsets had no record. In that case, more records may be available. */
   readonly hasGaps: boolean
 }
 
@@ -41,7 +41,7 @@ const lostCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.INVALID_SHARE_SESSION_EPOCH
 ])
 
-/** After these errors, the lock may still be valid, either on a new leader or on this leader after a short delay. */
+/** After these errors, the lock may still be valid. A new leader may honor it, or this one may after a short delay. */
 const movedCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -95,7 +95,7 @@ export class LeaderLink {
     })
   }
 
-  /** Takes over a lock granted by a previous leader, so that its acknowledgements are sent to this leader. */
+  /** Takes over a lock that a previous leader granted, so that its acknowledgements go to this leader. */
   adopt(lock: number): Promise<void> {
     return this.#requests.run(async () => {
       const isOpen = this.#openSession() !== undefined
@@ -177,7 +177,7 @@ export class LeaderLink {
     if (!share.open) for (const { lock } of sent) if (this.#locks.get(lock)?.isKeyed === true) this.#locks.detach(lock)
     for (const own of groupBy(sent, ({ topicId, partition }) => `${topicId}:${partition}`).values()) {
       const outcome = outcomeAt(own[0]!)
-      // One lost lock fails all acknowledgements for its partition. The response does not identify it, so bisect.
+      // If one lock is lost, all acknowledgements for its partition fail. Bisect to find out which lock it is.
       if (outcome.status === 'lost' && own.length > 1) await this.#sendHalves(own)
       else for (const one of own) this.#settle(one, outcome)
     }
@@ -190,7 +190,7 @@ export class LeaderLink {
   }
 
   #settle({ lock, type, resolve }: Waiting, outcome: Outcome): void {
-    // Keep the lock after a failed renewal, because disabled renewals cause the same error as a lost lock.
+    // Keep the lock after a failed renewal. If renewals are disabled, the error is the same as for a lost lock.
     if (type === 'renew' && outcome.status === 'done') this.#locks.renew(lock, outcome.lockMs)
     if (outcome.status !== 'done' && movedCodes.has(outcome.errorCode)) this.#locks.detach(lock)
     else if (type !== 'renew' && outcome.status !== 'failed') this.#locks.remove(lock)

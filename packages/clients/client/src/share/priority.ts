@@ -2,10 +2,10 @@ import type { ShareConsumer } from './share-consumer.ts'
 
 type Take = ShareConsumer['take']
 
-/** As the leaders do, the client starts every Nth `take` with a lower-priority topic, so that no topic starves. */
+/** Like the leaders, the client starts every Nth `take` with a lower-priority topic, so that no topic starves. */
 const TAKES_PER_REVERSAL = 10
 
-/** A leader applies share.topic.priority only to its own partitions, so poll all leaders for each rank in turn. */
+/** A leader applies share.topic.priority only to its own partitions, so poll all leaders one rank at a time. */
 export function takeByPriority(
   consumer: { readonly take: Take },
   topics: readonly string[],

@@ -33,7 +33,7 @@ export interface ConsumerOptions extends ShareSubscription {
   readonly everyPartition?: boolean
   /** How long the acknowledgement of a keyed record waits for a new partition leader. 0 disables the wait. */
   readonly newLeaderWaitMs?: () => number
-  /** Records beyond these limits are released. */
+  /** Records that exceed these limits are released. */
   readonly unpack?: UnpackLimits
 }
 
@@ -48,8 +48,8 @@ export interface TakeOptions {
 }
 
 /**
- * A share group consumer that acquires only as many records as the caller requests, because each acquisition uses a
- * delivery attempt. It therefore fetches from one leader at a time, and never prefetches between calls of `take`.
+ * A share group consumer. It acquires only as many records as the caller requests, because each acquisition uses a
+ * delivery attempt. It therefore fetches from one leader at a time, and never prefetches between calls to `take`.
  */
 export class ShareConsumer {
   readonly #session: ConsumerSession
@@ -85,7 +85,7 @@ export class ShareConsumer {
     return this.#member.assignment.length > 0
   }
 
-  /** Whether the last poll reached every assigned partition and all of its available records. */
+  /** Whether the last poll reached every assigned partition and saw all available records. */
   get seesAll(): boolean {
     return this.isAssigned && this.#routes?.areComplete === true && this.#faults.length === 0 && !this.#isInGaps
   }
@@ -104,7 +104,7 @@ export class ShareConsumer {
     return this.#member.join()
   }
 
-  /** Changes the subscription. Records already acquired from other topics can still be acknowledged. */
+  /** Changes the subscription. Records that were already acquired from other topics can still be acknowledged. */
   subscribe(topics: readonly string[]): void {
     this.#member.subscribe(topics)
     this.#reroute()
@@ -130,7 +130,7 @@ export class ShareConsumer {
     const link = this.#links.get(this.#locks.get(lock)?.leader ?? -1)
     const first = (await link?.acknowledge(lock, verdict)) ?? lockIsGone
     const outcome = first.status === 'done' ? first : await this.#followLeader(lock, verdict, first)
-    // The acknowledgement may have made this record, or the next record with its key, available.
+    // The acknowledgement may have unblocked this record or the next record with the same key.
     if (verdict !== 'renew') this.#alarm.ring()
     return outcome
   }
@@ -144,7 +144,7 @@ export class ShareConsumer {
     await this.#member.leave()
   }
 
-  /** Resends the acknowledgement to a new leader, which keeps the worker's lock if the group has key ordering. */
+  /** Resends the acknowledgement to a new leader. With key ordering, that leader honors the worker's lock. */
   async #followLeader(lock: number, verdict: Verdict, first: Outcome): Promise<Outcome> {
     const { clock, pause } = this.#session
     const timeoutMs = this.#options.newLeaderWaitMs?.() ?? 0
@@ -158,7 +158,7 @@ export class ShareConsumer {
         const why = outcome.status === 'done' ? lockIsGone.why : outcome.why
         return { status: 'failed', why, errorCode: ErrorCode.LEADER_NOT_AVAILABLE }
       }
-      // The new leader restarts the lock duration when it takes over.
+      // The new leader restarts the lock timer when it takes over.
       this.#locks.renew(lock)
       const next = await this.#acknowledgeAtCurrentLeader(lock, verdict)
       // An earlier attempt that got no response may already have acknowledged the record.
@@ -210,7 +210,7 @@ export class ShareConsumer {
     return []
   }
 
-  /** Only the last leader polled in a round may wait for records, at most until `endMs`. */
+  /** Only the last leader in a round may hold the fetch to wait for records, and only until `endMs`. */
   async #pollLeaders(options: TakeOptions, endMs: number): Promise<Delivery[]> {
     const { topics, bytesMax = DEFAULT_BYTES_MAX } = options
     const routes = Array.from(await this.#currentRoutes(), ([leader, all]) => ({
@@ -266,7 +266,7 @@ export class ShareConsumer {
     return link
   }
 
-  /** Records a failure instead of throwing, so that one failed broker does not block the others. */
+  /** Stores the error instead of throwing it, so that one failed broker does not block the others. */
   #recordingFailure<Result>(pending: Promise<Result>): Promise<Result | undefined> {
     return pending.catch((error: unknown) => {
       if (!(error instanceof KafkaError)) throw error

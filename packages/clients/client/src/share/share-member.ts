@@ -12,7 +12,7 @@ import type { ConsumerSession } from './deliveries.ts'
 /** Special values of the member epoch. */
 const JOINING = 0
 const LEAVING = -1
-/** The initial backoff when polling for an assignment. A new group has none until its state is initialized. */
+/** The initial backoff when polling for an assignment. A new group has no assignment until its state is initialized. */
 const FIRST_ASSIGNMENT_POLL_MS = 50
 
 export type ShareAssignment = readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
@@ -22,7 +22,7 @@ export interface ShareSubscription {
   readonly topics: readonly string[]
 }
 
-/** A share group member (KIP-932). Once joined, it sends heartbeats and waits indefinitely for a coordinator. */
+/** A share group member (KIP-932). After joining, it sends heartbeats and waits indefinitely for a coordinator. */
 export class ShareMember {
   readonly id: string
   readonly #session: ConsumerSession
@@ -134,7 +134,7 @@ export class ShareMember {
     const connection = await this.#coordinator.connection()
     // A member cannot join with an empty subscription.
     const topics = memberEpoch === JOINING && this.#topics.length === 0 ? this.#subscription.topics : this.#topics
-    // If the request includes the topics, the response includes the assignment, so a lost response is harmless.
+    // When the request lists the topics, the response includes the assignment. A lost response is therefore harmless.
     const subscribedTopicNames = memberEpoch === LEAVING ? null : topics
     const message = { groupId: group, memberId: this.id, memberEpoch, subscribedTopicNames }
     const response = await connection.request(ShareGroupHeartbeatApi, message)

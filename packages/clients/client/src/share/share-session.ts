@@ -51,7 +51,7 @@ export class ShareSession {
     return this.#connection.open
   }
 
-  /** The request is incremental: it lists only the partitions to add to the session and to remove from it. */
+  /** The request is incremental. It lists only the partitions that are added to or removed from the session. */
   async fetch(partitions: readonly SharePartition[], limits: FetchLimits): Promise<ShareFetchResponse> {
     const before = this.#partitions
     this.#partitions = partitions
@@ -114,7 +114,7 @@ export class ShareSession {
       checked(response.errorCode, `group ${this.#member.groupId}`, response.errorMessage)
       return response
     } catch (error) {
-      // If the connection is still open, the request was never sent because the broker does not support its version.
+      // If the connection is still open, the request was not sent because its version is unsupported.
       const isUnsupported = error instanceof KafkaError && error.code === undefined && this.open
       this.#connection.close()
       throw isUnsupported ? new KafkaError(error.message, { code: ErrorCode.UNSUPPORTED_VERSION }) : error

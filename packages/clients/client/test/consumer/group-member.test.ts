@@ -20,7 +20,7 @@ type Answer =
 
 const topic = { name: 'orders', id: '0123456789abcdefghijkl' }
 
-/** A coordinator that responds from a script, and repeats the last entry forever. Only pauses advance the clock. */
+/** A coordinator that follows a script of responses and repeats the last one forever. Only pauses advance the clock. */
 function scripted(script: readonly Answer[], { served = [ConsumerGroupHeartbeatApi.key], answersLater = false } = {}) {
   const beats: Beat[] = []
   const remarks: string[] = []

@@ -5,7 +5,7 @@ async function* chunks(...texts: (string | Buffer)[]) {
   for (const text of texts) yield Buffer.from(text)
 }
 
-/** Collects the lines as strings with one character per byte. */
+/** Collects the lines as strings, decoding each byte as one character. */
 async function all(source: AsyncIterable<Buffer>, bytesMax?: number): Promise<string[][]> {
   const found: string[][] = []
   for await (const lines of linesOf(source, bytesMax)) found.push(lines.map((line) => line.toString('latin1')))

@@ -22,14 +22,14 @@ export interface DrainOptions {
 
 const POLL_INTERVAL_MS = 2000
 const SAMPLES_MAX = 30
-/** The controller computes a plan for each request, so poll less often for the reasons why replicas are stuck. */
+/** The reasons for stuck replicas are polled less often, because each request makes the controller compute a plan. */
 const REASONS_INTERVAL_MS = 30_000
 /** If all remaining replicas are stuck for this long, an operator has to intervene. */
 const STUCK_TIMEOUT_MS = 30_000
 /** A drain can take hours, so the command tolerates broker restarts and network failures for this long. */
 const UNREACHABLE_TIMEOUT_MS = 120_000
 
-/** Starts a drain and shows its progress. The drain runs in the cluster, and continues if this command is stopped. */
+/** Starts a drain and shows its progress. The drain runs in the cluster, so it continues if this command is stopped. */
 export async function drain(session: TerminalSession, id: number, options: DrainOptions): Promise<Report> {
   if (options.dryRun === true) return dryRunReport(await previewDrain.run(session, { id }))
   await drainBroker.run(session, { id })
@@ -41,7 +41,7 @@ export async function drain(session: TerminalSession, id: number, options: Drain
   return report(options.json === true && first.moving > 0 ? await watch.poll() : first, watch)
 }
 
-/** The controller has found a target for every replica, but partitions without a leader still cannot be copied. */
+/** Even if the controller has found a target for every replica, a leaderless partition cannot be copied. */
 function dryRunReport(status: DrainStatus): Report {
   const { broker, replicas, stuck } = status
   if (replicas === 0) return { json: status, text: `Broker ${broker} has no replicas to move.` }

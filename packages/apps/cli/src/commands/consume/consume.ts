@@ -38,7 +38,7 @@ export async function consume(session: TerminalSession, topic: string, options: 
   const start = await startOffsets(session, partitions, from, isolation)
   const ends = options.follow === true ? undefined : await endOffsets(session.cluster, partitions, isolation)
   const endOffsetOf = new Map(ends?.map((end) => [partitionText(end), end.offset]))
-  // Partitions that are added to the topic later are not read, unless the command follows the topic.
+  // Partitions that are added later are read only if the command is following the topic.
   const endOf = (place: TopicPartition): number =>
     ends === undefined ? Infinity : (endOffsetOf.get(partitionText(place)) ?? 0)
   // With --count, prefetched records may never be needed.

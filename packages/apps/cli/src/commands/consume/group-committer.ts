@@ -16,11 +16,11 @@ const COMMIT_INTERVAL_MS = 1000
 interface GroupOptions {
   readonly group: string
   readonly topic: { readonly name: string; readonly id: string }
-  /** Where to start in the partitions without a committed offset. */
+  /** The start positions for partitions that have no committed offset. */
   readonly start: readonly FetchPosition[]
 }
 
-/** Subscribes the consumer of `gregor consume --group`, and commits the positions of the printed records. */
+/** Subscribes to the topic for `gregor consume --group`, and commits the offsets of the printed records. */
 export class GroupCommitter {
   readonly #context: ClientContext
   readonly #consumer: Consumer
@@ -56,7 +56,7 @@ export class GroupCommitter {
     })
   }
 
-  /** Applies rebalances and due commits. Returns false if the member has partitions and has read them to the end. */
+  /** Handles rebalances and commits when due. Returns false if the member has partitions and is at the end of them. */
   async sync(): Promise<boolean> {
     await this.#subscription!.sync()
     if (this.#context.clock.monotonicMs() - this.#committedAtMs >= COMMIT_INTERVAL_MS) await this.#commit()

@@ -10,12 +10,12 @@ export interface OffsetSpan {
 }
 
 /**
- * Decides from the partitions' offset ranges whether a number with ten or more digits is an offset or a timestamp in
- * milliseconds. Throws an InvalidInputError if it could be both, or looks like neither.
+ * Decides whether a number with ten or more digits is an offset or a timestamp in milliseconds, based on the
+ * partitions' offset ranges. Throws an InvalidInputError if both are plausible or neither is.
  */
 export function meaningOf(number: number, spans: readonly OffsetSpan[]): 'offset' | 'time' {
   const asOffset = `write offset:${number} for an offset`
-  // An offset is a valid argument even if retention has removed it or it has not been written yet.
+  // An offset is a valid argument even if its record has been deleted or has not been written yet.
   if (number < EARLIEST_PLAUSIBLE_MS) {
     if (spans.some(({ end }) => number <= 2 * end)) return 'offset'
     const asSeconds = new Date(number * 1000).toISOString()

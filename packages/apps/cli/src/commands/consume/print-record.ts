@@ -50,7 +50,7 @@ export function recordJson({ offset, timestamp, key, value, headers }: KafkaReco
   return { offset, timestamp, key: jsonOf(key), value: jsonOf(value), headers: headersJson(headers) }
 }
 
-/** A record's fields are views into the buffer that it was read from, and keep that whole buffer in memory. */
+/** A record's fields are views into the source buffer, so they keep that whole buffer in memory. */
 export function copyRecord({ offset, timestamp, key, value, headers }: KafkaRecord): KafkaRecord {
   const copy = (bytes: Buffer | null): Buffer | null => bytes && Buffer.from(bytes)
   const own = headers.map((header) => ({ key: header.key, value: copy(header.value) }))

@@ -61,7 +61,7 @@ async function rangesOf(session: TerminalSession, topic: string, options: Export
   const { from = 'beginning', to = 'end' } = options
   const places = selectPartitions(topic, await session.cluster.topic(topic), options.partition)
   const [first, last] = await Promise.all([from, to].map((text) => parsePosition(session.cluster, places, text)))
-  // An offset and a time can be in a different order in each partition, so they are not compared.
+  // An offset cannot be compared with a time, because their order may differ between partitions.
   if (first!.kind === last!.kind && first!.value > last!.value)
     throw new InvalidInputError(`--from ${from} is after --to ${to}`)
   const isolation = { readCommitted: options.uncommitted !== true }
@@ -73,7 +73,7 @@ async function rangesOf(session: TerminalSession, topic: string, options: Export
     .filter(({ offset, endOffset }) => offset < endOffset)
 }
 
-/** Query engines treat all files in a directory as one table, so a second export into it would duplicate records. */
+/** Query engines treat a directory as one table, so a second export to the same directory would duplicate records. */
 async function prepareDirectory({ fileSystem, folder }: Destination, places: readonly TopicPartition[]): Promise<void> {
   if (places.length === 0) return
   await fileSystem.makeDirectory(folder)

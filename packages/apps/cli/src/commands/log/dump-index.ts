@@ -28,7 +28,7 @@ export function dumpOffsetIndex(file: DumpedFile, baseOffset: number): Promise<R
   })
 }
 
-/** A `.timeindex` entry guarantees that no batch up to its offset has a later timestamp. */
+/** A `.timeindex` entry guarantees that no batch at or before its offset has a later timestamp. */
 export function dumpTimeIndex(file: DumpedFile, baseOffset: number): Promise<Report> {
   return dumpIndex(file, {
     kind: 'time index',

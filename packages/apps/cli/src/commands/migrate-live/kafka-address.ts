@@ -2,7 +2,7 @@ import { addressText, isAnyHost, parseAddress } from '@gregor/base'
 import { InvalidInputError } from '@gregor/client'
 import { parseProperties } from '@gregor/config'
 
-/** Returns the client address in a `server.properties`, preferring a listener that is not for inter-node traffic. */
+/** Returns the client address from a `server.properties` file. Avoids inter-node listeners if possible. */
 export function clientAddress(file: string, text: string): string {
   const settings = new Map(parseProperties(text).map(({ key, value }) => [key, value.trim()]))
   const listOf = (key: string): string[] => (settings.get(key) ?? '').split(/\s*,\s*/).filter((item) => item !== '')

@@ -10,7 +10,7 @@ export interface KafkaTopic {
   readonly configs: readonly Pick<ConfigEntry, 'name' | 'value' | 'source'>[]
 }
 
-/** These configs are specific to Kafka's brokers, or would make Gregor reject or re-timestamp old records. */
+/** These configs either apply only to Kafka brokers or would make Gregor reject or re-timestamp old records. */
 const neverCopied = [
   'follower.replication.throttled.replicas',
   'leader.replication.throttled.replicas',
@@ -22,7 +22,7 @@ const neverCopied = [
   'unclean.leader.election.enable'
 ]
 
-/** Includes the configs that Gregor would reject, because MirrorMaker could not create a topic that has one. */
+/** The result includes any config that Gregor would reject. Otherwise MirrorMaker could not create the topic. */
 export function excludedConfigs(topics: readonly KafkaTopic[]): string[] {
   const rejected = topics
     .flatMap(({ configs }) => configs)

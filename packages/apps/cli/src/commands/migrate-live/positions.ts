@@ -32,7 +32,7 @@ async function* committedRecords(
   return offset
 }
 
-/** True if only markers and aborted records remain before `end`. MirrorMaker's position never advances past them. */
+/** True if only markers and aborted records remain before `end`. MirrorMaker never advances past such a tail. */
 export async function isNothingLeft(cluster: Cluster, from: FetchPosition, end: number): Promise<boolean> {
   const first = await committedRecords(cluster, from, { end, bytesMax: 64 << 10 }).next()
   return first.done === true && first.value >= end

@@ -38,7 +38,7 @@ type Offsets = ReadonlyMap<string, number>
 export interface Inventory {
   readonly topics: readonly KafkaTopic[]
   readonly groups: readonly ListedGroup[]
-  /** The number of partitions of each topic in Gregor. */
+  /** The partition count of each topic in Gregor. */
   readonly copies: ReadonlyMap<string, number>
   readonly gregorGroups: readonly ListedGroup[]
 }
@@ -51,7 +51,7 @@ export async function mirrorProgress(sides: Sides, inventory: Inventory): Promis
   const { kafka, gregor } = sides
   const { copies } = inventory
   const originals = inventory.topics.flatMap(({ name, partitions }) => partitionsOf(name, partitions))
-  // Read the positions before the end offsets, so that a record that arrives in between counts as not copied.
+  // Read the positions before the end offsets. A record that arrives in between then counts as not copied.
   const positions = await mirrorPositions(gregor, copies.get(positionsTopic) ?? 0)
   const starts = await offsetMap(kafka, originals, 'earliest')
   const ends = await offsetMap(kafka, originals, 'latest')

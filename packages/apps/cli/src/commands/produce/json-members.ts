@@ -1,6 +1,6 @@
 /**
- * Returns the source text of each member of a JSON object, so that numbers keep the digits that JSON.parse would round.
- * The text must be a valid JSON object. As in JSON.parse, the last duplicate name wins.
+ * Returns the source text of each member of a JSON object. Unlike JSON.parse, this does not round numbers. The text
+ * must be a valid JSON object. As in JSON.parse, the last duplicate name wins.
  */
 export function membersOf(text: string): ReadonlyMap<string, string> {
   const members = new Map<string, string>()
@@ -17,7 +17,7 @@ export function membersOf(text: string): ReadonlyMap<string, string> {
   }
 }
 
-/** Returns the source text of each item of a JSON array, which must be non-empty and have no whitespace around it. */
+/** Returns the source text of each item in a JSON array. The array must be non-empty and already trimmed. */
 export function itemsOf(text: string): string[] {
   const inner = text.slice(1, -1)
   const items: string[] = []

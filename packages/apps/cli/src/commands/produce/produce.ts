@@ -102,7 +102,7 @@ function explained(error: LongLineError, topic: string, { lines, compression }: 
 async function* queued(session: TerminalSession, writing: Writing): AsyncGenerator<Block> {
   const { topic, partitions, producer, options } = writing
   const parser = new LineParser(options)
-  // Records without a key stick to one partition per block of input, and then move to the next partition.
+  // Records without a key go to the same partition for one block of input. The next block uses the next partition.
   let sticky = session.clock.wallMs() % partitions
   for await (const lines of session.lines(lineBytesMax(writing))) {
     const records = parser.recordsOf(lines, session.clock.wallMs())
@@ -118,8 +118,8 @@ async function* queued(session: TerminalSession, writing: Writing): AsyncGenerat
 }
 
 /**
- * Returns the maximum line length that fits in a record, so that input without line breaks is rejected early. For JSON
- * input or with compression, the record size is not known until the line is complete.
+ * Returns the length of the longest line that fits in a record, so that input without line breaks is rejected early.
+ * With JSON input or compression, the record size is not known until the line is complete.
  */
 function lineBytesMax({ messageBytesMax, options }: Writing): number {
   return options.lines === 'json' || options.compression !== 'none' ? READ_BYTES_MAX : messageBytesMax

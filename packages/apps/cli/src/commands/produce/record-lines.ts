@@ -125,8 +125,8 @@ function parseObject(text: string, line: number): Record<string, unknown> {
 }
 
 /**
- * Converts a string to UTF-8, `{"base64": …}` to its bytes, and any other value to its JSON source text. Returns
- * undefined if `Buffer.from` would replace or drop characters.
+ * Converts a value to bytes. Strings are encoded as UTF-8, `{"base64": …}` is decoded, and other values keep their JSON
+ * source text. Returns undefined if `Buffer.from` would replace or drop characters.
  */
 function bytesOf(value: unknown, asWritten: () => string): Buffer | null | undefined {
   if (value === undefined || value === null) return null

@@ -33,10 +33,10 @@ export interface RedriveOptions {
   readonly execute?: boolean
 }
 
-/** A dead letter, plus the reason if it is skipped. `sentBefore` means that an interrupted run already sent it. */
+/** A dead letter, with a reason if it is skipped. `sentBefore` means that an interrupted run already sent it. */
 interface Planned {
   readonly letter: DeadLetter
-  /** Undefined if the dead letter has no copy and the original record was deleted. */
+  /** Undefined if the dead letter contains no copy of the job and the original record has been deleted. */
   readonly job: FoundJob | undefined
   skipped: 'gone' | 'twice' | 'sentBefore' | 'refused' | undefined
   /** The retention of the job's topic. It is looked up only if the job is not due yet. */
@@ -50,7 +50,7 @@ interface Totals extends Record<NonNullable<Planned['skipped']> | 'sent', number
   rejection?: string
 }
 
-/** Dead letters are sent in chunks of this size, and marked as redriven after each chunk. */
+/** Dead letters are sent in chunks of this size. Each chunk is marked as redriven after it is sent. */
 const chunkMax = { letters: 500, bytes: 8 << 20 }
 const SHOWN_MAX = 20
 
@@ -94,7 +94,7 @@ class Redrive {
     this.#deadLetters = deadLetters
     this.#progress = progress
     this.#sources = new SourceRecords(session)
-    // A job that is too large uncompressed must have been compressed by its original producer.
+    // If a job is too large without compression, its original producer must have compressed it.
     this.#producer = new Producer(session, { fallbackCompression: [CompressionCodec.ZSTD, CompressionCodec.GZIP] })
   }
 
@@ -110,8 +110,8 @@ class Redrive {
       if (this.totals.shown.length === 0) await this.#deadLetters.checkMarking()
       await this.#send(chunk)
       add(this.totals, chunk)
-      // Stop marking if the dead letter of a rejected job cannot be requeued, because marking would skip that dead
-      // letter. From then on, only the checkpoints record what was sent.
+      // If the dead letter of a rejected job cannot be requeued, stop marking dead letters, or that one would be
+      // skipped. From then on, only the checkpoints show what was sent.
       isMarking &&= await this.#requeueRejected(chunk)
       if (isMarking) await this.#deadLetters.markRedriven(chunk.map(({ letter }) => letter))
     }
@@ -167,7 +167,7 @@ class Redrive {
     return (await ifAllowed(this.#write(letters)))?.size === 0
   }
 
-  /** Writes the records, and returns the reason for each one that was rejected. Any other error is thrown. */
+  /** Writes the records and returns the reason for each rejection. Throws on any other error. */
   async #write<Item extends ProducerRecord>(records: readonly Item[]): Promise<Map<Item, string>> {
     const rejected = new Map<Item, string>()
     for (const [index, result] of (await this.#producer.send(records)).entries()) {

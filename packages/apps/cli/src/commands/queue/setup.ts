@@ -32,7 +32,7 @@ export async function setup(session: Session, topics: readonly string[], options
   return { json, text: [...steps, ...(steps.length > 0 ? [''] : []), settingsText(json, settings), ...note].join('\n') }
 }
 
-/** The operation's errors name input fields. Replaces each name with its flag: "backoffMaxMs" becomes --backoff-max. */
+/** Replaces field names in the operation's errors with flags. For example, "backoffMaxMs" becomes --backoff-max. */
 function withFlags(error: unknown): never {
   if (error instanceof InvalidInputError || error instanceof ConflictError)
     error.message = error.message

@@ -37,7 +37,7 @@ export async function work(
   if (settings !== undefined) await warnOfLosses(session, queue, settings, options)
   const priority = settings?.get(priorityKey)?.value?.match(/[^\s,]+/g) ?? []
   const ordering = settings?.get('share.ordering')?.value
-  // Wait for a new leader in any case, because the group config may be unreadable or may change while the worker runs.
+  // Always wait for a new leader, because the group config may be unreadable or may change while the worker runs.
   const newLeaderWaitMs = () => (ordering === 'none' ? 2000 : 30_000)
   const consumer = new ShareConsumer(session, { ...queue, newLeaderWaitMs })
   const parts = { ...queue, priority, ordersByKey: ordering === 'key', consumer, program }
@@ -55,7 +55,7 @@ export async function work(
   if (options.quiet !== true) session.remark(text)
 }
 
-/** Warns before the first job if the group discards jobs that fail permanently. */
+/** Prints a warning at startup if the group is configured to discard permanently failed jobs. */
 async function warnOfLosses(
   { cluster, remark }: Session,
   queue: Queue,

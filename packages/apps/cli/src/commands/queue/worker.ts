@@ -33,7 +33,7 @@ export interface WorkerParts {
   readonly isEmpty: () => Promise<boolean>
 }
 
-/** Attempts by result. `unconfirmed` means that the broker rejected the acknowledgement or did not respond. */
+/** The number of attempts per result. `unconfirmed` means that the acknowledgement was rejected or got no response. */
 export type Tally = Record<'accepted' | 'released' | 'rejected' | 'unconfirmed', number>
 
 type WorkerSession = Pick<Session, 'clock' | 'pause' | 'remark' | 'stopping'>

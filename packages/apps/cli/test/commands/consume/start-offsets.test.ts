@@ -3,7 +3,7 @@ import { logPlace } from '@gregor/client'
 import { startOffsets } from '../../../src/commands/consume/start-offsets.ts'
 import type { Session } from '@gregor/admin'
 
-/** The offset that the leader returns for any time. */
+/** The offset that the leader returns for every timestamp lookup. */
 const atTime = 7
 
 /** Resolves `from` in a partition with the offset range `start` to `end`. */

@@ -39,8 +39,8 @@ export function spawnBroker(
 }
 
 /**
- * Starts `gregor` in its own process group, so that Ctrl-C reaches only the parent, which shuts the brokers down
- * cleanly. The GREGOR_NODE environment variable selects a Node executable other than the current one.
+ * Starts `gregor` in its own process group, so that Ctrl-C reaches only the parent. The parent then shuts the brokers
+ * down cleanly. Set the GREGOR_NODE environment variable to use a different Node executable.
  */
 export function spawnGregor(
   args: readonly string[],

@@ -4,12 +4,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { addressText } from '@gregor/base'
 import type { LocalBrokerLayout } from '../layout.ts'
 
-/** Timeout for one request, because a frozen broker accepts connections but does not respond. */
+/** Each request needs a timeout, because a frozen broker accepts connections but does not respond. */
 const RESPONSE_TIMEOUT_MS = 2_000
 /** Polling more often would take CPU time that the brokers need to start. */
 const POLL_INTERVAL_MS = 100
 
-/** Polls a broker until it is ready. Rejects if the process exits, or with the last response on timeout. */
+/** Polls a broker until it is ready. Rejects if the process exits. On timeout, rejects with the last response. */
 export async function brokerReady(
   { id, adminPort }: Pick<LocalBrokerLayout, 'id' | 'adminPort'>,
   options: { readonly host: string; readonly timeoutMs: number; readonly isRunning: () => boolean }

@@ -13,9 +13,9 @@ export interface LocalCluster {
   process(id: number): BrokerProcess
   /** Starts a stopped broker, and writes its process id to the `pid` file next to its properties file. */
   start(id: number): Promise<BrokerProcess>
-  /** Resolves when every running broker is ready. Rejects if a broker exits first, or after the timeout. */
+  /** Resolves when every running broker is ready. Rejects if a broker exits first or the timeout expires. */
   ready(timeoutMs: number): Promise<void>
-  /** Sends SIGTERM to all brokers, and SIGKILL to those that are still running after `graceMs`. */
+  /** Sends SIGTERM to all brokers. Any broker that is still running after `graceMs` gets SIGKILL. */
   stop(graceMs: number): Promise<void>
 }
 

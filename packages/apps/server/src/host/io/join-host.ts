@@ -11,7 +11,7 @@ export interface Host {
   readonly config: NodeConfig
   ready(): void
   serve(node: Pick<GregorNode, 'answer' | 'accept'>): void
-  /** Requests the metrics or health of the whole host. Used to serve connections that the host has handed over. */
+  /** Requests the metrics or health of the whole host. This is used for connections that the host has handed over. */
   readonly ask: (url: string) => Promise<AdminResponse>
   /** Disconnects from the host so that this process can exit. */
   leave(): void

@@ -14,18 +14,18 @@ export interface HostProcess extends BrokerProcess {
   handOver(socket: Socket, first: Buffer): boolean
 }
 
-/** The child shares its parent's log output, and exits when the parent does. `respond` serves host-wide requests. */
+/** The child shares its parent's log output and exits with the parent. `respond` handles host-wide requests. */
 export function startProcess(
   file: string,
   { config, properties }: ProcessConfig,
   respond: (url: string) => Promise<AdminResponse>
 ): HostProcess {
-  // The id argument only makes the process identifiable in ps.
+  // The id argument is only there to identify the process in `ps`.
   const child = spawnGregor(['server', file, '--of-host', String(config.nodeId)], {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     // Advanced serialization is faster for long strings such as metrics.
     serialization: 'advanced',
-    // Only the host notifies systemd, once all brokers are ready.
+    // Only the host notifies systemd. It does so once all brokers are ready.
     environment: { NOTIFY_SOCKET: undefined }
   })
   // A message to an exiting process is dropped.
