@@ -1,6 +1,6 @@
 import { defineMetrics } from '@gregor/base'
 
-/** Controller metrics. Metrics that also exist in Kafka use the names from Kafka's common exporter rules. */
+/** Controller metrics. If a metric also exists in Kafka, it has the name that the common exporter rules give it. */
 export const controllerMetrics = defineMetrics({
   active: {
     name: 'kafka_controller_kafkacontroller_activecontrollercount',

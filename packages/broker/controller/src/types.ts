@@ -26,11 +26,11 @@ export interface IsrChange {
   readonly partitionEpoch: PartitionEpoch
   readonly isr: readonly IsrMember[]
   /**
-   * Set if the broker's own replica is damaged, whether or not it is the leader. The replica must not lead or count as
-   * in sync or eligible until it has caught up with another leader. `isr` is then empty.
+   * Set if the broker's own replica is damaged, whether or not it is the leader. Until the replica has caught up with
+   * another leader, it must not be the leader, in the ISR or eligible. `isr` is empty in such a request.
    */
   readonly withdraw?: boolean
-  /** Set if the broker is the leader and low on disk space. Another replica in `isr` with space should take over. */
+  /** Set if the broker is the leader and is low on disk space. A replica in `isr` that has space should take over. */
   readonly handOver?: boolean
   /** Set if the broker is the leader and needs at least this leader epoch. Nothing else changes. */
   readonly leaderEpochMin?: LeaderEpoch
@@ -58,7 +58,7 @@ export type TierChange = { readonly topicId: TopicId } & (
       readonly kind: 'empty' | 'swept' | 'forget'
     }
   | {
-      /** Adopts a topic that was deleted in a lost cluster, and treats it as if it had just been deleted. */
+      /** Adopts a topic that a lost cluster had deleted. The topic is treated as if it had just been deleted. */
       readonly kind: 'keep'
       readonly manifest: TopicManifest
     }
@@ -69,7 +69,7 @@ export type TierChange = { readonly topicId: TopicId } & (
       readonly origin: TopicOrigin
       /** Greater than the ids of the producers that wrote the topic's last records. */
       readonly nextProducerId: number
-      /** When this cluster deleted the topic, or undefined if it never had the topic. */
+      /** The time when this cluster deleted the topic. Undefined if the topic never existed in this cluster. */
       readonly deletedMs: number | undefined
       readonly validateOnly: boolean
     }
@@ -110,7 +110,7 @@ export interface ControllerClient {
     changes: readonly IsrChange[],
     options?: { readonly timeoutMs: number }
   ): Promise<readonly IsrChangeOutcome[]>
-  /** Reserves `first` … `first` + `count` - 1. */
+  /** Reserves `count` producer ids, starting at `first`. */
   allocateProducerIds(): Promise<{ readonly first: ProducerId; readonly count: number }>
   /** Resolves with the controller's reason for rejecting the change, or with undefined on success. */
   changeTier(change: TierChange): Promise<string | undefined>
@@ -125,17 +125,17 @@ export interface ControllerClient {
 export type DeltaListener = (delta: MetadataDelta, image: MetadataImage) => void
 
 export interface BrokerLifecycle {
-  /** Resolves when this incarnation is registered and unfenced. Rejects if the controller rejects it permanently. */
+  /** Resolves when this incarnation is registered and unfenced. Rejects if the registration fails permanently. */
   readonly ready: Promise<void>
   /** -1 until registered. */
   readonly brokerEpoch: BrokerEpoch
   readonly fenced: boolean
-  /** The monotonic time since which this broker has been waiting for a controller response, if it is waiting. */
+  /** The monotonic time at which this broker started waiting for a controller response. Undefined if not waiting. */
   readonly unansweredSinceMs: number | undefined
   /** Called when the node's `appliedIndex` has advanced, since the controller may be waiting for that. */
   applied(): void
   onBrokerEpoch(listener: (epoch: BrokerEpoch) => void): void
-  /** Moves leaderships away; resolves when the controller allows the shutdown, or at the deadline. */
+  /** Moves leaderships to other brokers. Resolves when the controller allows the shutdown, or at the deadline. */
   controlledShutdown(timeoutMs: number): Promise<{ readonly letGo: boolean }>
 }
 
@@ -150,13 +150,13 @@ export interface ControllerNode {
   readonly image: MetadataImage
   /** Listeners are called in the order in which they were added. Returns a function that unsubscribes. */
   onDelta(listener: DeltaListener): () => void
-  /** Whether this node is the active controller: it leads the quorum and has applied everything before its term. */
+  /** Whether this node is the active controller, which leads the quorum and has applied all earlier terms' entries. */
   readonly isActive: boolean
   /** The leader of the quorum as known to this node, or NO_BROKER if unknown. */
   readonly leaderId: BrokerId
   /** The state of this member of the quorum; undefined until it has loaded its log. */
   readonly quorumStatus: RaftStatus | undefined
-  /** Why the quorum cannot elect a leader without operator action, and what to do. Undefined if no reason is known. */
+  /** Explains why the quorum needs an operator to elect a leader, and what to do. Undefined if no reason is known. */
   readonly whyQuorumIsLost: string | undefined
   /** Reports the balancer's state and next moves. Returns undefined unless this node is the active controller. */
   balance(): Promise<BalanceReport> | undefined

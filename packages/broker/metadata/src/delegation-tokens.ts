@@ -2,7 +2,7 @@ import { createHmac } from 'node:crypto'
 import type { ConfigurationsImage } from '@gregor/config'
 import { type ConfigRecord, configRecord } from './records.ts'
 
-/** Tokens are stored as configs of a non-Kafka resource type, so that versions without tokens preserve them. */
+/** Tokens are stored as configs of a non-Kafka resource type, so that earlier versions preserve them. */
 export const TOKEN_RESOURCE_TYPE = 1_004
 const key = 'token'
 
@@ -49,6 +49,6 @@ export const ownsOrRenews = (
 /** The password of a token; `secret` is `delegation.token.secret.key`. */
 export const tokenHmac = (secret: string, id: string): Buffer => createHmac('sha512', secret).update(id).digest()
 
-/** Finds a token by its HMAC, which is how requests identify it. */
+/** Finds a token by its HMAC. Requests use the HMAC to identify a token. */
 export const tokenByHmac = (image: Configs, secret: string, hmac: Buffer): DelegationToken | undefined =>
   delegationTokens(image).find(({ id }) => tokenHmac(secret, id).equals(hmac))

@@ -23,7 +23,7 @@ export interface Feature {
 
 /**
  * The features advertised in ApiVersions. Clients change their behavior based on these levels (transaction.version,
- * group.version …), so a level is only added together with its implementation.
+ * group.version …), so never add a level before it is implemented.
  */
 export const features: readonly Feature[] = [
   /** Eligible leader replicas, KIP-966. */
@@ -58,11 +58,11 @@ export const features: readonly Feature[] = [
   },
   /** Consumer groups, KIP-848. */
   { name: 'group.version', minLevel: 0, maxLevel: 1, firstLevel: 1, fixed: true },
-  /** Voters are identified by their directories, and can change at run time, KIP-853. */
+  /** Voters are identified by their directories, and the set of voters can change at run time (KIP-853). */
   { name: 'kraft.version', minLevel: 0, maxLevel: 1, firstLevel: 1, fixed: true },
   /** The Kafka version of the metadata: 30 is 4.3-IV0. Tools derive the release of a cluster from it. */
   { name: 'metadata.version', minLevel: 30, maxLevel: 30, firstLevel: 30 },
-  /** Share groups, KIP-932, and their dead letters, KIP-1191. */
+  /** Share groups (KIP-932) and their dead-letter queues (KIP-1191). */
   {
     name: 'share.version',
     minLevel: 0,
@@ -72,13 +72,13 @@ export const features: readonly Feature[] = [
     adds: { 1: 'serve share groups', 2: 'write to dead-letter topics' }
   },
   /**
-   * Ending a transaction bumps the producer epoch, and leaders add partitions to transactions, KIP-890. Coordinators
-   * and leaders always support both protocols, and clients choose one based on this level.
+   * Ending a transaction bumps the producer epoch, and leaders add partitions to transactions (KIP-890). Coordinators
+   * and leaders always support both protocols. Clients choose one based on this level.
    */
   { name: 'transaction.version', minLevel: 0, maxLevel: 2, firstLevel: 2 }
 ]
 
-/** The feature whose levels gate Gregor's own formats. */
+/** The feature that controls which of Gregor's own formats may be used. */
 export const gregorVersion: Feature = features.find(({ name }) => name === 'gregor.version')!
 
 export const coordinatorVersion: Feature = features.find(({ name }) => name === 'gregor.coordinator.version')!
@@ -102,8 +102,8 @@ export const supportedFeatures: string = features
   .join()
 
 /**
- * Returns the levels of a feature that a node supports, given its announcement `supported`. The first release announced
- * nothing, and no version announces a feature that it does not know.
+ * Returns the levels of a feature that a node supports, based on the string `supported` that it announced. The first
+ * release announced nothing. No version announces a feature that it does not know.
  */
 export function levelsOf(supported: string | undefined, { name, minLevel: least, firstLevel }: Feature): LevelRange {
   const announced = supported?.split(',').find((entry) => entry.startsWith(`${name}=`))
@@ -122,7 +122,7 @@ export function finalizedLevel(image: Pick<MetadataImage, 'configOverrides'>, { 
   return Number(image.configOverrides(RESOURCE_TYPE, name).get(key) ?? firstLevel)
 }
 
-/** Returns `name level` for a feature whose finalized level this version does not support, if there is one. */
+/** If this version does not support the finalized level of some feature, returns `name level` for that feature. */
 export function unsupportedFeature(image: ConfigurationsImage): string | undefined {
   for (const feature of features) {
     const level = finalizedLevel(image, feature)

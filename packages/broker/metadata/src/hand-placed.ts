@@ -8,7 +8,7 @@ import { type ConfigRecord, configRecord } from './records.ts'
  */
 const RESOURCE_TYPE = 1_006
 
-/** How long the balancer leaves manually placed partitions alone. */
+/** How long the balancer refrains from moving manually placed partitions. */
 const KEPT_MS = 24 * 3_600_000
 
 export function handPlacedRecord(

@@ -1,6 +1,6 @@
 import type { BrokerRegistration } from './types.ts'
 
-/** Brokers are assumed to share a host, and so fail together, if their first listeners advertise the same name. */
+/** Brokers whose first listeners advertise the same name are assumed to run on one host and to fail together. */
 export function hostOf({ endpoints }: Pick<BrokerRegistration, 'endpoints'>): string | undefined {
   return endpoints[0]?.host.toLowerCase()
 }

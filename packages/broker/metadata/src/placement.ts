@@ -35,7 +35,7 @@ export function placeReplicas(request: PlacementRequest): BrokerId[][] {
   })
 }
 
-/** Picks the leader, and then the following brokers in the ring, preferring unused racks and then unused hosts. */
+/** Picks the leader and then the next brokers in the ring. Prefers unused racks first and unused hosts second. */
 function replicasFrom(ring: readonly PlacementBroker[], leader: number, shift: number, count: number): BrokerId[] {
   const first = ring[leader]!
   const others = Array.from({ length: ring.length - 1 }, (_, step) => {
@@ -56,7 +56,7 @@ function replicasFrom(ring: readonly PlacementBroker[], leader: number, shift: n
 
 type GroupOf = (broker: PlacementBroker) => string | BrokerId
 
-/** A broker without a rack counts as a separate rack. */
+/** A broker that has no rack counts as a separate rack. */
 const rackOf: GroupOf = ({ id, rack }) => rack ?? id
 const hostOf: GroupOf = ({ id, host }) => host ?? id
 

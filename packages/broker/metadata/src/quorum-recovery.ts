@@ -4,8 +4,8 @@ import { type ConfigRecord, configRecord } from './records.ts'
 
 /**
  * The state of the last `gregor recover-quorum` is stored as configs of a resource type that earlier versions preserve
- * without reading. One key holds the index of the recovered snapshot. A second key exists only until the replicas have
- * been compared. The remaining keys are broker ids.
+ * but ignore. One key holds the index of the recovered snapshot. A second key exists only until the replicas have been
+ * compared. The remaining keys are broker ids.
  */
 export const RECOVERY_RESOURCE_TYPE = 1_020
 const keys = { index: 'index', comparing: 'comparing' } as const
@@ -32,7 +32,7 @@ export function recoveryIndex(image: Image): number {
   return Number(valuesOf(image).get(keys.index) ?? 0)
 }
 
-/** Whether the controller is still waiting for the brokers' log end offsets, and therefore elects no leaders. */
+/** Whether the controller is still waiting for the brokers' log end offsets. It elects no leaders while it waits. */
 export function isComparingReplicas(image: Image): boolean {
   return valuesOf(image).has(keys.comparing)
 }
@@ -51,7 +51,7 @@ export function stateSinceRecoveryRecord(broker: BrokerId, state: BrokerState): 
 }
 
 /**
- * Whether a broker has not served since the last recovery. It may have logs that are missing from the recovered
+ * Whether a broker has not been in service since the last recovery. Its logs may be missing from the recovered
  * metadata, so it must not delete a log just because the metadata does not list it.
  */
 export function isUncheckedSinceRecovery(image: Image, broker: BrokerId): boolean {

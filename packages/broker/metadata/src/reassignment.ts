@@ -6,7 +6,7 @@ import type { ConfigRecordInput } from '@gregor/rpc'
  * followed by the replicas being removed.
  */
 export interface Reassignment {
-  /** The replicas before the reassignment, which a cancellation restores. */
+  /** The replicas before the reassignment. Canceling the reassignment restores them. */
   readonly original: readonly BrokerId[]
   readonly target: readonly BrokerId[]
 }

@@ -69,7 +69,7 @@ function toWire(record: MetadataRecord): MetadataRecordInput {
   }
 }
 
-/** ACLs are stored as configs of a non-Kafka resource type, so that versions without ACLs preserve them. */
+/** ACLs are stored as configs of a non-Kafka resource type, so that earlier versions preserve them. */
 const ACL_RESOURCE_TYPE = 1_001
 const aclKey = 'acl'
 
@@ -128,7 +128,7 @@ function partitionFromWire(record: WirePartition): PartitionRecord {
 
 const nobody: readonly BrokerId[] = []
 
-/** Copies the array to trim it. The array is long-lived, and one filled with `push` reserves space for 17 elements. */
+/** Copies the long-lived array to save memory. An array that is filled with `push` reserves space for 17 elements. */
 function brokersFromWire(brokers: readonly number[]): readonly BrokerId[] {
   return brokers.length === 0 ? nobody : (brokers.slice() as BrokerId[])
 }

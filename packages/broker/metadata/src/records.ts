@@ -26,7 +26,7 @@ export interface ClusterRecord {
   readonly clusterId: string
 }
 
-/** A new incarnation of a broker; replaces its earlier registration. */
+/** Registers a new incarnation of a broker, replacing the earlier registration. */
 export interface RegisterBrokerRecord {
   readonly type: 'registerBroker'
   readonly registration: BrokerRegistration
@@ -85,7 +85,7 @@ export interface ProducerIdsRecord {
   readonly nextProducerId: number
 }
 
-/** Records a node and the directory of its metadata log, replacing the node's earlier record (KIP-853). */
+/** Records a node and the directory of its metadata log (KIP-853). Replaces the node's earlier record. */
 export interface QuorumMemberRecord {
   readonly type: 'quorumMember'
   readonly member: QuorumMember

@@ -3,9 +3,8 @@ import { scramMechanismNames, type ScramCredential, type ScramMechanism } from '
 import { type ConfigRecord, configRecord } from './records.ts'
 
 /**
- * Credentials are stored as configs of a resource type that Kafka does not have, so that versions without credentials
- * preserve them. There is one resource per user, keyed by mechanism. The values use the format that Kafka had in
- * ZooKeeper (KIP-84).
+ * Credentials are stored as configs of a non-Kafka resource type, so that earlier versions preserve them. There is one
+ * resource per user, with one key per mechanism. The values use the format that Kafka used in ZooKeeper (KIP-84).
  */
 export const SCRAM_RESOURCE_TYPE = 1_002
 
@@ -15,9 +14,9 @@ const secretKey = 'secret'
 
 interface StoredScramCredential extends ScramCredential {
   /**
-   * Chosen when the credential is created, and kept when the password changes. With this id, a broker can detect that a
-   * user was removed and added again, even if it applies both records at once. Absent in credentials from earlier
-   * versions, Kafka and the config file.
+   * Chosen when the credential is created. It stays the same when the password changes. This id lets a broker detect
+   * that a user was removed and added again, even if the broker applies both records at once. Credentials that come
+   * from earlier versions, Kafka or the config file have no id.
    */
   readonly accountId?: string | undefined
 }
@@ -54,7 +53,7 @@ export function scramUsers(image: Pick<ConfigurationsImage, 'configResources'>):
     .map(({ name }) => name)
 }
 
-/** Random bytes from which all brokers derive the same salt for an unknown user. Undefined until a user exists. */
+/** Random bytes from which every broker derives the same salt for unknown users. Undefined until a user is created. */
 export function scramSecret(image: Pick<ConfigurationsImage, 'configOverrides'>): Buffer | undefined {
   const text = image.configOverrides(SCRAM_RESOURCE_TYPE, nobody).get(secretKey)
   return text === undefined ? undefined : Buffer.from(text, 'base64')

@@ -1,7 +1,7 @@
-/** Kafka's limit for the length of a topic name: the directory `name-partition` must be a valid file name. */
+/** Kafka limits the length of a topic name so that the directory name `name-partition` is a valid file name. */
 export const TOPIC_NAME_LENGTH_MAX = 249
 
-/** Internal topics: clients may read them, and coordinators write them. */
+/** The internal topics. Coordinators write to them, and clients may read them. */
 export const internalTopics = {
   consumerOffsets: '__consumer_offsets',
   transactionState: '__transaction_state',
@@ -15,7 +15,7 @@ export function isInternalTopic(name: string): boolean {
   return internalNames.has(name)
 }
 
-/** Returns why a new topic name is invalid (INVALID_TOPIC_EXCEPTION), or undefined if it is valid. */
+/** If the name of a new topic is invalid (INVALID_TOPIC_EXCEPTION), returns the reason. */
 export function topicNameProblem(name: string): string | undefined {
   if (name.length === 0) return 'A topic name must not be empty'
   if (name === '.' || name === '..') return `A topic cannot be named "${name}"`
@@ -29,8 +29,8 @@ export function topicNameProblem(name: string): string | undefined {
 }
 
 /**
- * Returns the key under which two topic names collide. Metric names do not distinguish "." from "_", so Kafka rejects a
- * topic whose name differs from an existing one only in these characters.
+ * Returns a key that is the same for colliding topic names. Metric names do not distinguish "." from "_", so Kafka
+ * rejects a topic whose name differs from an existing one only in these characters.
  */
 export function collisionKey(name: string): string {
   return name.replaceAll('.', '_')

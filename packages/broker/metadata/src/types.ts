@@ -85,11 +85,11 @@ export interface MetadataImage extends ConfigurationsImage {
   topicByName(name: string): TopicImage | undefined
   partition(topicId: TopicId, partition: PartitionIndex): PartitionImage | undefined
   reassignment(topicId: TopicId, partition: PartitionIndex): Reassignment | undefined
-  /** The partitions with a replica on `broker`, without scanning all topics. */
+  /** Returns the partitions that have a replica on `broker`. Does not scan all topics. */
   partitionsOf(broker: BrokerId): Iterable<PartitionImage>
 }
 
-/** The changes made by one batch of records, so that a broker only updates what changed. */
+/** The changes made by one batch of records. A broker uses them to update only the affected state. */
 export interface MetadataDelta {
   /** New or changed partitions, with their state before (undefined if new) and after. */
   readonly partitions: readonly { readonly before: PartitionImage | undefined; readonly after: PartitionImage }[]

@@ -2,7 +2,7 @@ import type { SharePartitionKey } from '@gregor/coordinator'
 
 /** The delivery status of a record. Times are in milliseconds since 1970. */
 export type RecordStatus =
-  /** The record is before the start offset, or was accepted, rejected, abandoned, expired, aborted or deleted. */
+  /** The record is below the start offset, or it was accepted, rejected, abandoned, expired, aborted or deleted. */
   | { readonly state: 'done' }
   /** The leader has not read the record yet. */
   | { readonly state: 'unread' }
@@ -46,7 +46,7 @@ export interface SharePartitionReport extends SharePartitionKey {
   readonly counts: Readonly<
     Record<'acquired' | 'available' | 'scheduled' | 'backoff' | 'blocked' | 'archiving', number>
   >
-  /** Why no member can get more records. */
+  /** The reason why members cannot get any more records. */
   readonly stall: 'locks' | 'waiting-records' | 'memory' | 'open-transaction' | undefined
   /** Why the state cannot be loaded or saved, or why dead letters cannot be written. */
   readonly problem: string | undefined

@@ -10,7 +10,7 @@ import type { SharePartition, Waiter } from './share-partition.ts'
 import type { OpenPartition, SessionPartition, ShareSession } from './share-session.ts'
 
 export interface FetchLimits extends DeliveryLimits {
-  /** When the fetch stops waiting, on the monotonic clock. */
+  /** The monotonic time at which the fetch stops waiting. */
   readonly deadlineMs: number
   readonly minBytes: number
   readonly maxBytes: number
@@ -35,7 +35,7 @@ export interface ShareFetchOptions {
   readonly onGone: (task: () => void) => () => void
 }
 
-/** The time allowed for partitions to load and to scan past waiting records, even if the fetch has no wait time. */
+/** The time allowed for loading partitions and scanning past waiting records, even if the fetch has no wait time. */
 const LOAD_MS = 500
 
 /** The fetch part of a ShareFetch. It acquires records from the session's partitions, and waits if there are none. */
@@ -46,7 +46,7 @@ export class ShareFetch implements Waiter {
   readonly #delivered = new Map<SharePartition, Delivered>()
   readonly #refused = new Map<SessionPartition, Refusal>()
   readonly #entries = new Map<SharePartition, SessionPartition>()
-  /** Partitions that appear to have records, although reading them has returned nothing since the last wait. */
+  /** Partitions that appear to have records, but whose reads have returned nothing since the last wait. */
   readonly #exhausted = new Set<SharePartition>()
   #bytes = 0
   #isGone = false
@@ -102,7 +102,7 @@ export class ShareFetch implements Waiter {
     }
   }
 
-  /** Drops deliveries that were not saved. With ordering by key, the next leader must know about every delivery. */
+  /** Drops unsaved deliveries. If the group orders by key, the next leader must know about every delivery. */
   async #dropUnsaved(): Promise<void> {
     for (const [partition, { saved }] of this.#delivered) {
       if (saved === undefined || (await saved)) continue
@@ -167,7 +167,7 @@ export class ShareFetch implements Waiter {
         delivered,
         maxBytes,
         isFirst: this.#bytes === 0,
-        // A fetch waits for a slow bucket at most once, not once per partition, and never while it holds record locks.
+        // A fetch waits for a slow bucket at most once in total. It never waits while it holds record locks.
         waitsForTier: this.#bytes === 0 && this.#exhausted.size === 0,
         room,
         isWanted
@@ -180,7 +180,7 @@ export class ShareFetch implements Waiter {
     if (delivered.acquired.length > 0) this.#delivered.set(partition, delivered)
   }
 
-  /** Waits for records. If there is more to scan, for example past scheduled records, it only yields. */
+  /** Waits for records. If there is more to scan, such as scheduled records, it yields instead of waiting. */
   #wait(untilMs: number): Promise<void> {
     const { clock, scheduler } = this.#options.ports
     const partitions = [...this.#entries.keys()]
@@ -224,7 +224,7 @@ export class ShareFetch implements Waiter {
   }
 }
 
-/** Returns the memory for the next read, given `bytes` already read. A response with records never waits for memory. */
+/** Returns the memory for the next read. `bytes` is the amount read so far. Never waits if the fetch has records. */
 function capacityAfter(room: FetchMemory, bytes: number): FetchMemory {
   return {
     tryTake: (atLeastBytes, wantedBytes) => room.tryTake(atLeastBytes, wantedBytes),

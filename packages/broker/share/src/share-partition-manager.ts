@@ -104,8 +104,8 @@ export class SharePartitionManager implements ShareReports {
     if (configs.length === 0 || this.#groups.size + this.sessions.size === 0) return
     if (!this.isOn) return this.#dropAll(refusalWhileOff)
     for (const group of this.#groups.values()) group.rules = undefined
-    // Wait until the logs have applied their new configs, so that scheduled records are copied before a shorter
-    // retention deletes them.
+    // Wait until the logs have applied their new configs. Scheduled records can then be copied before a shorter
+    // retention time deletes them.
     this.ports.scheduler.defer(() => {
       for (const { partitions } of this.#groups.values())
         for (const partition of partitions.values()) partition.advance(nowOf(this.ports.clock))

@@ -45,7 +45,7 @@ export interface TakeOptions {
 
 /** How long a partition stays loaded after its last session ends, in case a worker restarts. */
 const IDLE_MS = 300_000
-/** Reads are sized to roughly fit the requested number of records, within these bounds. */
+/** The bounds for the size of a read. Within them, a read is sized for roughly the requested number of records. */
 const READ_BYTES = { min: 64 * 1024, max: 1024 * 1024 }
 
 const notLeader = (errorMessage: string): Refusal => ({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage })
@@ -65,7 +65,7 @@ const FETCH_REFUSALS: Readonly<Record<Fencing, Refusal | undefined>> = {
   }
 }
 
-/** One partition of one share group, on its leader. Connects the record states to the log, coordinator and timers. */
+/** One share group's partition, on the leader. Connects the record states to the log, the coordinator and timers. */
 export class SharePartition implements LogWatcher {
   readonly key: SharePartitionKey
   readonly topic: string
@@ -181,7 +181,7 @@ export class SharePartition implements LogWatcher {
     this.#changed()
   }
 
-  /** Reads at `fetchOffset` and acquires the records found. Returns whether another read could yield more. */
+  /** Reads at `fetchOffset` and acquires the records that it finds. Returns whether another read could yield more. */
   async take(fetchOffset: number, taking: TakeOptions): Promise<Result<boolean, Refusal>> {
     const { ports } = this.#options
     const { delivery, delivered, room, waitsForTier } = taking
@@ -217,9 +217,9 @@ export class SharePartition implements LogWatcher {
   }
 
   /**
-   * Returns false if the next leader might not know about the delivery. If this broker is still the leader and the
-   * coordinator is merely unavailable, the records are delivered anyway and the write is retried. Withholding the
-   * records would use up their delivery attempts.
+   * Returns false if the next leader might not know about the delivery. If this broker is still the leader and only the
+   * coordinator is unavailable, the records are delivered anyway and the write is retried. Withholding the records
+   * would use up their delivery attempts.
    */
   async #saveDelivery(state: ShareState): Promise<boolean> {
     const refusal = await this.persister.saved(state)
@@ -264,7 +264,7 @@ export class SharePartition implements LogWatcher {
 
   // --- lifecycle
 
-  /** Releases all locks. Fetches get `refusal` if it is set, and otherwise reload the state. */
+  /** Releases all locks. If `refusal` is set, fetches fail with it. Otherwise they reload the state. */
   close(refusal: Refusal | undefined): void {
     if (this.closed !== undefined) return
     this.closed = { refusal }

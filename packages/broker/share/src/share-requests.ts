@@ -46,7 +46,7 @@ export type ShareResponse = Result<
 
 /** As in Kafka, this is the length of a uuid with dashes. */
 const MEMBER_ID_LENGTH_MAX = 36
-/** How many unknown partitions a session may keep. Some are allowed because the broker's metadata may be behind. */
+/** The maximum number of unknown partitions in a session. A few are allowed because the broker's metadata may lag. */
 const UNKNOWN_PARTITIONS_MAX = 1000
 
 export async function acknowledge(manager: SharePartitionManager, request: AcknowledgeRequest): Promise<ShareResponse> {
@@ -155,7 +155,7 @@ function acknowledgeOne(
   const key = { groupId, topicId, partition }
   const found = manager.find(key) ?? openForInheritedLocks(manager, key)
   if (found !== undefined) {
-    // A renewal may take over a lock from a previous leader, and that lock must then be released with this session.
+    // A renewal may take over a lock that a previous leader granted. That lock must be released when this session ends.
     if (isRenewAck) session.holding.add(found)
     return found.acknowledge(holder, read.value)
   }
@@ -163,7 +163,7 @@ function acknowledgeOne(
   return Promise.resolve(log.ok ? notHeld(read.value[0]!.firstOffset) : log.error)
 }
 
-/** With ordering by key, a member may hold a previous leader's lock before any fetch has reached this leader. */
+/** If the group orders by key, a member may hold a lock from a previous leader before it has fetched from this one. */
 function openForInheritedLocks(manager: SharePartitionManager, key: SharePartitionKey): SharePartition | undefined {
   const opened = ordersByKey(manager.rulesOf(key.groupId)) ? manager.open(key) : undefined
   if (opened?.ok !== true) return undefined
@@ -221,7 +221,7 @@ function waitOut(
   })
 }
 
-/** Collects the per-partition results of a response, omitting partitions with nothing to report. */
+/** Collects the per-partition results of a response. Omits partitions that have nothing to report. */
 class Responses {
   readonly #manager: SharePartitionManager
   readonly #groupId: string

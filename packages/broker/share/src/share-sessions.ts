@@ -14,7 +14,7 @@ export interface Member {
   readonly onGone: (task: () => void) => () => void
 }
 
-/** One session per member that fetches from this broker. A session ends with the connection that opened it. */
+/** Holds one session for each member that fetches from this broker. A session ends when its connection closes. */
 export class ShareSessions {
   readonly #sessions = new Map<string, ShareSession>()
 
@@ -43,7 +43,7 @@ export class ShareSessions {
     return ok(session)
   }
 
-  /** Returns the session that a request continues. ShareFetch and ShareAcknowledge share one epoch sequence. */
+  /** Returns the session that a request belongs to. ShareFetch and ShareAcknowledge share one epoch sequence. */
   next({ groupId, holder }: Member, epoch: number): Result<ShareSession, Refusal> {
     const session = this.#sessions.get(sessionName(groupId, holder.memberId))
     if (session === undefined) {

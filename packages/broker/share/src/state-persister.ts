@@ -38,8 +38,8 @@ export interface StatePersisterOptions {
 }
 
 /**
- * Reads and writes one share partition's state at its coordinator. Only one write is in flight at a time, and the next
- * write includes all changes made in the meantime. Failures are retried until the coordinator fences this leader.
+ * Reads and writes one share partition's state at its coordinator. Only one write is in flight at a time. The next
+ * write includes all changes made in the meantime. Failed calls are retried until the coordinator fences this leader.
  */
 export class StatePersister {
   readonly #options: StatePersisterOptions
@@ -73,7 +73,7 @@ export class StatePersister {
     return startOffset === undefined ? undefined : { saved, startOffset }
   }
 
-  /** Returns whether the loaded state is still current. A leader is not notified of altered or deleted offsets. */
+  /** Returns whether the loaded state is still current. Altering or deleting offsets does not notify the leader. */
   async confirm(): Promise<boolean> {
     const { ports, key, leaderEpoch, onFenced } = this.#options
     const summary = await this.#retryUntilDone(() => ports.shareStates.readSummary(key))
@@ -95,14 +95,14 @@ export class StatePersister {
     return outcome
   }
 
-  /** Fails the callers that are waiting for the next write. Callers of the write in flight still get its outcome. */
+  /** Fails the callers that await the next write. Callers that await the current write still get its outcome. */
   close(refusal: Refusal): void {
     this.#closedBy = refusal
     for (const response of this.#waiting.splice(0)) response(refusal)
   }
 
   /**
-   * Removes the state of lost records, so that new records that reuse their offsets do not count as complete. Returns
+   * Removes the state of lost records. Otherwise new records at the same offsets would count as complete. Returns
    * undefined if the persister is closed or fenced.
    */
   async #withoutLostRecords(saved: SavedState, previous: StateSummary): Promise<SavedState | undefined> {

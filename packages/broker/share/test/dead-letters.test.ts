@@ -202,7 +202,10 @@ test.each(['deliver-at', 'expires-at'])(
   }
 )
 
-/** Creates jobs due in 30 and 6 days, in a topic with 7 days of retention. Their worker has fetched once and left. */
+/**
+ * Creates jobs that are due in 30 days and in 6 days, in a topic with 7 days of retention. Their worker has fetched
+ * once and then left.
+ */
 async function withDelays(leader = withDeadLetters({ configs: copying })): Promise<Leader> {
   leader.produce([30, 6].map((days) => ({ headers: { 'deliver-at': leader.time.nowMs + days * dayMs } })))
   const worker = leader.worker()

@@ -63,7 +63,7 @@ describe('ordering by key', () => {
     expect(await worker.take()).toBe('4')
   })
 
-  /** When the leader changes, worker a holds the first records of two keys and one record without a key. */
+  /** When the leader changes, worker `a` holds one record that has no key and the first record of each of two keys. */
   async function afterLeaderChange() {
     const leader = new Leader({ configs: byKey })
     leader.produce(keyed('ab-ab'))

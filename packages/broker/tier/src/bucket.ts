@@ -26,7 +26,7 @@ export class ConditionRefusedError extends BucketError {
   }
 }
 
-/** How long an upload may still reach the bucket after its leader was replaced, or after it appeared to fail. */
+/** How long an upload may take to reach the bucket after it appeared to fail or its leader was replaced. */
 export const LATE_UPLOAD_MS = 15 * 60_000
 
 export interface ObjectBody {
@@ -40,7 +40,7 @@ export interface ObjectBody {
 export interface ObjectRange {
   readonly position: number
   readonly length: number
-  /** Optional buffer to read into instead of allocating one. It is never written to after the call completes. */
+  /** An optional buffer to read into, which avoids an allocation. It is never modified after the call completes. */
   readonly into?: Buffer
 }
 

@@ -10,7 +10,7 @@ import type { TierServices } from './services.ts'
 export class Catalog {
   readonly #services: TierServices
   readonly #log: PartitionLog
-  /** Objects by key, each with the offset up to which it matches the log. Undefined until the first listing. */
+  /** The objects by key, with the offset up to which each matches the log. Undefined until the first listing. */
   #objects: Map<string, Shared> | undefined
   #chain: { readonly startOffset: number; readonly links: readonly Link[] } | undefined
   #listing: Promise<void> | undefined
@@ -88,7 +88,7 @@ export class Catalog {
     if (lineage === 'discarded' || object.endOffset <= log.logStartOffset) return object.endOffset
     const endOffset =
       agreesUpTo(object, log) ?? agreesUpTo(object, log, (await this.#services.footers.load(object)).epochs)!
-    // Up to this offset, a leader has already verified or uploaded the bucket's records, so no comparison is needed.
+    // A leader has already verified or uploaded the records up to this offset, so no comparison is needed.
     const checkedEnd = Math.max(log.localStartOffset, log.tierEndOffset)
     if (lineage === 'own' || endOffset <= Math.max(checkedEnd, object.baseOffset)) return endOffset
     return (await endsLikeLog(this.#services, { object, endOffset }, log)) ? endOffset : checkedEnd

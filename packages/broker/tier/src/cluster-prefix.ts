@@ -3,7 +3,7 @@ import { type Bucket, BucketError } from './bucket.ts'
 import { type BucketLocation, claimPrefix, directoryOf, type Marker, readMarker, writeMarker } from './marker.ts'
 import { rootedBucket } from './rooted-bucket.ts'
 
-/** How often the marker is re-read, so that a cluster that returns after a takeover soon stops deleting objects. */
+/** How often the marker is re-read. If a cluster returns after a takeover, it must soon stop deleting objects. */
 const MARKER_TTL_MS = 60_000
 
 export interface ClusterPrefixOptions extends BucketLocation {
@@ -39,7 +39,7 @@ export class ClusterPrefix {
     return marker && { marker, bucket: rootedBucket(this.#options.bucket, () => this.#directory(marker.root)) }
   }
 
-  /** Makes this cluster the owner of the prefix and of the existing objects, which are not moved. */
+  /** Makes this cluster the owner of the prefix and of the existing objects. The objects are not moved. */
   async takeOver(): Promise<void> {
     const owner = this.#clusterId()
     const found = await claimPrefix(this.#options, { owner, root: owner })

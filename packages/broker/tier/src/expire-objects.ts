@@ -16,7 +16,7 @@ interface Expiring {
 /** How long to wait for followers to save a new log start offset. On timeout, the next round retries. */
 const START_TIMEOUT_MS = 10_000
 
-/** Returns the objects below the log start offset, and the expired objects of a divergent history. */
+/** Returns the objects that are below the log start offset, plus any expired objects from a divergent history. */
 export function obsoleteObjects({ log, catalog, services }: Expiring): TierObject[] {
   const used = new Set(catalog.chain.map(({ object }) => object))
   const retentionMs = log.config['cleanup.policy'].includes('delete') ? log.config['retention.ms'] : -1
@@ -31,8 +31,8 @@ export function obsoleteObjects({ log, catalog, services }: Expiring): TierObjec
 
 /**
  * Advances the log start offset and deletes the objects that become obsolete. All replicas learn the new start offset
- * before anything is deleted (kafka#14349). A crash between the two steps only leaves unused objects, which the next
- * leader deletes.
+ * before anything is deleted (kafka#14349). A crash between the two steps is harmless, because the next leader deletes
+ * the unused objects.
  */
 export async function expireObjects(expiring: Expiring, startOffset: Offset): Promise<void> {
   const { services, log, catalog, signal } = expiring
@@ -63,8 +63,8 @@ export async function expireObjects(expiring: Expiring, startOffset: Offset): Pr
 
 /**
  * After an unclean election, the new leader's log may start at records that a previous leader has deleted. The new
- * leader skips those records only if the start offset stored in the bucket confirms the deletion. Missing objects alone
- * could mean that the wrong bucket is configured.
+ * leader skips those records only if the start offset stored in the bucket confirms the deletion. Missing objects are
+ * not enough evidence, because the wrong bucket may be configured.
  */
 export async function skipDeleted(expiring: Expiring): Promise<void> {
   const { services, log, catalog } = expiring

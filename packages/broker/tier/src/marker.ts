@@ -4,7 +4,7 @@ import { bodyOf, type Bucket, BucketError, ConditionRefusedError, getIfExists } 
 export interface Marker {
   /** The id of the cluster that may write and delete under the prefix. */
   readonly owner: string
-  /** The directory of the objects. It is named after the first owner's id, and keeps that name after a takeover. */
+  /** The directory that holds the objects. It is named after the first owner's id. A takeover does not rename it. */
   readonly root: string
 }
 
@@ -42,7 +42,7 @@ export async function claimPrefix(place: BucketLocation, wanted: Marker): Promis
     if (error instanceof ConditionRefusedError) await writeMarker(place, wanted)
     else if (!(error instanceof BucketError) || error.fault !== 'exists') throw error
   }
-  // Read the marker back even after a successful write: a store that ignores the condition keeps the last write.
+  // Read the marker back even after a successful write, because some stores ignore the condition and overwrite it.
   const winner = await readMarker(place)
   if (winner !== undefined) return winner
   throw new BucketError('unavailable', `the object ${markerKey(place.prefix)} is being written by another process`)

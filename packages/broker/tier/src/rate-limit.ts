@@ -5,7 +5,7 @@ import { Throttler } from '@gregor/log'
 const STEP_MS = 200
 const STEP_BYTES_MIN = 1024
 
-/** A rate limit shared by many transfers, which are served in FIFO order. */
+/** A rate limit that many transfers share. The transfers are served in FIFO order. */
 export class RateLimit {
   readonly #throttler: Throttler
   readonly #turns = new Semaphore(1)

@@ -28,7 +28,7 @@ export class RemoteLogManager {
 
   readonly coldRecordsOf: ColdRecordsOf = (log) => this.#partitionOf(log)?.reader
 
-  /** The bucket is not accessed until the next round or cold read, so a failover does not wait for it. */
+  /** The bucket is not accessed until the next round or cold read, so it cannot delay a failover. */
   becomeLeader(log: PartitionLog): void {
     this.resign(log)
     this.#led.set(log, undefined)

@@ -1,6 +1,6 @@
 import type { Bucket } from './bucket.ts'
 
-/** Exposes the keys under a prefix as a bucket. `rootOf` is called per operation; its result must end with a slash. */
+/** Exposes the keys under a prefix as a bucket. Each operation calls `rootOf`, whose result must end with a slash. */
 export function rootedBucket(bucket: Bucket, rootOf: () => string | Promise<string>): Bucket {
   return {
     put: async (key, body, options) => bucket.put((await rootOf()) + key, body, options),

@@ -10,7 +10,7 @@ import { Footers } from './read/footers.ts'
 const UPLOADS_MAX = 4
 /** The maximum number of partitions that list or delete objects concurrently. */
 const MAINTENANCE_TASKS_MAX = 8
-/** Limits concurrent list requests. Readers also trigger listings, for all their partitions at once. */
+/** Limits concurrent list requests. A reader may trigger listings for all of its partitions at once. */
 const LISTS_MAX = 8
 
 export class TierServices {

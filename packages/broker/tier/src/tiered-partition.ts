@@ -10,7 +10,7 @@ import { type Activity, problemOf, type TierProblem, type TierReport, type Uploa
 import type { TierServices } from './services.ts'
 import { uploadSegment } from './upload/upload-segment.ts'
 
-/** Uploads a tiered partition's closed segments and applies retention to both tiers, while this broker leads it. */
+/** Uploads a tiered partition's closed segments and applies retention to both tiers. Runs only on the leader. */
 export class TieredPartition {
   readonly log: PartitionLog
   readonly reader: ColdReader
@@ -24,7 +24,7 @@ export class TieredPartition {
   #isRunning = false
   #isDue = false
   #hasNotes = false
-  /** When to list the bucket again (monotonic times), in case it has objects that are missing from the catalog. */
+  /** The monotonic times at which to list the bucket again, because the catalog may be missing some objects. */
   #listAgainMs: number[] = []
   #uploadedMs: number | undefined
   #behindSinceMs: number | undefined
@@ -130,7 +130,7 @@ export class TieredPartition {
       if (this.#isDue) {
         mayUpload = (await this.#attempt('list', () => maintenance.run(() => this.#catchUp()))) === true
         if (mayUpload) await this.#attempt('delete', () => maintenance.run(() => this.#expire()))
-        // Clear the flag only now. Otherwise rounds that outlast their interval would leave no time for uploads.
+        // Do not clear the flag earlier, or rounds that outlast their interval would leave no time for uploads.
         this.#isDue = false
       } else mayUpload = (await this.#attempt('upload', () => uploads.run(() => this.#uploadNext()))) === true
     }
@@ -200,7 +200,7 @@ export class TieredPartition {
     if (!this.#isOver) await expireObjects(this.#expiring, retainedFrom(tiers, this.log))
   }
 
-  /** Before its first upload, a leader writes the metadata that is needed to restore the topic from its objects. */
+  /** Before its first upload, a leader writes the metadata that a restore of the topic needs. */
   async #writeNotes(): Promise<void> {
     if (this.#hasNotes || this.#isOver) return
     await this.#services.histories.note(this.log.identity.topicId)

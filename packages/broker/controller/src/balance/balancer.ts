@@ -42,14 +42,14 @@ const REPORT_INTERVAL_MS = 300_000
 /** The maximum age of a report that is used for planning. */
 const REPORT_AGE_MAX_MS = 60_000
 const ROUND_INTERVAL_MS = 10_000
-/** Delay after a move ends, so that moves that end at about the same time trigger a single new round. */
+/** The delay after a move ends. Moves that end at about the same time then trigger only one new round. */
 const FOLLOW_UP_DELAY_MS = 200
 const MOVES_PER_PLAN = 100
 /** Kept small, because each leader change makes clients look up the new leader. */
 const LEADERS_PER_PLAN = 5
-/** Leader changes per request for a leaving broker, which gives up all leaderships at once, as in a shutdown. */
+/** The leader changes per request when a broker is leaving. As in a shutdown, all its leaderships move at once. */
 const LEADERS_AWAY_PER_PLAN = 1_000
-/** Planning for many partitions runs in time slices of this length. */
+/** The length of one time slice when the balancer plans for many partitions. */
 const SLICE_MS = 3
 
 /** Executes the planner's proposals while this node is the active controller. */
@@ -94,7 +94,7 @@ export class Balancer {
     if (ended || delta.configs.length > 0) this.#roundAfter(FOLLOW_UP_DELAY_MS)
   }
 
-  /** Reports what the balancer is doing, and which moves it would start next if nothing blocked it. */
+  /** Reports the balancer's current activity and the moves that it would start next if nothing blocked it. */
   async report(): Promise<BalanceReport> {
     await this.#collectReports(REPORT_AGE_MAX_MS)
     const cluster = this.#cluster()
@@ -178,7 +178,7 @@ export class Balancer {
     const mayBalance = this.#isEnabled && (await this.#obstacle()) === undefined
     const cluster = this.#cluster()
     const isAnyLeaving = [...cluster.brokers].some(({ state }) => state === 'leaving')
-    // A broker that is down turns into a leaving broker as time passes, without any metadata change.
+    // A broker that stays down eventually counts as leaving, even if the metadata does not change.
     const isAnyAway = [...cluster.brokers].some(({ state }) => state === 'away')
     if ((!mayBalance && !isAnyLeaving) || movesBlocker(this.#options.active.core.state) !== undefined) {
       // The obstacle may clear without a metadata change.

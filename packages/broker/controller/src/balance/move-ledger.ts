@@ -18,7 +18,7 @@ export const keyOf = ({ topicId, partition }: Pick<PartitionImage, 'topicId' | '
 export class MoveLedger {
   readonly #own = new Map<PartitionKey, Copy>()
 
-  /** Adopts earlier balancers' moves. A balancer moves manually placed replicas only off draining or dead brokers. */
+  /** Adopts earlier balancers' moves. Manually placed replicas are only moved if their broker is draining or dead. */
   constructor(image: MetadataImage, wallMs: number) {
     const mayLeave = (id: BrokerId): boolean => isDraining(image, id) || image.brokers.get(id)?.fenced !== false
     for (const [topicId, moving] of image.reassignments) {
@@ -55,7 +55,7 @@ export class MoveLedger {
     return false
   }
 
-  /** Returns whether any moves ended, and whether anything other than the balancer changed partitions. */
+  /** Returns whether any move has ended, and whether partitions were changed by anything but the balancer. */
   note(delta: MetadataDelta, image: MetadataImage): { readonly ended: boolean; readonly foreign: boolean } {
     let [ended, foreign] = [false, false]
     for (const { before, after } of delta.partitions) {

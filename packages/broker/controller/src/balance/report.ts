@@ -4,7 +4,7 @@ export interface BalanceReport {
   readonly reason: string | undefined
   readonly moving: number
   readonly moves: readonly PlannedMove[]
-  /** The reasons why the brokers stay unbalanced when no further move would help. */
+  /** Explains why the brokers remain unbalanced, if no further move would help. */
   readonly notes: readonly string[]
   /** Replicas that have to leave their broker but currently cannot be placed anywhere else. */
   readonly stuck: readonly StuckReplica[]

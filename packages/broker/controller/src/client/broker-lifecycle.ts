@@ -24,7 +24,7 @@ import type { LeaderTracker } from './leader-tracker.ts'
 
 export interface BrokerLifecycleOptions {
   readonly nodeId: BrokerId
-  /** The broker's registration data; read at each registration. */
+  /** Returns the broker's registration data. Called at each registration. */
   readonly describe: () => RegisterInput
   /** Metadata index up to which this broker has applied changes. */
   readonly appliedIndex: () => number
@@ -43,7 +43,7 @@ export interface BrokerLifecycleOptions {
 
 type Session = PeerStream<BrokerMessageInput, ControllerMessage>
 
-/** Backoff between attempts to reach a controller while none is known. It doubles up to the maximum. */
+/** The backoff between connection attempts while no controller is known. It doubles up to the maximum. */
 const retryMs = { least: 20, most: 500 }
 /** Errors that are unlikely to clear soon, and the backoff to use after such an error. */
 const permanentRejections: ReadonlySet<number> = new Set([
@@ -52,7 +52,7 @@ const permanentRejections: ReadonlySet<number> = new Set([
   ErrorCode.UNSUPPORTED_VERSION
 ])
 const REFUSED_RETRY_MS = 2_000
-/** The heartbeat interval while the broker is waiting to be unfenced or to be allowed to shut down. */
+/** The heartbeat interval while the broker waits to be unfenced or waits for permission to shut down. */
 const EAGER_INTERVAL_MS = 50
 
 /** Keeps this broker registered with the active controller. */

@@ -1,8 +1,8 @@
-/** With a larger clock skew, timestamps, retention and time lag become misleading. */
+/** Any larger clock skew makes timestamps, retention and time lag misleading. */
 const WARN_THRESHOLD_MS = 2_000
 const WARN_INTERVAL_MS = 10 * 60_000
 
-/** How far this host's clock is ahead (negative if it is behind), and the uncertainty. */
+/** How far this host's clock is ahead (negative if it is behind), and the uncertainty of that estimate. */
 export interface Skew {
   readonly aheadMs: number
   readonly uncertainMs: number

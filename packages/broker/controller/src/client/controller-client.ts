@@ -113,7 +113,7 @@ export class RetryingControllerClient implements ControllerClient {
   async reportPeerDown(peer: BrokerId): Promise<boolean> {
     const { nodeId, leader, suspectLeader } = this.#options
     if (peer === leader.leader) {
-      // A dead controller cannot fence a broker. Its successor will probe all brokers.
+      // A dead controller cannot fence a broker. The next controller will probe all brokers.
       suspectLeader()
       return false
     }
@@ -152,7 +152,7 @@ export class RetryingControllerClient implements ControllerClient {
     }
   }
 
-  /** Returns the response, or why there is none. Stops waiting if another node becomes the leader. */
+  /** Returns the response, or the reason why none arrived. Stops waiting if another node becomes the leader. */
   async #requestOnce(
     controller: BrokerId,
     request: () => CallRequestInput,
@@ -166,7 +166,7 @@ export class RetryingControllerClient implements ControllerClient {
     try {
       const moved = change.happened.then(() => `node ${controller} did not respond`)
       const call = link.call(request(), { deadlineMs })
-      // The promise that loses the race may still reject, which must not crash the process.
+      // The promise that loses the race may still reject. That rejection must not crash the process.
       call.catch(() => {})
       return await Promise.race([call, moved])
     } catch (error) {

@@ -1,6 +1,6 @@
 import type { BrokerMessageInput, CallRequestInput, CallResponse, ControllerMessage, PeerStream } from '@gregor/rpc'
 
-/** A connection to one controller, in this process or in another. */
+/** A connection to one controller, which may run in this process or in another one. */
 export interface ControllerLink {
   session(): PeerStream<BrokerMessageInput, ControllerMessage>
   /** Rejects with a PeerError. */

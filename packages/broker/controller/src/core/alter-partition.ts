@@ -22,7 +22,7 @@ export type AlterPartitionResponse =
   | { readonly ok: true; readonly outcomes: readonly IsrChangeOutcome[] }
   | { readonly ok: false; readonly refusal: Refusal }
 
-/** Changes the ISR as requested, unless the broker's view of the leader, epochs or members is out of date. */
+/** Changes the ISR as requested, unless the broker has a stale view of the leader, the epochs or the members. */
 export function alterPartition(request: AlterPartitionRequest): Operation<AlterPartitionResponse> {
   const outcomes: IsrChangeOutcome[] = []
   const alter = inSlices<IsrChange, AlterPartitionResponse>({

@@ -13,11 +13,11 @@ export interface BrokerSession {
   readonly openedMs: number
   heardMs: number
   appliedIndex: number
-  /** A fenced broker is unfenced once it has applied this index, and thus all decisions made while it was down. */
+  /** A fenced broker is unfenced once it has applied this index, which covers all decisions made while it was down. */
   catchUpIndex: number
   /** True if the broker is too low on disk space to accept produced records. */
   lacksRoom: boolean
-  /** True if all of the broker's log dirs are cordoned. It then gets only explicitly assigned replicas (KIP-1066). */
+  /** True if all log dirs are cordoned. The broker then gets only explicitly assigned replicas (KIP-1066). */
   cordoned: boolean
   /** Reported only after a recovery of the quorum. */
   logEnds?: ReportedLogEnds
@@ -50,7 +50,7 @@ export class BrokerSessions {
     return [...this.#sessions].filter(([, session]) => session.heardMs < beforeMs).map(([broker]) => broker)
   }
 
-  /** Extends all sessions by `ms`, the time for which the controller itself was paused. */
+  /** Extends all sessions by `ms` to compensate for a pause of the controller itself. */
   shift(ms: number): void {
     for (const session of this.#sessions.values()) session.heardMs += ms
   }

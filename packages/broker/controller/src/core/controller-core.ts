@@ -16,7 +16,7 @@ import { electMissingLeaders, repairPartitions } from './repair.ts'
 import type { ControllerState, OperationContext } from './state.ts'
 import { beginTerm } from './tier/tier-changes.ts'
 
-/** A longer gap between ticks means that this process was paused. Heartbeats missed in a pause are not counted. */
+/** A longer gap between ticks means that this process was paused. Heartbeats missed during a pause are ignored. */
 const TICK_GAP_MAX_MS = 1_000
 
 /**
@@ -72,8 +72,8 @@ export class ControllerCore {
   }
 
   /**
-   * The first operation of a new active controller. It creates the cluster id along with the initial features and
-   * users, and records the initial voters. It also completes any changes that the previous controller left unfinished.
+   * The first operation of a new active controller. In a new cluster, it records the cluster id and the initial
+   * features, users and voters. It also completes any changes that the previous controller left unfinished.
    */
   activate(
     clusterId: string,
@@ -94,7 +94,7 @@ export class ControllerCore {
     }
   }
 
-  /** Performs one piece of due work. Call it repeatedly until it returns no records. */
+  /** Performs one task that is due. Call it repeatedly until it returns no records. */
   tick(): Operation<void> {
     return (state, context) => {
       const { nowMs } = context

@@ -14,7 +14,7 @@ export function startShutdown(state: ControllerState, broker: BrokerRegistration
   return [fencingRecord(broker, { inControlledShutdown: true }), ...withdraw(state, broker.id)]
 }
 
-/** Unfences a broker and elects it for the partitions that were waiting for it. */
+/** Unfences a broker and makes it the leader of the partitions that were waiting for it. */
 export function unfence(state: ControllerState, broker: BrokerRegistration): MetadataRecord[] {
   const rules = topicRules(state.image, state.config)
   const mayLead = (other: BrokerId): boolean => other === broker.id || canLead(state, other)

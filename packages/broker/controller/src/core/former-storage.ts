@@ -2,10 +2,9 @@ import { type BrokerEpoch, type BrokerId, NO_BROKER, type TopicId } from '@grego
 import type { BrokerRegistration, ConfigRecord, MetadataStore, PartitionImage } from '@gregor/metadata'
 
 /**
- * A broker that registers with a different storage id has either lost its disk or was started without its volume. In
- * case the volume returns, the metadata records which leaderless partitions were waiting for it. These records are
- * stored as configs of a resource type that earlier versions preserve without reading. There is one resource per
- * broker, storage and topic.
+ * A broker that registers with a different storage id has either lost its disk or was started without its volume. The
+ * volume may return, so the metadata records which leaderless partitions were waiting for it. This is stored as configs
+ * of a resource type that earlier versions preserve but ignore. There is one resource per broker, storage and topic.
  */
 const RESOURCE_TYPE = 1_021
 const key = 'partitions'

@@ -6,7 +6,7 @@ import { changePartition } from './partition-change.ts'
 import type { ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
-/** How a broker last ran in Apache Kafka, before `gregor migrate` imported its directories. */
+/** Describes a broker's last run in Apache Kafka, before `gregor migrate` imported its directories. */
 export interface KafkaRun {
   /** The incarnation id in the imported metadata (`kafkaIncarnationId`). */
   readonly incarnationId: string
@@ -48,7 +48,7 @@ export function giveWay(state: ControllerState, killed: BrokerId): PartitionReco
   })
 }
 
-/** If all brokers were killed, the last leader becomes the only eligible replica, whichever broker registers first. */
+/** If all brokers were killed, only the last leader is eligible, regardless of which broker registers first. */
 function behindOthers(
   { elr, lastKnownElr }: PartitionImage,
   killed: BrokerId

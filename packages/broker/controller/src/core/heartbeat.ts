@@ -70,7 +70,7 @@ function live(state: ControllerState, broker: BrokerRegistration, session: Broke
   return { records, response: { ok: true, fenced: broker.fenced && !back, mayShutDown: false } }
 }
 
-/** A broker may stop once it leads no partitions and has applied that change. */
+/** A broker may stop once it has lost all its leaderships and has applied that metadata change. */
 function shutDown(
   state: ControllerState,
   broker: BrokerRegistration,

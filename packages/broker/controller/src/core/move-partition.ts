@@ -23,9 +23,9 @@ export interface Move {
 }
 
 /**
- * Returns the records that start a reassignment, or complete it if the ISR allows (KIP-455). A removed replica deletes
- * its log, so removing one always starts a new leader epoch. Otherwise the leader could readmit the replica based on
- * stale progress.
+ * Returns the records that start a reassignment, or that complete it if the ISR is sufficient (KIP-455). Removing a
+ * replica always starts a new leader epoch, because the replica deletes its log. Otherwise the leader could readmit the
+ * replica based on stale progress.
  */
 export function movePartition(state: ControllerState, move: Move): readonly MetadataRecord[] {
   const { partition, reassignment, rules } = move
@@ -68,8 +68,8 @@ function mayComplete({ reassignment, isr, rules }: Move): boolean {
 }
 
 /**
- * Completes the reassignments that are ready after a config change or controller failover, up to the size limit of one
- * metadata log entry. Normally, an ISR change completes a reassignment.
+ * Completes the reassignments that are ready after a config change or controller failover. Stops when one metadata log
+ * entry is full. Normally, a reassignment is completed by an ISR change instead.
  */
 export function completeMoves(state: ControllerState): MetadataRecord[] {
   const rules = topicRules(state.image, state.config)

@@ -10,7 +10,7 @@ import {
 } from '@gregor/metadata'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
 
-/** The APIs that the quota applies to, each with the first version in which the quota can reject a topic. */
+/** Maps each API that the quota covers to the first version in which a topic can be rejected. */
 const strictVersions: ReadonlyMap<number, number> = new Map([
   [ApiKey.CreateTopics, 6],
   [ApiKey.DeleteTopics, 5],
@@ -34,7 +34,7 @@ export class MutationQuotas {
   readonly #burstMs: number
   /** Cached rules. Undefined after a quota change, until the next request. */
   #rules: QuotaRules | undefined
-  /** For each quota, the time at which all past mutations are paid off. */
+  /** For each quota, the time at which its token bucket will be full again. */
   readonly #paidMs = new Map<string, number>()
 
   constructor(
@@ -76,7 +76,7 @@ export class MutationQuotas {
     return isStrict ? 0 : Math.max(waitMs + costMs, 0)
   }
 
-  /** Removes paid-off entries, since clients may use any number of client ids. */
+  /** Removes the entries of full token buckets, since clients may use any number of client ids. */
   #forgetPaid(nowMs: number): void {
     for (const [sharedBy, paidMs] of this.#paidMs) if (paidMs <= nowMs) this.#paidMs.delete(sharedBy)
   }

@@ -3,7 +3,7 @@ import type { MetadataRecord } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { ControllerState, OperationContext } from './state.ts'
 
-/** A controller decision. It reads the state without changing it, and returns records and a response. */
+/** A controller decision. It returns records and a response, and never modifies the state. */
 export type Operation<Response> = (state: ControllerState, context: OperationContext) => Outcome<Response>
 
 export interface RequestOrigin {
@@ -19,7 +19,7 @@ export interface Outcome<Response> {
   readonly rest?: Operation<Response>
 }
 
-/** Maximum records per client request, so that they fit into one metadata log entry. Kafka has the same limit. */
+/** The maximum records per client request, as in Kafka. This many records fit into one metadata log entry. */
 export const REQUEST_RECORDS_MAX = 10_000
 
 /** A slice of a long request ends after this many records, so that applying them does not block the event loop. */
@@ -28,7 +28,7 @@ export const SLICE_RECORDS_MAX = 50
 /** Maximum records per metadata log entry. A slice always fits, even if it ends with the largest possible topic. */
 export const ENTRY_RECORDS_MAX = REQUEST_RECORDS_MAX + SLICE_RECORDS_MAX
 
-/** Returns the index of the last log entry that `records` will occupy, starting at `context.index`. */
+/** Returns the index of the last log entry that `records` will occupy if they start at `context.index`. */
 export function lastIndexOf(records: readonly MetadataRecord[], context: { readonly index: number }): number {
   return context.index + Math.max(Math.ceil(records.length / ENTRY_RECORDS_MAX), 1) - 1
 }

@@ -4,9 +4,9 @@ import type { PartitionImage, PartitionRecord } from '@gregor/metadata'
 /** The inputs to a partition change that are not part of the partition's own state. */
 export interface PartitionRules {
   readonly canLead: (broker: BrokerId) => boolean
-  /** `min.insync.replicas` of the topic, limited by its replication factor. */
+  /** The topic's `min.insync.replicas`, capped at its replication factor. */
   readonly minIsr: number
-  /** `unclean.leader.election.enable` of the topic, or an explicit request. */
+  /** True if the topic sets `unclean.leader.election.enable`, or if an unclean election was explicitly requested. */
   readonly unclean: boolean
 }
 
@@ -46,7 +46,7 @@ export function changePartition(
     ...rules,
     preferred: change.preferred ?? false
   })
-  // Copy field by field, because a spread is several times slower and fencing a broker changes thousands of partitions.
+  // Copy field by field. A spread is several times slower, which matters when fencing changes thousands of partitions.
   const record: PartitionRecord = {
     type: 'partition',
     topicId: partition.topicId,
@@ -102,7 +102,7 @@ function elect(
   const stays = isr.includes(old) && canLead(old)
   const inSync = stays && !(rules.preferred && first(isr) === replicas[0]) ? old : first(isr)
   if (inSync !== undefined) return { ...now, leader: inSync }
-  // An in-sync replica is still alive, for example while shutting down, so no other replica may be elected.
+  // An in-sync replica is still alive (it may be shutting down), so no other replica may be elected.
   if (isr.length > 0) return { ...now, leader: NO_BROKER }
   const eligible = first(elr)
   if (eligible !== undefined) return leadAlone(eligible, now, rules)

@@ -41,7 +41,7 @@ export type RegisterResponse =
   | { readonly type: 'conflict'; readonly other: BrokerRegistration; readonly refusal: Refusal }
   | { readonly type: 'refused'; readonly refusal: Refusal }
 
-/** Registers a broker: it gets a new epoch, and stays fenced until it has caught up with the metadata. */
+/** Registers a broker. The broker gets a new epoch and stays fenced until it has caught up with the metadata. */
 export function registerBroker(
   state: ControllerState,
   request: RegisterRequest,
@@ -50,7 +50,7 @@ export function registerBroker(
   const { brokerId, incarnationId } = request
   const known = state.image.brokers.get(brokerId)
   if (known?.incarnationId === incarnationId) {
-    // A controller of an earlier version did not record the broker's supported features.
+    // The broker's supported features are missing if a controller of an earlier version registered it.
     const registration = { ...known, features: request.features }
     const learned = (known.features ?? '') !== request.features
     const records: MetadataRecord[] = learned ? [{ type: 'registerBroker', registration }] : []
@@ -76,7 +76,7 @@ export function registerBroker(
 
 /** A broker must support the feature levels that the cluster uses (KIP-584). */
 function levelProblem({ image }: ControllerState, request: RegisterRequest): Refusal | undefined {
-  // Report a level that cannot change first, since changing the other levels would not help.
+  // If a level cannot change, report that one first, since changing the other levels would not help.
   const final = features.filter((feature) => whyLevelIsFinal(image, feature) !== undefined)
   for (const feature of [...final, ...features]) {
     const { minLevel, maxLevel } = levelsOf(request.features, feature)
@@ -104,9 +104,9 @@ function registrationOf(request: RegisterRequest, epoch: BrokerEpoch): BrokerReg
 
 /**
  * A broker with a new data directory has lost its logs. A broker that shut down uncleanly has lost its unflushed
- * records. In both cases the broker is not eligible to lead until it is in sync again. Topics that flush before
- * acknowledging lose nothing in an unclean shutdown. A broker that returns with an earlier directory becomes eligible
- * again for partitions that have had no leader since it left.
+ * records. In both cases, the broker may not lead until it is in sync again. Topics that flush before acknowledging are
+ * not affected by an unclean shutdown. A broker that returns with an earlier directory becomes eligible again for
+ * partitions that have had no leader since it left.
  */
 function distrust(
   state: ControllerState,

@@ -12,7 +12,7 @@ export function repairPartitions(state: ControllerState): MetadataRecord[] {
   return changeAll(state, () => true)
 }
 
-/** Elects leaders for partitions that have none, after a config change that may allow an unclean election. */
+/** Elects leaders for leaderless partitions. Called after a config change that may allow an unclean election. */
 export function electMissingLeaders(state: ControllerState): MetadataRecord[] {
   return changeAll(state, (partition) => !canLead(state, partition.leader))
 }

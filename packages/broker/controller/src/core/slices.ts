@@ -15,7 +15,7 @@ export interface LongRequest<Item, Response> {
 }
 
 /**
- * Processes a request with thousands of independent items in slices, so that heartbeats and other requests are handled
+ * Splits a request with thousands of independent items into slices, so that heartbeats and other requests are handled
  * in between. The operation is stateful, so each instance serves a single request.
  */
 export function inSlices<Item, Response>({ items, begin, response }: LongRequest<Item, Response>): Operation<Response> {

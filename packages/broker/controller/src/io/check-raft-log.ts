@@ -12,7 +12,7 @@ export function checkIntact(seal: Seal | undefined, sum: number, end: LogEnd): v
   )
 }
 
-/** Checks that the vote was stored along with the term, and that the entries and the snapshot are contiguous. */
+/** Checks that the vote was stored with the term. Also checks that the entries follow the snapshot without a gap. */
 export function checkContiguous({ hardState, snapshot, entries }: StoredRaft): void {
   const first = entries[0]
   if (hardState === undefined && (first !== undefined || snapshot !== undefined)) {
@@ -34,7 +34,7 @@ export function foreignDirectory(origin: QuorumOrigin, directoryId: string): Raf
   )
 }
 
-/** LevelDB errors for a failed or denied file access, which an operator has to fix. */
+/** The LevelDB errors that mean that file access failed or was denied. An operator has to fix the cause. */
 const accessErrors = /Input\/output error|Permission denied|not permitted|Read-only file system/i
 
 type FailureKind = 'damage' | 'locked' | 'other'

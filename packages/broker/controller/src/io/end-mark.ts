@@ -12,7 +12,7 @@ export interface LogEnd {
   readonly index: number
 }
 
-/** The file has two lines of this length. They are written alternately, so that one is always complete. */
+/** The length of each of the file's two lines. The lines are written alternately, so one is always complete. */
 const LINE_BYTES = 64
 /** Maximum time before the mark is synced. Until then it survives a process crash but not a power failure. */
 const SYNC_AFTER_MS = 1_000
@@ -21,9 +21,9 @@ const SYNC_AFTER_MS = 1_000
 const WRITE_INTERVAL_MS = 5
 
 /**
- * Records in a separate file how much of the metadata log is durable. This is needed because LevelDB treats a damaged
- * log tail as if it had never been written. The mark is updated after each synced write, and does not delay that write.
- * The mark is therefore never ahead of the log, and a log that ends before its mark has lost data.
+ * A separate file that records how much of the metadata log is durable. It is needed because LevelDB treats a damaged
+ * log tail as if it had never been written. The mark is updated after each synced write, without delaying that write.
+ * The mark is therefore never ahead of the log. If a log ends before its mark, it has lost data.
  */
 export class EndMark {
   readonly #file: FileHandle
@@ -88,7 +88,7 @@ export class EndMark {
     }, SYNC_AFTER_MS).unref()
   }
 
-  /** The mark may lag for a while if the disk is full, which is safe because it is a lower bound. */
+  /** The mark may lag for a while if the disk is full. That is safe, because the mark is a lower bound. */
   #note(error: unknown): void {
     if (transientErrorCode(error) === undefined) this.#failure = error
   }

@@ -35,11 +35,11 @@ export interface LevelRaftStorageOptions {
   /** The `directory.id` of the log dir that holds the metadata log. */
   readonly directoryId: string
   /**
-   * True if this node has been a member of the quorum. An empty log then means that it was lost: the node has forgotten
-   * its votes and acknowledgements, and must not rejoin as if nothing had happened.
+   * True if this node has been a member of the quorum. If the log is empty, it must then have been lost. The node has
+   * forgotten its votes and acknowledgements, so it must not rejoin as if nothing had happened.
    */
   readonly expectExisting: boolean
-  /** False if the log may last have been written by a version without seals and end marks. Both are then ignored. */
+  /** False if the last writer may have been a version that has no seals or end marks. Both are then ignored. */
   readonly sealed: boolean
 }
 
@@ -65,7 +65,7 @@ interface Content {
 
 const nothing: StoredRaft = { origin: undefined, hardState: undefined, snapshot: undefined, entries: [] }
 
-/** A node that cannot write its metadata log for longer than this exits, so that another controller takes over. */
+/** If a node cannot write its metadata log for this long, it exits so that another controller takes over. */
 const SHORTAGE_MS_MAX = 10_000
 
 /**
@@ -220,7 +220,7 @@ class LevelRaftStorage implements RaftStorage {
     await files.drop()
   }
 
-  /** Returns advice for the operator in case no other node has a copy. */
+  /** Returns advice for the operator, to be followed if no other node has a copy. */
   #remedy(content: Content | undefined): string {
     const restore = `restore ${this.#options.directory} from a backup`
     try {
@@ -232,7 +232,7 @@ class LevelRaftStorage implements RaftStorage {
     }
   }
 
-  /** The old directory is kept, because the disk errors may be spurious and it may hold the only copy. */
+  /** The old directory is kept because it may hold the only copy, and the disk errors may be spurious. */
   async #startEmpty(): Promise<void> {
     const { directory } = this.#options
     const aside = `${directory}.${Date.now()}-damaged`

@@ -25,7 +25,7 @@ export interface ActiveControllerOptions {
   readonly operationSeconds: Histogram
 }
 
-/** An operation's response once its records are committed up to `index`, or why there is no response. */
+/** Either an operation's response, once its records are committed up to `index`, or the reason for a failure. */
 export type RunResult<Response> =
   | { readonly ok: true; readonly response: Response; readonly index: number }
   | { readonly ok: false; readonly refusal: Refusal }
@@ -110,7 +110,7 @@ export class ActiveController {
     return this.core.state.image.brokers.get(broker)
   }
 
-  /** Brokers that are fenced in the meantime are not waited for. */
+  /** Does not wait for brokers that have been fenced in the meantime. */
   #haveApplied(brokers: ReadonlySet<BrokerId>, index: number): boolean {
     const { sessions } = this.core.state
     for (const broker of brokers) {
@@ -120,7 +120,7 @@ export class ActiveController {
     return true
   }
 
-  /** Rejects oversized changes before anything is modified, and replays proposed records before they are committed. */
+  /** Rejects an oversized change before modifying anything. Replays the proposed records before they are committed. */
   #propose(
     records: readonly MetadataRecord[],
     index: number,

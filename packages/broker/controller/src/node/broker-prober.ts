@@ -2,15 +2,15 @@ import type { BrokerId, Clock, Logger } from '@gregor/base'
 import type { BrokerRegistration } from '@gregor/metadata'
 import { type FailureDetector, PeerError, type Peers } from '@gregor/rpc'
 
-/** How long a broker that was reported as unreachable may take to respond. A slow broker gets more time. */
+/** The probe timeout for a broker that was reported as unreachable. A slow broker gets more time. */
 const RESPONSE_TIMEOUT_MS = 600
 /** How long a "gone" result is cached for an incarnation. */
 const GONE_CACHE_MS = 500
 
 /**
- * 'gone': the process has exited or was replaced by another incarnation. 'silent': no response in time, because of the
- * network or a pause. 'late': no response in time, but either the probed node still responds to the quorum, or this
- * node hears from no other node at all.
+ * 'gone': the process has exited or was replaced by another incarnation. 'silent': the probe timed out because of the
+ * network or a pause. 'late': the probe timed out, but the probed node still responds to the quorum, or this node
+ * cannot hear any other node.
  */
 export type ProbeResult = 'alive' | 'gone' | 'silent' | 'late'
 

@@ -79,21 +79,21 @@ export interface BrokerDescription {
 
 export interface ControllerNodeOptions {
   readonly nodeId: BrokerId
-  /** A UUID for this start of the process, which is also sent to peers. */
+  /** A UUID that identifies this run of the process. It is also sent to peers. */
   readonly incarnationId: string
   /**
    * The `directory.id` of the metadata log directory. Together with the node id, it identifies this quorum member
-   * (KIP-853). It must be durable before `start`. If the metadata log was lost, it must be a new id instead.
+   * (KIP-853). The id must be durable before `start`, unless the metadata log was lost. In that case it must be new.
    */
   readonly directoryId: string
-  /** `controller.quorum.voters`: the initial voters of the quorum, or the nodes to contact to discover it. */
+  /** `controller.quorum.voters`: either the initial voters or the nodes through which the quorum is discovered. */
   readonly voters: readonly PeerAddress[]
   /** `controller.quorum.bootstrap.servers`: used to discover the quorum if `voters` lists no other node. */
   readonly bootstrapServers?: readonly { readonly host: string; readonly port: number }[]
   /** True if this node has the controller role, and so may fill a vacancy or bootstrap a quorum. */
   readonly mayBootstrap?: boolean
   readonly config: BrokerConfig
-  /** The cluster id, if the data directory has one. Otherwise the first active controller creates it. */
+  /** The cluster id, if the data directory has one. Otherwise the first active controller generates the id. */
   readonly clusterId: string | undefined
   /** The initial credentials of a new cluster. Defaults to none. */
   readonly firstUsers?: readonly MetadataRecord[]
@@ -105,14 +105,14 @@ export interface ControllerNodeOptions {
   readonly registers?: boolean
   /** Must persist `directoryId`. Called after a loss of the metadata log, once the other nodes know the new id. */
   readonly onReadmitted?: () => Promise<void>
-  /** Must record that the directory has a metadata log, so that its loss is detectable. Awaited before joining. */
+  /** Awaited before joining. Must record that the directory has a metadata log, so that a lost log can be detected. */
   readonly onMember?: () => Promise<void>
   /** Returns the metadata index up to which the broker has set up its partitions. Defaults to the applied index. */
   readonly appliedIndex?: () => number
   /** Whether the broker is too low on disk space to accept produced records. Defaults to false. */
   readonly lacksRoom?: () => boolean
   readonly isCordoned?: () => boolean
-  /** Returns the end offsets of the broker's open logs, for elections after a quorum recovery. Defaults to none. */
+  /** Returns the end offsets of the broker's open logs, which elections need after a quorum recovery. Optional. */
   readonly logEnds?: () => LogEndInput[]
   /** Called when the connection to another quorum member breaks. */
   readonly onPeerLost?: (peer: BrokerId) => void
@@ -136,7 +136,7 @@ export interface ControllerNodeOptions {
   readonly onFailure: (error: Error) => void
 }
 
-/** Creates the controller side of a node: quorum member, active controller, broker session and controller client. */
+/** Creates a node's quorum member, active controller, broker session and controller client. */
 export function createControllerNode(options: ControllerNodeOptions): ControllerNode {
   return new Node(options)
 }
@@ -154,9 +154,9 @@ class Node implements ControllerNode {
   readonly #tracker: LeaderTracker
   readonly #session: BrokerSession
   readonly #metrics: NodeMetrics
-  /** The supported features of this node and of each quorum member that it has heard from. */
+  /** The features supported by this node and by each quorum member that it has heard from. */
   readonly #memberFeatures: Map<BrokerId, string>
-  /** The directory ids of the other members, if their versions report them. */
+  /** The directory ids of the other members. Older versions do not report them. */
   readonly #memberDirectories = new Map<BrokerId, string | undefined>()
   #active: ActiveController | undefined
   #balancer: Balancer | undefined
@@ -232,7 +232,7 @@ class Node implements ControllerNode {
     if (this.#options.registers !== false) this.#session.start()
   }
 
-  /** Any node serves quorum state and broker-to-broker requests. Everything else needs the active controller. */
+  /** Any node can serve quorum state and inter-broker requests. All other requests need the active controller. */
   async #call(request: CallRequest, peer: PeerIdentity): Promise<CallResponseInput> {
     const { serveBroker, serveMisplacedState } = this.#options
     if (request.misplacedState !== undefined && serveMisplacedState) return serveMisplacedState(request.misplacedState)
@@ -352,7 +352,7 @@ class Node implements ControllerNode {
       raft: this.#raft,
       image: this.#image,
       book: this.#book,
-      // A new cluster must know the version of every initial voter, even those that have not called this node yet.
+      // A new cluster must know the versions of all initial voters, even of those that have not called this node yet.
       onFeatures: (member, features) => {
         if (!this.#memberFeatures.has(member)) this.#memberFeatures.set(member, features)
       },
@@ -422,7 +422,7 @@ class Node implements ControllerNode {
     this.#options.logger.info({ leader, term }, 'the quorum has a leader')
     this.#metrics.elections.inc()
     this.#tracker.changed()
-    // A leader can only respond once it is active, so its own broker waits until then.
+    // A leader can respond only after it has become active, so the broker on the same node waits until then.
     if (leader !== this.#options.nodeId) this.#session.leaderChanged()
   }
 

@@ -71,9 +71,9 @@ export class ControllerService {
   }
 
   /**
-   * Probes all brokers that are considered alive. A new active controller has not heard from any of them yet, and the
-   * previous controller's broker is probably dead. Slow brokers still get their full session timeout. The previous
-   * controller's broker does not, because it was already too slow for the quorum.
+   * Probes all brokers that are considered alive, because a new active controller has not heard from them yet. Slow
+   * brokers still get their full session timeout. The exception is the broker on the previous controller's node. It is
+   * probably dead, since it was already too slow for the quorum.
    */
   probeAllBrokers(active: ActiveController, predecessor: BrokerId): void {
     for (const broker of active.core.state.image.brokers.values()) {

@@ -4,7 +4,7 @@ import { isAwaitedFromKafka, type MetadataImage } from '@gregor/metadata'
 /** Gives the brokers on other hosts time to start. */
 const WARN_DELAY_MS = 10_000
 
-/** Warns about brokers that have not migrated from Apache Kafka yet. Returns undefined if no broker is awaited. */
+/** Warns about brokers that have not migrated from Apache Kafka yet. Returns undefined if there are none. */
 export function warnOfAwaitedBrokers(
   image: MetadataImage,
   { scheduler, logger }: { readonly scheduler: Scheduler; readonly logger: Logger }

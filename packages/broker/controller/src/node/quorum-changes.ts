@@ -42,7 +42,7 @@ export class QuorumChanges {
     this.#options = options
   }
 
-  /** Admits a node with its current directory. Resolves with the term in which it was admitted. */
+  /** Admits a node with its current directory. Resolves with the term in which the node was admitted. */
   join(
     active: ActiveController,
     request: JoinQuorumRequest,
@@ -62,12 +62,12 @@ export class QuorumChanges {
     })
   }
 
-  /** Records that a member should vote; it becomes a voter when it has caught up. */
+  /** Records that a member should vote. The member becomes a voter once it has caught up. */
   addVoter(active: ActiveController, key: VoterKey): Promise<Refusal | undefined> {
     return this.#serialized(() => this.#run(active, (view) => nextAddVoterStep(view, key)))
   }
 
-  /** Removes a voter; resolves when that has taken effect. */
+  /** Removes a voter. Resolves once the removal has taken effect. */
   removeVoter(active: ActiveController, key: VoterKey): Promise<Refusal | undefined> {
     return this.#serialized(async () => {
       const lives = (nodeId: BrokerId): boolean => this.#isAlive(nodeId)
@@ -79,7 +79,7 @@ export class QuorumChanges {
     })
   }
 
-  /** A leader that removed itself could not respond, so it hands over first and its successor handles the retry. */
+  /** A leader could not respond after removing itself. It hands over first, and its successor handles the retry. */
   async #handOver(): Promise<Refusal> {
     const { clock, raft } = this.#options
     const deadlineMs = clock.monotonicMs() + CHANGE_WAIT_MS
@@ -152,7 +152,7 @@ export class QuorumChanges {
     const deadlineMs = clock.monotonicMs() + CHANGE_WAIT_MS
     while (clock.monotonicMs() < deadlineMs) {
       if (image.quorumMembers.size === 0 || raft.confState!.votersOutgoing.length > 0) {
-        // Wait, because the members are about to be recorded or another change is incomplete.
+        // Wait. Either the members are about to be recorded, or another change is incomplete.
         await this.#pause()
         continue
       }
@@ -201,7 +201,7 @@ export class QuorumChanges {
   }
 }
 
-/** A member heard from within this many ticks is alive. A 20-tick election timeout spans several heartbeats. */
+/** A member is alive if heard from within this many ticks. That is an election timeout, or several heartbeats. */
 const ALIVE_TICKS_MAX = 20
 
 function notController(): Refusal {

@@ -8,7 +8,7 @@ import type {
 } from '@gregor/protocol/messages/describe-quorum'
 import { isVoter, type MemberStatus, type RaftStatus } from 'raft-ts'
 
-/** Kafka's topic name of the metadata log. */
+/** The topic name that Kafka uses for the metadata log. */
 const metadataTopic = '__cluster_metadata'
 
 export interface QuorumSituation {
@@ -53,7 +53,7 @@ export function describeQuorum(
   }
 }
 
-/** Clients find a broker's admin server in its configs. A controller-only node can only advertise it here. */
+/** Clients find a broker's admin server in the broker's configs. A controller-only node must advertise it here. */
 function adminListener(
   { image, status, adminPort = 0 }: QuorumSituation,
   host: string

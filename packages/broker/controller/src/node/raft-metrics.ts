@@ -61,7 +61,7 @@ function stateOf({ role, id, confState }: RaftStatus): State {
   return role === 'follower' && !confState.voters.includes(id) ? 'observer' : role
 }
 
-/** Wraps a storage to time its writes. */
+/** Wraps a storage to measure the duration of its writes. */
 export function measuredStorage(storage: RaftStorage, metrics: Metrics, clock: Clock): RaftStorage {
   const seconds = metrics.histogram(controllerMetrics.raftWriteSeconds)
   return {

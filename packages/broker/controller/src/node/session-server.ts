@@ -17,7 +17,7 @@ export interface SessionServerOptions {
   readonly logger: Logger
 }
 
-/** Serves broker sessions: registration, heartbeats, and the probe after a broken connection. */
+/** Serves broker sessions. Handles registrations and heartbeats, and probes a broker whose connection breaks. */
 export class SessionServer {
   readonly #options: SessionServerOptions
   readonly #sessions = new Set<Session>()
@@ -33,7 +33,7 @@ export class SessionServer {
     session.open(() => this.#sessions.delete(session))
   }
 
-  /** Ends all sessions because this node is no longer the active controller, so that brokers look for the new one. */
+  /** Ends all sessions when this node stops being the active controller. The brokers then look for the new one. */
   endAll(): void {
     for (const session of this.#sessions) session.refuse(this.#options.service.notActive())
   }

@@ -54,7 +54,7 @@ export class AddressBook {
     return undefined
   }
 
-  /** Records that the node was unreachable, so that the next attempt uses another of its addresses, if any. */
+  /** Records that the node was unreachable. If it has another address, the next attempt uses that one. */
   failed(id: BrokerId): void {
     const present = this.#pool.get(id)
     const addresses = this.#addresses(id)

@@ -6,7 +6,7 @@ export function backOffMs(round: number): number {
   return Math.min(backOffRangeMs.least * 2 ** Math.min(round, 10), backOffRangeMs.most)
 }
 
-/** Whether a waiting node should log what it is waiting for, which it does every tenth round. */
+/** Whether a node should log what it is waiting for. This is true in every tenth round. */
 export function isTimeToLog(round: number): boolean {
   return round % 10 === 9
 }

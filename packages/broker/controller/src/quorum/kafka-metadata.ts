@@ -7,9 +7,9 @@ import type { QuorumClient } from './quorum-client.ts'
 
 /** The data that `gregor migrate` left in a node's directories. */
 export interface TakenOver {
-  /** For a broker, its last run in Kafka. */
+  /** Set on a broker. Describes the broker's last run in Kafka. */
   readonly run: KafkaRun | undefined
-  /** For a controller, its copy of Kafka's metadata as a batch of records. */
+  /** Set on a controller. Holds the controller's copy of Kafka's metadata as a batch of records. */
   readonly metadata: (KafkaPosition & { read(): Promise<Uint8Array> }) | undefined
 }
 

@@ -30,14 +30,14 @@ const leaderCheck = { everyMs: 1_000, count: 3 }
 /** While there is no leader, a warning is logged once per this many rounds, which is about once a minute. */
 const ROUNDS_PER_WARNING = 20
 
-/** Ensures that this node votes once it may, that the other nodes know its address, and that it has a leader. */
+/** Ensures that this node has a leader, that its address is known, and that it votes as soon as it is allowed to. */
 export class MembershipMonitor {
   readonly #options: MembershipMonitorOptions
   #askingToVote = false
   #leaderless = 0
   #leaderlessRounds = 0
   #whyLost: string | undefined
-  /** An index, reported by another node, by which this directory had been replaced or the quorum recovered. */
+  /** Another node has reported that this directory was replaced, or the quorum recovered, at or before this index. */
   #replacedAt = 0
   #stopped = false
   #timer: Timer | undefined
@@ -84,7 +84,7 @@ export class MembershipMonitor {
   /**
    * Called after changes were applied. This node may vote once it has applied the record of this directory. By then, a
    * majority has removed the earlier directory's vote, and this node has everything that the earlier directory may have
-   * acknowledged. The node starts voting before it knows that it is a voter again, because the other members may
+   * acknowledged. The node starts voting before it learns that it is a voter again, because the other members may
    * already need its vote to elect a leader.
    */
   applied(): void {
@@ -94,7 +94,7 @@ export class MembershipMonitor {
     if (this.#wantsVote()) void this.#askToVote()
   }
 
-  /** If the node has since run with another directory, this one is missing the votes and acks from that period. */
+  /** If the node has since run with another directory, this directory lacks the votes and acks from that run. */
   #suspendWhileReplaced(): void {
     const { raft, image, nodeId } = this.#options
     raft.suspendVoting(raft.appliedIndex < this.#replacedAt || this.#isOtherDirectory(image.quorumMembers.get(nodeId)))
@@ -125,7 +125,7 @@ export class MembershipMonitor {
     return raft.confState!.voters.includes(nodeId)
   }
 
-  /** Requests promotion to voter until it succeeds, now that this directory has everything it needs to vote. */
+  /** Keeps asking to be promoted to voter. Called once this directory has everything that it needs to vote. */
   async #askToVote(): Promise<void> {
     if (this.#askingToVote) return
     this.#askingToVote = true
@@ -139,9 +139,9 @@ export class MembershipMonitor {
   }
 
   /**
-   * Rejoins the quorum if necessary; an unnecessary request is harmless. There are three cases: the member was removed
-   * while it was down and receives nothing, a leader died after adding the member but before recording it, or the
-   * member has a new address. If this directory was replaced, the node rejoins only once a leader sends it the log.
+   * Rejoins the quorum if necessary. An unnecessary request is harmless. A member must rejoin if it was removed while
+   * it was down, or if it has a new address. It must also rejoin if a leader added it but died before recording it. If
+   * this directory was replaced, the node rejoins only after a leader has sent it the log.
    */
   async #check(): Promise<void> {
     const { raft, quorumClient, nodeId, directoryId } = this.#options
@@ -164,7 +164,7 @@ export class MembershipMonitor {
     for (const id of quorumClient.likelyControllers) await quorumClient.requestJoin(id, { caughtUp: false })
   }
 
-  /** Checks whether the quorum is permanently unable to elect a leader, and if so logs what to do. */
+  /** Logs advice for the operator if the quorum is permanently unable to elect a leader. */
   #examine(states: ReadonlyMap<BrokerId, QuorumState>): void {
     const { raft, image, logger } = this.#options
     if (raft.leaderId !== noNode) return
@@ -180,7 +180,7 @@ export class MembershipMonitor {
     this.#whyLost = why
   }
 
-  /** Whether the metadata is missing this node, or has a different directory or address for it. */
+  /** Whether this node is missing from the metadata, or is recorded with a different directory or address. */
   #isRecordedWrongly(): boolean {
     const { nodeId, directoryId, image, address } = this.#options
     const member = image.quorumMembers.get(nodeId)

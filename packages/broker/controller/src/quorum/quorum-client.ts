@@ -62,12 +62,12 @@ export class QuorumClient {
     return this.#founders
   }
 
-  /** Returns why a node did not respond to the last request, or undefined if it responded or was not queried. */
+  /** If a node did not respond to the last request, returns the reason. Undefined if the node was not queried. */
   failureOf(address: PeerAddress): string | undefined {
     return this.#failures.get(failureKey(address))
   }
 
-  /** Runs one round of querying all other nodes for the state of their metadata log. */
+  /** Queries every other node once for the state of its metadata log. */
   async queryAll(): Promise<ReadonlyMap<BrokerId, QuorumState>> {
     const { book } = this.#options
     const { contacts } = book
@@ -118,7 +118,7 @@ export class QuorumClient {
     return this.#ask(id, { joinQuorum: { nodeId, directoryId, ...address(), ...request } }, JOIN_DEADLINE_MS)
   }
 
-  /** Fetches a node's copy of Kafka's metadata. Returns undefined if it has none or does not respond. */
+  /** Fetches a node's copy of Kafka's metadata. Returns undefined if the node has no copy or does not respond. */
   async fetchKafkaMetadata(id: BrokerId): Promise<Uint8Array | undefined> {
     const response = await this.#ask(id, this.#stateRequest({ wantsKafkaRecords: true }), RECORDS_DEADLINE_MS)
     return response?.quorumState?.kafkaMetadata?.records
@@ -183,7 +183,7 @@ export class QuorumClient {
     }
   }
 
-  /** Logs a rejection for a wrong cluster, wrong node or duplicate node id, which only the peer can detect. */
+  /** Logs a rejection that only the peer can detect: a wrong cluster, a wrong node or a duplicate node id. */
   #logRejection(place: object, message: string): void {
     if (this.#logged.has(message) || this.#logged.size >= REJECTIONS_MAX) return
     this.#logged.add(message)

@@ -51,7 +51,7 @@ export interface QuorumMembershipOptions {
   readonly raft: RaftDriver
   readonly image: MetadataStore
   readonly book: AddressBook
-  /** Called after the metadata log was lost, once the other nodes know this node by a new directory id. */
+  /** Called after a loss of the metadata log, once the other nodes know this node's new directory id. */
   readonly onReadmitted: () => Promise<void>
   /** Called once the directory has a metadata log. Raft starts only after the callback has recorded that fact. */
   readonly onMember: () => Promise<void>
@@ -149,7 +149,7 @@ export class QuorumMembership {
     }
   }
 
-  /** The reason why the quorum cannot elect a leader without operator action, or undefined if none is known. */
+  /** The reason why the quorum cannot elect a leader until an operator intervenes, if such a reason is known. */
   get whyQuorumIsLost(): string | undefined {
     return this.#monitor.whyQuorumIsLost
   }
@@ -253,7 +253,7 @@ export class QuorumMembership {
     logger.warn({ missing: addresses.map(placeOf) }, `${what}; missing: ${names.join('; ')}${this.#remedy}`)
   }
 
-  /** Advice to append to a log message when this node, and possibly others, has lost the metadata log. */
+  /** The advice to append to a log message if this node has lost its metadata log. Other nodes may have lost theirs. */
   get #remedy(): string {
     if (this.#lost === undefined) return ''
     return `. If most voters have lost their metadata logs, ${recoveryAdvice}. If no voter has one, stop this node and ${this.#lost.remedy}`
@@ -276,7 +276,7 @@ export class QuorumMembership {
     )
   }
 
-  /** Persists the member's origin, and then starts Raft. Before that, the member neither votes nor acknowledges. */
+  /** Persists the member's origin and then starts Raft. Until then, the member does not vote or acknowledge entries. */
   async #become(
     how: { readonly firstVoters: readonly QuorumMember[]; readonly joining: boolean },
     hardState?: HardState,
@@ -307,7 +307,7 @@ export class QuorumMembership {
     this.#markLoaded()
   }
 
-  /** Joins with an empty log, starting from the leader's term regardless of any votes cast with another directory. */
+  /** Joins with an empty log. Starts from the leader's term, regardless of any votes cast with another directory. */
   async #join(): Promise<void> {
     const { logger, nodeId, directoryId } = this.#options
     logger.info({ nodeId, directoryId }, 'joining the quorum with an empty metadata log')
@@ -315,7 +315,7 @@ export class QuorumMembership {
     if (term !== undefined) await this.#become({ firstVoters: [], joining: true }, { term, vote: noNode, commit: 0 })
   }
 
-  /** Retries until the active controller admits this node. Returns its term, or undefined if this node is stopping. */
+  /** Retries until the active controller admits this node. Returns the term, or undefined if this node is stopping. */
   async #requestJoin(): Promise<number | undefined> {
     const { book, logger } = this.#options
     for (let round = 0; !this.#stopped; round++) {

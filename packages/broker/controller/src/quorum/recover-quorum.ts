@@ -37,10 +37,10 @@ interface ExaminedNode {
 
 export interface RecoveryPlan {
   readonly clusterId: string
-  /** The newest copy of the metadata, which the quorum continues with. */
+  /** The newest copy of the metadata. The recovered quorum starts from this copy. */
   readonly source: { readonly nodeId: BrokerId; readonly term: number; readonly index: number; readonly topics: number }
   readonly nodes: readonly ExaminedNode[]
-  /** True if the voters that may still have their logs form a majority. Starting them may then be enough. */
+  /** True if a majority of the voters may still have their logs. Starting those voters may then be enough. */
   readonly mayBeNeedless: boolean
   readonly partitionsAtRisk: readonly PartitionAtRisk[]
   /** The recovery itself: one atomic write to this node's metadata log. */
@@ -50,7 +50,7 @@ export interface RecoveryPlan {
 /** Several rounds are needed: each round tries one address per node, and responses may reveal more nodes. */
 const ROUNDS = 3
 
-/** Plans a recovery that makes this node the only voter. Changes nothing. On failure, returns the reason. */
+/** Plans a recovery that makes this node the only voter, but does not apply it. On failure, returns the reason. */
 export async function planRecovery(options: RecoveryOptions): Promise<Result<RecoveryPlan, string>> {
   const { nodeId, stored, address, logger } = options
   const { origin } = stored

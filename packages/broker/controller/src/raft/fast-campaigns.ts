@@ -10,7 +10,7 @@ import { noNode, type NodeId } from 'raft-ts'
 const ATTEMPTS_MAX = 5
 const firstMs = { least: 8, turn: 40, spread: 12 }
 const nextMs = { least: 10, spread: 80 }
-/** A member that has voted for another member waits as if it had made this many attempts. */
+/** After voting for another member, a member backs off as if it had already made this many attempts. */
 const ATTEMPTS_AFTER_VOTE = 3
 
 export interface FastCampaignsOptions {
@@ -22,7 +22,7 @@ export interface FastCampaignsOptions {
   readonly random: Random
 }
 
-/** One member's attempts to replace a leader that is probably dead, without waiting for the election timeout. */
+/** Campaigns to replace a leader that is probably dead. Does not wait for the election timeout. */
 export class FastCampaigns {
   readonly #options: FastCampaignsOptions
   #next: Timer | undefined

@@ -17,7 +17,7 @@ const redialMs = { least: 50, most: 500 }
 
 type RaftStream = PeerStream<RaftBatch, RaftBatch>
 
-/** Raft over peer streams. Each member sends on streams that it opened, and receives on those its peers opened. */
+/** Carries Raft messages over peer streams. A member sends on its own streams and receives on those of its peers. */
 export function createPeerRaftTransport(options: PeerRaftTransportOptions): RaftTransport {
   return new PeerRaftTransport(options)
 }
@@ -106,7 +106,7 @@ interface LinkOptions {
   readonly onSnapshotEnd: (delivered: boolean) => void
 }
 
-/** The outgoing link to one member: a lazily opened stream, and at most one snapshot transfer. */
+/** The outgoing link to one member. It has a lazily opened stream and at most one snapshot transfer. */
 class OutgoingLink {
   readonly #options: LinkOptions
   #stream: RaftStream | undefined

@@ -1,4 +1,4 @@
-/** 'unknown' means that leadership was lost first, and the next leader may or may not commit the proposal. */
+/** 'unknown' means that leadership was lost before the commit. The next leader may or may not commit the proposal. */
 export type ProposalOutcome = 'committed' | 'unknown'
 
 interface Waiting {

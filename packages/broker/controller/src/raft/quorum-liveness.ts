@@ -14,7 +14,7 @@ export class QuorumLiveness {
     this.#detector = detector
   }
 
-  /** Updates which members are expected to send regularly. */
+  /** Updates the set of members from which regular messages are expected. */
   roleChanged(soft: SoftState): void {
     this.#awaited = soft
     this.#heardMs.clear()

@@ -73,7 +73,7 @@ export interface RaftDriverOptions {
   readonly stateMachine: StateMachine
   readonly listener: RaftDriverListener
   readonly timing: RaftTiming
-  /** A new snapshot is taken once this many bytes of entries follow the last one. */
+  /** A new snapshot is taken when the entries after the previous snapshot reach this many bytes. */
   readonly snapshotIntervalBytes: number
   /** Whether a member runs with a different directory than the one in the applied metadata. */
   readonly hasOtherDirectory: (member: NodeId) => boolean
@@ -85,13 +85,13 @@ export interface RaftDriverOptions {
 }
 
 /**
- * Maximum number of entries that are kept from before a snapshot, so that a slightly lagging member can catch up from
- * the log. Their total size is also capped at the snapshot interval.
+ * The maximum number of entries to keep from before a snapshot. They let a slightly lagging member catch up from the
+ * log. Their total size is also capped at the snapshot interval.
  */
 const ENTRIES_KEPT_MAX = 1_000
 /**
- * Committed bytes to apply per event-loop iteration. That is a few hundred records, and at least one entry is always
- * applied. A member that is thousands of topics behind can then still respond to other nodes in between.
+ * How many committed bytes to apply per event-loop iteration. That is a few hundred records. At least one entry is
+ * always applied. The limit keeps a member responsive while it catches up on thousands of topics.
  */
 const APPLYING_BYTES_MAX = 2 * 1024
 /** A leader that has missed this many heartbeats is considered unresponsive rather than slow. */
@@ -108,7 +108,7 @@ export interface AcceptedProposal {
   readonly outcome: Promise<ProposalOutcome>
 }
 
-/** Runs one member of the quorum: connects raft-ts with time, disk, network and the state machine. */
+/** Runs one member of the quorum. Connects raft-ts to the clock, the disk, the network and the state machine. */
 export class RaftDriver {
   readonly #options: RaftDriverOptions
   readonly #proposals = new Proposals()
@@ -120,7 +120,7 @@ export class RaftDriver {
   #origin: QuorumOrigin | undefined
   #soft: SoftState = { leaderId: noNode, role: 'follower', term: 0 }
   #active = false
-  /** For a joining member, false until it has durably recorded that it has caught up. */
+  /** On a joining member, this is false until the member has caught up and durably recorded that fact. */
   #hasJoined = false
   #suspended = false
   #voting = false
@@ -149,8 +149,8 @@ export class RaftDriver {
   }
 
   /**
-   * Loads the log and starts participating as the member described by `origin`. The member campaigns immediately. If
-   * all voters were down, there is no leader yet. If there is a live leader, its followers ignore the pre-vote.
+   * Loads the log and starts participating as the member described by `origin`. The member campaigns immediately,
+   * because there is no leader if all voters were down. If a leader is alive, its followers ignore the pre-vote.
    */
   start(origin: QuorumOrigin, { snapshot, hardState, entries }: Omit<StoredRaft, 'origin'>): void {
     const { storage, transport, stateMachine, id, random, timing } = this.#options
@@ -190,7 +190,7 @@ export class RaftDriver {
     })
     this.#updateVoting()
     this.#scheduleTick()
-    // A single voter has no others to wait for.
+    // A single voter does not need to wait for anyone.
     const { voters } = this.#node.confState()
     if (voters.length === 1 && voters[0] === id) this.#node.campaign()
     else this.#campaigns.replace(noNode)
@@ -209,8 +209,8 @@ export class RaftDriver {
   }
 
   /**
-   * Lets the member take part in elections from now on, including after a restart. Call this once it has caught up with
-   * everything that it may have acknowledged before.
+   * Lets the member take part in elections from now on, even after a restart. Call this once the member has caught up
+   * with everything that it may have acknowledged before.
    */
   becomeVoting(): void {
     if (this.#stopped || this.#origin?.joining !== true) return
@@ -240,7 +240,7 @@ export class RaftDriver {
     this.#node.setVoting(voting)
   }
 
-  /** Changes the membership; resolves when the change has taken effect, or leadership was lost first. */
+  /** Changes the membership. Resolves when the change has taken effect or when this node loses leadership. */
   changeMembership(steps: readonly ConfChangeStep[]): Result<Promise<ProposalOutcome>, ChangeRefusal> {
     if (this.#stopped) return err('notLeader')
     const proposed = this.#node.proposeConfChange({ steps, transition: 'auto' })
@@ -280,7 +280,7 @@ export class RaftDriver {
     return this.#appliedTerm
   }
 
-  /** The index that the next proposal of a leader will have. */
+  /** The index that the leader's next proposal will get. */
   get nextIndex(): number {
     return this.#node.position().lastIndex + 1
   }
@@ -357,8 +357,8 @@ export class RaftDriver {
   }
 
   /**
-   * The vote of a replaced directory must not count. A directory may also be newer than this node's metadata. In that
-   * case its commit index is higher, because it votes only after applying its own record.
+   * The vote of a replaced directory must not count. However, a directory may just be newer than this node's metadata.
+   * In that case its commit index is higher, because it votes only after applying its own record.
    */
   #isOutdatedVote(message: RaftMessage): boolean {
     if ((message.type !== 'voteResponse' && message.type !== 'preVoteResponse') || !message.granted) return false
@@ -375,8 +375,8 @@ export class RaftDriver {
   }
 
   /**
-   * Called when another part of this node has lost contact with the leader's process. If heartbeats are missing too,
-   * the leader may be frozen, and there is no need to wait for the election timeout.
+   * Called when another part of this node has lost contact with the leader's process. If heartbeats are also missing,
+   * the leader may be frozen, so this member does not wait for the election timeout.
    */
   suspectLeader(): void {
     const { timing, id } = this.#options
@@ -469,9 +469,9 @@ export class RaftDriver {
   }
 
   /**
-   * Once everything before the first entry of this term is applied, so is everything that earlier leaders committed
-   * (Raft §8). That first entry need not be committed yet. Decisions follow it in the log, so they only take effect if
-   * it is committed.
+   * Once all entries before this term's first entry are applied, everything that earlier leaders committed is applied
+   * (Raft §8). The first entry need not be committed yet. Decisions come after it in the log, so they take effect only
+   * if it is committed.
    */
   #maybeActivate(): void {
     if (this.#active || this.#soft.role !== 'leader') return

@@ -2,8 +2,8 @@ import type { QuorumMember } from '@gregor/metadata'
 import type { Entry, HardState, Snapshot } from 'raft-ts'
 
 /**
- * How the metadata log in a directory was created. The origin is stored before anything else, and determines how the
- * member starts. A directory without an origin has never voted or acknowledged anything.
+ * Describes how a directory's metadata log was created. The origin is stored first and determines how the member
+ * starts. If a directory has no origin, it has never voted or acknowledged anything.
  */
 export interface QuorumOrigin {
   /** The `directory.id` of the metadata log directory. */
@@ -12,7 +12,7 @@ export interface QuorumOrigin {
   readonly firstVoters: readonly QuorumMember[]
   /** The nodes that this member may contact to discover the other members. */
   readonly contacts: readonly QuorumMember[]
-  /** True if the node may have voted with another directory. It must then not vote until it applies its own record. */
+  /** True if the node may have voted with another directory. If so, it must apply its own record before it votes. */
   readonly joining: boolean
 }
 
@@ -21,7 +21,7 @@ export interface StoredRaft {
   readonly origin: QuorumOrigin | undefined
   readonly hardState: HardState | undefined
   readonly snapshot: Snapshot | undefined
-  /** In order and contiguous; may begin before the end of the snapshot. */
+  /** The entries are ordered and contiguous. They may overlap with the snapshot. */
   readonly entries: readonly Entry[]
   /**
    * Set if the stored state is unreliable, in which case none of that state is returned. The node's votes and
@@ -33,7 +33,7 @@ export interface StoredRaft {
 
 export interface LostRaftLog {
   readonly reason: string
-  /** Advice for the operator in case no other node has a copy. */
+  /** Advice for the operator, to be followed if no other node has a copy. */
   readonly remedy: string
 }
 
@@ -42,7 +42,7 @@ export interface RaftWrite {
   readonly snapshot: Snapshot | undefined
   readonly entries: readonly Entry[]
   readonly hardState: HardState | undefined
-  /** Replaces the origin if given; such a write is synced. */
+  /** If given, replaces the origin. Such a write is synced. */
   readonly origin?: QuorumOrigin
   /** If true, the write resolves only once it is durable. Otherwise only the order of writes is guaranteed. */
   readonly sync: boolean
@@ -53,7 +53,7 @@ export interface RaftStorage {
   /** Rejects with a RaftStorageError if the state belongs to another member or cannot be read now. */
   load(): Promise<StoredRaft>
   write(write: RaftWrite): Promise<void>
-  /** Replaces the entries up to `snapshot` with the snapshot, and removes the entries before `firstIndex`. */
+  /** Stores `snapshot` in place of the entries that it covers. Removes the entries before `firstIndex`. */
   compact(snapshot: Snapshot, firstIndex: number): Promise<void>
   close(): Promise<void>
 }

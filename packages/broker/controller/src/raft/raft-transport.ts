@@ -4,7 +4,7 @@ export interface RaftTransportHandlers {
   readonly onMessages: (messages: readonly RaftMessage[]) => void
   /** Called when the connection to the member breaks, which means that its process is probably dead. */
   readonly onPeerLost: (peer: NodeId) => void
-  /** Called when the member's latest accepted snapshot is delivered or fails. Never called from within `send`. */
+  /** Called when the transfer of the member's latest accepted snapshot ends. Never called from within `send`. */
   readonly onSnapshotEnd: (peer: NodeId, delivered: boolean) => void
 }
 
@@ -12,8 +12,8 @@ export interface RaftTransportHandlers {
 export interface RaftTransport {
   start(handlers: RaftTransportHandlers): void
   /**
-   * Returns false if nothing was sent, because there is no connection or its window is full. A snapshot takes longer,
-   * and `onSnapshotEnd` reports its result.
+   * Returns false if nothing was sent because there is no connection or the window is full. Snapshots are sent in the
+   * background, and `onSnapshotEnd` reports the result.
    */
   send(to: NodeId, messages: readonly RaftMessage[]): boolean
   stop(): void

@@ -20,7 +20,7 @@ interface Compaction {
   readonly keepEntries: number
 }
 
-/** Writes Readies in order, one write at a time. Readies that arrive during a write are batched into the next. */
+/** Writes Readies in order, one write at a time. Readies that arrive during a write go into the next batch. */
 export class RaftWriter {
   readonly #options: RaftWriterOptions
   #waiting: Ready[] = []
@@ -44,7 +44,7 @@ export class RaftWriter {
     this.#start()
   }
 
-  /** Replaces the stored origin; calls `done` when that is durable. */
+  /** Replaces the stored origin. Calls `done` once the new origin is durable. */
   changeOrigin(change: OriginChange): void {
     this.#originChange = change
     this.#start()
@@ -124,7 +124,7 @@ function merge(readies: readonly Ready[]): RaftWrite {
   }
 }
 
-/** Merges in a later write. It replaces the existing entries from its first index onward. */
+/** Merges a later write into this one. Its entries replace all existing entries from its first index onward. */
 function overwrite(entries: readonly Entry[], later: readonly Entry[]): readonly Entry[] {
   const first = later[0]
   if (first === undefined) return entries

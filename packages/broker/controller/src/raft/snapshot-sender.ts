@@ -5,10 +5,10 @@ import { snapshotChunks, type SnapshotMessage } from 'raft-ts'
 const CHUNK_BYTES_MAX = 1024 * 1024
 
 export interface SnapshotSenderOptions {
-  /** A stream for the snapshot only, so that other messages do not wait behind it. */
+  /** A dedicated stream for the snapshot, so that other messages are not queued behind it. */
   readonly stream: PeerStream<RaftBatch, RaftBatch>
   readonly message: SnapshotMessage
-  /** Called once with whether the member received the snapshot. Not called for an abandoned transfer. */
+  /** Called once to report whether the member received the snapshot. Not called for an abandoned transfer. */
   readonly onEnd: (delivered: boolean) => void
 }
 

@@ -5,8 +5,8 @@ const epoch = 1_700_000_000_000
 const minute = 60_000
 
 /**
- * Simulates one heartbeat at `atMs` with a response `tookMs` later. The controller's clock is correct, and the local
- * clock is `aheadMs` ahead.
+ * Simulates a heartbeat that is sent at `atMs` and gets a response `tookMs` later. The controller's clock is correct.
+ * The local clock is ahead by `aheadMs`.
  */
 function beat(skew: ClockSkew, options: { atMs?: number; tookMs?: number; aheadMs: number }) {
   const { atMs = 0, tookMs = 2, aheadMs } = options

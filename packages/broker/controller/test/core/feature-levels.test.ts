@@ -7,7 +7,7 @@ import { CoreHarness } from '../support/core-harness.ts'
 
 const firstRelease = { features: '' }
 
-/** Raises gregor.version like a request that needs level 2. Returns the error message, if any. */
+/** Raises gregor.version as a request that needs level 2 would. Returns the error message, if any. */
 function raise(controller: CoreHarness): string | undefined {
   return controller.ask((state) => {
     const raised = raiseFeature(state, gregorVersion, 2)

@@ -4,7 +4,7 @@ import { alterConfigs, incrementalAlterConfigs } from '../../src/core/admin/alte
 import { createTopics } from '../../src/core/admin/create-topics.ts'
 import { CoreHarness } from '../support/core-harness.ts'
 
-/** Brokers 1, 2, 3 … on these hosts. */
+/** Creates a cluster whose brokers 1, 2, 3 … run on the given hosts. */
 function cluster(...hosts: readonly string[]): CoreHarness {
   const controller = new CoreHarness()
   for (const [index, host] of hosts.entries()) {

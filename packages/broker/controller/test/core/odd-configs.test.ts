@@ -6,8 +6,8 @@ import { createTopics } from '../../src/core/admin/create-topics.ts'
 import { CoreHarness } from '../support/core-harness.ts'
 
 /**
- * Tests whether unusual config values are stored or rejected. Each case was checked against Apache Kafka 4.3.1. Rows in
- * which Gregor differs on purpose have a comment with the reason.
+ * Tests whether unusual config values are stored or rejected. Each case was checked against Apache Kafka 4.3.1. Where
+ * Gregor differs on purpose, a comment gives the reason.
  */
 const { INVALID_CONFIG, INVALID_REQUEST } = ErrorCode
 const { topic: TOPIC, broker: BROKER, clientMetrics: METRICS, group: GROUP } = ConfigResourceType
@@ -57,7 +57,7 @@ const topicValues: readonly [key: string, typed: string | null, fate: Fate][] = 
   ['remote.log.delete.on.disable', 'false', 'false'],
   ['local.retention.ms', '-2', '-2'],
   ['local.retention.ms', '', INVALID_CONFIG],
-  // Kafka also accepts this without tiered storage, where it has no effect.
+  // Kafka accepts this even if tiered storage is disabled, although it then has no effect.
   ['local.retention.ms', '5', '5'],
   ['local.retention.bytes', '-2', '-2'],
   ['leader.replication.throttled.replicas', '', ''],
@@ -199,7 +199,7 @@ describe('unusual config values of other resources', () => {
     [BROKER, '1', 'unclean.leader.election.enable', 'TRUE', 'true'],
     [BROKER, '1', 'remote.log.reader.threads', '10', '10'],
     [BROKER, '1', 'remote.log.reader.threads', '11', '11'],
-    // Kafka accepts this, without any effect.
+    // Kafka accepts this but ignores it.
     [BROKER, '1', 'nonsense', '5', INVALID_CONFIG],
     [GROUP, 'g', 'consumer.session.timeout.ms', '50000', '50000'],
     [GROUP, 'g', 'consumer.session.timeout.ms', '44999', INVALID_CONFIG],

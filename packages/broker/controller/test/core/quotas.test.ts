@@ -116,7 +116,7 @@ describe('controller_mutation_rate', () => {
   const creation = (...topics: readonly ReturnType<typeof topicOf>[]) =>
     createTopics({ topics, timeoutMs: 1000, validateOnly: false })
 
-  /** A controller that allows alice two partitions per second. */
+  /** A controller that limits alice to two partitions per second. */
   class Controller extends CoreHarness {
     constructor(settings: Readonly<Record<string, string>> = {}) {
       super(settings)

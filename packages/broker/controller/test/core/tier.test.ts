@@ -34,7 +34,7 @@ function withTopic(settings: Configs = {}) {
   }
 }
 
-/** Alters configs, where null deletes a config. Returns the error message, if any. */
+/** Alters configs. A null value deletes a config. Returns the error message, if any. */
 function alter(controller: CoreHarness, name: string, changes: Readonly<Record<string, string | null>>): string | null {
   const configs = Object.entries(changes).map(([key, value]) => ({
     name: key,

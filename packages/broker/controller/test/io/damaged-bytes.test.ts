@@ -8,7 +8,7 @@ import { silentLogger } from '@gregor/base'
 import type { Entry } from 'raft-ts'
 import { createLevelRaftStorage, type RaftStorage, type RaftWrite, type StoredRaft } from '../../src/index.ts'
 
-/** Thousands of databases are opened, so use a memory-backed directory to avoid their syncs. */
+/** The test opens thousands of databases. A memory-backed directory avoids the cost of syncing them. */
 const place = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
 const atOnce = 8
 
@@ -47,8 +47,8 @@ function promised({ hardState, snapshot, entries }: StoredRaft): unknown {
 }
 
 /**
- * Simulates a member that votes, appends entries, has them overwritten by a later leader, takes a snapshot, and votes
- * again.
+ * Simulates a member that votes and appends entries. A later leader overwrites the entries. The member then takes a
+ * snapshot and votes again.
  */
 async function life(storage: RaftStorage): Promise<void> {
   await storage.write({ ...nothing, origin, hardState: { term: 1, vote: 1, commit: 0 } })
@@ -110,7 +110,7 @@ const positions = (content: Buffer, step: number): number[] =>
   Array.from({ length: Math.ceil(content.length / step) }, (_, index) => index * step)
 
 /**
- * The step between tested bytes in the end mark and in LevelDB's own log, which holds the newest writes. A full run
+ * The distance between tested bytes in two files: the end mark, and LevelDB's own log of the newest writes. A full run
  * tests every byte.
  */
 const stepOfNewest = Number(process.env['DAMAGE_STEP'] ?? 1)

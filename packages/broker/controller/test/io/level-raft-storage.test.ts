@@ -54,7 +54,7 @@ function told({ hardState, snapshot: base, entries }: StoredRaft): string {
 
 const origin: QuorumOrigin = { directoryId: 'folder-1', firstVoters: [], contacts: [], joining: true }
 
-/** Starts a member, runs `work` on its storage and closes it. Returns what a new instance finds. */
+/** Starts a member, runs `work` on its storage and closes the storage. Returns what a new instance then loads. */
 async function after(work: (storage: RaftStorage) => Promise<void>): Promise<string> {
   const storage = open()
   const stored = await storage.load()

@@ -16,9 +16,9 @@ function isCurrent(cluster: TestCluster, id: number): boolean {
 }
 
 /**
- * Whether the node's disk may be wiped. Wiping is safe if the node does not vote. It is also safe if every voter has
- * its disk, and enough voters would remain even after a pending removal. The other configured voters must have their
- * disks too, so that they cannot bootstrap a new quorum.
+ * Whether the node's disk may be wiped. Wiping is safe if the node does not vote. It is also safe if every voter still
+ * has its disk and enough voters would remain after any pending removal. The other configured voters must still have
+ * their disks too. Otherwise they could bootstrap a new quorum.
  */
 function mayLose(cluster: TestCluster, id: number): boolean {
   if (cluster.active === undefined) return false
@@ -82,7 +82,7 @@ async function live(cluster: TestCluster, seed: number): Promise<string[]> {
   return acknowledged
 }
 
-/** Whether every node is a member with its current disk, votes if it should, and has applied the same entries. */
+/** Whether all nodes have applied the same entries and are members with their current disks and correct roles. */
 function atRest(cluster: TestCluster): boolean {
   const { active } = cluster
   if (active === undefined) return false

@@ -110,7 +110,7 @@ describe('on the first start', () => {
   test('a returning voter joins the quorum if the other voters started without it', async () => {
     cluster = new TestCluster()
     await cluster.start(1, 2, 3)
-    // The node has reported that it is empty, and dies before it hears from the others.
+    // The node reports that it is empty and then dies before it hears from the others.
     while (cluster.node(1).quorumStatus === undefined) await cluster.time.pass(1)
     await cluster.kill(3)
     await cluster.time.until(() => cluster.active !== undefined)
@@ -257,7 +257,7 @@ describe('when voters are added and removed at run time', () => {
     for (let block = 0; block < 1_200; block++) await client.allocateProducerIds()
     await cluster.time.until(() => cluster.node(4).image.nextProducerId === 2_400_000)
     expect(cluster.disks.get(4)!.snapshotIndex).toBeGreaterThan(first + 1_000)
-    // The last 1,000 entries are kept for slightly lagging members, plus the entries until the next snapshot.
+    // The log holds 1,000 entries for slightly lagging members, plus the entries written since the last snapshot.
     expect(cluster.disks.get(4)!.entryCount).toBeLessThan(1_500)
   })
 
@@ -291,7 +291,7 @@ describe('when voters are added and removed at run time', () => {
     expect(await removeVoter(dead)).toMatchObject({ errorCode: 0 })
     expect((await described()).currentVoters.map(({ replicaId }) => replicaId)).toEqual(others(dead))
     expect(cluster.active!.image.quorumMembers.has(BrokerId(dead))).toBe(false)
-    // The node was removed while it was down, and finds out when it starts.
+    // The node was removed while it was down. It learns of the removal when it starts.
     await cluster.start(dead)
     await cluster.untilReady()
     expect((await described()).observers.map(({ replicaId }) => replicaId)).toEqual([dead])

@@ -7,7 +7,9 @@ import { TestCluster } from '../support/test-cluster.ts'
 
 const stepCount = 30
 
-/** Records the effect of each metadata log index on the first node that applied it. All other nodes must match (R5). */
+/**
+ * Records the effect that each metadata log entry had on the first node to apply it. All other nodes must match (R5).
+ */
 class History {
   readonly #deltas = new Map<number, string>()
 
@@ -22,7 +24,7 @@ class History {
   }
 }
 
-/** Returns how many nodes do not count as voters with their current disks. */
+/** Returns the number of nodes whose current disks do not count as voters. */
 function strangers(cluster: TestCluster): number {
   const { active } = cluster
   const voters = active?.quorumStatus?.confState.voters ?? []
@@ -119,8 +121,8 @@ describe('a quorum under random kills, restarts and network partitions', () => {
 })
 
 test('a readmitted node votes before it knows that it is a voter again, since an election may need its vote', async () => {
-  // The promotion was committed, but the only leader that knew this lost its disk before it could announce the commit.
-  // The random test found this case.
+  // The promotion was committed, but only the leader knew that. The leader lost its disk before it could announce the
+  // commit. The random test found this case.
   const cluster = new TestCluster()
   await check(cluster, await live(cluster, 179, true))
 })

@@ -19,7 +19,7 @@ function topics(): string[][] {
   return [...cluster.nodes.values()].map(({ image }) => [...image.topics.values()].map(({ name }) => name).toSorted())
 }
 
-/** Returns the expected value if every running node sees these names. */
+/** Returns the expected value for the case in which every running node sees these names. */
 function everywhere(names: string[]): string[][] {
   return [...cluster.nodes].map(() => names)
 }
@@ -101,7 +101,7 @@ describe('when the active controller fails', () => {
     const others = cluster.ids.filter((id) => id !== frozen).map((id) => cluster.node(id))
     const atMs = cluster.time.monotonicMs()
     cluster.network.isolate(frozen)
-    // The replication streams would report the controller, since they receive nothing from it.
+    // The replication streams receive nothing from the controller's node, so they would report it as down.
     await cluster.time.pass(700)
     const replies = others.map((node) => node.client.reportPeerDown(BrokerId(frozen)))
     await cluster.time.until(() => others.some(({ isActive }) => isActive))

@@ -14,7 +14,7 @@ beforeEach(async () => {
 })
 afterEach(() => cluster.stop())
 
-/** Returns the recovery plan for a stopped node, or the reason why there is none. */
+/** Returns the recovery plan for a stopped node, or the reason why no recovery can be planned. */
 async function plan(id: number): Promise<RecoveryPlan | string> {
   const identity = { nodeId: id, incarnationId: 'recovery' }
   const planned = await cluster.finish(

@@ -167,7 +167,7 @@ class PlayedStream implements RaftStream {
   }
 }
 
-/** The transport of member 1, with its streams to and from member 2 controlled by the test. */
+/** The transport of member 1. The test controls its streams to and from member 2. */
 class PlayedPeer {
   readonly told = new Told()
   readonly dialled: PlayedStream[] = []

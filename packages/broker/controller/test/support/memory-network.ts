@@ -26,7 +26,7 @@ interface Process {
 
 const broken: StreamEnd = { kind: 'broken', message: 'connection reset' }
 
-/** The base port. Node 1 listens on the port after it. */
+/** The base port. Node 1 listens on this port plus one. */
 export const firstPort = 19_090
 
 /** A network for nodes in one process. Messages arrive in a later microtask, unless the link is cut. */
@@ -35,7 +35,7 @@ export class MemoryNetwork {
   readonly #processes = new Map<number, Process>()
   readonly #streams = new Set<readonly [Side, Side]>()
   readonly #cut = new Set<string>()
-  /** How many of the next forwarded requests will take effect but lose their response. */
+  /** The number of upcoming forwarded requests whose responses will be lost. The requests still take effect. */
   responsesToLose = 0
 
   constructor(time: Scheduler) {

@@ -1,7 +1,7 @@
 import type { Entry, HardState, Snapshot } from 'raft-ts'
 import type { QuorumOrigin, RaftStorage, RaftWrite, StoredRaft } from '../../src/index.ts'
 
-/** A disk in memory that outlives the node that uses it. */
+/** An in-memory disk that outlives its node. */
 export class MemoryRaftStorage implements RaftStorage {
   #origin: QuorumOrigin | undefined
   #hardState: HardState | undefined

@@ -24,7 +24,7 @@ export class SettlingTime extends ManualTime {
   }
 }
 
-/** Runs everything that waits only for promises. */
+/** Runs all pending promise callbacks. */
 async function settle(): Promise<void> {
   for (let turn = 0; turn < 30; turn++) await Promise.resolve()
 }

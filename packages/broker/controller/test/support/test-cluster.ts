@@ -9,7 +9,7 @@ import { SettlingTime } from './settling-time.ts'
 import { firstPort, MemoryNetwork } from './memory-network.ts'
 import { DiskOfProcess, MemoryRaftStorage } from './memory-raft-storage.ts'
 
-/** Runs combined broker and controller nodes in one process on manual time. There are three by default. */
+/** Runs combined broker and controller nodes (three by default) in one process, using a manual clock. */
 export class TestCluster {
   readonly time = new SettlingTime()
   readonly network = new MemoryNetwork(this.time)

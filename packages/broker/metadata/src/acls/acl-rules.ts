@@ -4,7 +4,7 @@ import { hostMatcher } from './host-pattern.ts'
 
 /** The authorizer settings that apply in addition to the ACLs. */
 export interface AclDefaults {
-  /** `super.users`: principals that may do everything. */
+  /** `super.users`: the principals that are allowed every operation. */
   readonly superUsers: ReadonlySet<string>
   /** `allow.everyone.if.no.acl.found`: allows access to resources that have no ACLs. */
   readonly allowsWithoutAcl: boolean
@@ -27,7 +27,7 @@ export interface Action {
   readonly resourceType: number
 }
 
-/** The rule that determined the decision: an ACL, or the default that applied instead. */
+/** The rule that decided the request. It is either an ACL or the default that applied instead. */
 type DecidingRule = Acl | 'super user' | 'no ACL is about the resource' | 'no ACL allows it'
 
 export interface AclDecision {
@@ -56,7 +56,7 @@ class TypeRules {
     entryOf(rules, rule.principal, () => []).push(rule)
   }
 
-  /** Yields the rules of each pattern that matches a name. */
+  /** Yields the rules of every pattern that matches `name`. */
   *covering(name: string): Generator<Rules> {
     const exact = this.literal.get(name)
     if (exact !== undefined) yield exact
@@ -70,9 +70,9 @@ class TypeRules {
 }
 
 /**
- * Authorizes by ACLs like Kafka's StandardAuthorizer: a matching Deny overrides any Allow, and anything without a
- * matching Allow is denied. The cost of a decision depends on the number of patterns that match the name, not on the
- * total number of ACLs.
+ * Authorizes requests with ACLs, as Kafka's StandardAuthorizer does. A matching Deny overrides any Allow. If no Allow
+ * matches, the request is denied. The cost of a decision depends on the number of patterns that match the name, not on
+ * the total number of ACLs.
  */
 export class AclRules {
   readonly #defaults: AclDefaults
@@ -104,7 +104,7 @@ export class AclRules {
     return { allowed: true, rule: 'no ACL is about the resource' }
   }
 
-  /** Whether the actor might be allowed the action on at least one resource. Implied operations are ignored. */
+  /** Whether the actor might be authorized for the action on at least one resource. Implied operations are ignored. */
   allowsOnAny(actor: Actor, action: Action): boolean {
     const { superUsers, allowsWithoutAcl } = this.#defaults
     if (superUsers.has(actor.principal)) return true

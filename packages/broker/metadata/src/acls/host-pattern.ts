@@ -11,8 +11,8 @@ interface AddressRange {
 export const isHostRange = (host: string): boolean => host.includes('/')
 
 /**
- * Returns a predicate that tests whether a client's normalized address matches the host of an ACL. As in Kafka, a
- * client with an IPv4-mapped address is an IPv4 client, and no IPv6 range contains it.
+ * Returns a predicate that tests whether a client's normalized address matches the host of an ACL. As in Kafka, an
+ * IPv4-mapped address counts as IPv4, so it matches no IPv6 range.
  */
 export function hostMatcher(pattern: string): (client: string) => boolean {
   if (pattern === wildcard) return () => true
@@ -28,7 +28,7 @@ export function hostMatcher(pattern: string): (client: string) => boolean {
   }
 }
 
-/** Returns the reason why an ACL's host can never match any client, or undefined if the host is valid. */
+/** If an ACL's host can never match any client, returns the reason. */
 export function hostProblem(host: string): string | undefined {
   if (host === wildcard || (isHostRange(host) ? parseRange(host) !== undefined : isAddress(host))) return undefined
   const advice = /^::ffff:.*\//i.test(host)
@@ -37,7 +37,7 @@ export function hostProblem(host: string): string | undefined {
   return `The host ${JSON.stringify(host)} matches no client: ${advice}`
 }
 
-/** Accepts what Kafka 4.4 accepts, including leading zeros (decimal), brackets, and bits set after the prefix. */
+/** Accepts the same syntax as Kafka 4.4, including leading zeros (decimal), brackets and nonzero host bits. */
 function parseRange(text: string): AddressRange | undefined {
   const [, ipv4, ipv4Bits] = /^(\d{1,3}(?:\.\d{1,3}){3})\/(\d{1,2})$/.exec(text) ?? []
   if (ipv4 !== undefined) return withPrefix(parseAddress(ipv4.split('.').map(Number).join('.')), Number(ipv4Bits))

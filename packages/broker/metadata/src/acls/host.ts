@@ -1,6 +1,6 @@
 /**
- * Normalizes an address to its shortest form. Java writes IPv6 addresses in full while Node does not, and both may
- * write an IPv4 address in IPv6 notation.
+ * Normalizes an address to its shortest form. Java writes IPv6 addresses in full, but Node does not. Both may write an
+ * IPv4 address in IPv6 notation.
  */
 export function normalHost(host: string): string {
   if (!host.includes(':')) return host

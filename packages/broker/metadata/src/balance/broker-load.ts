@@ -2,7 +2,7 @@ import type { BrokerId } from '@gregor/base'
 import type { BalanceBroker, BalancePartition, Resource } from './cluster.ts'
 import type { Site } from './site.ts'
 
-/** A broker gets no replica that would raise its disk usage above this fraction. */
+/** A replica is never moved to a broker if it would raise the broker's disk usage above this fraction. */
 export const DISK_USE_MAX = 0.8
 
 export type Size = Pick<BalancePartition, 'bytes' | 'rate'>
@@ -64,7 +64,7 @@ export class BrokerLoad {
     return this.share[resource] === 0 ? 1 : this.carried[resource] / this.share[resource]
   }
 
-  /** Returns how much closer the broker gets to its fair share by adding (`change` = 1) or removing (-1) a replica. */
+  /** Returns how much closer the broker gets to its fair share if it adds (`change` = 1) or removes (-1) a replica. */
   gain(size: Size, change: 1 | -1): number {
     const { carried, share } = this
     return (

@@ -49,7 +49,7 @@ export class ClusterLoad {
     if (replicas.some((id) => this.closeness(partition, id, this.broker(id).site) > 0)) this.crowded.push(partition)
   }
 
-  /** Returns how close a site is to a partition's replicas, not counting the replica on the broker `besides`. */
+  /** Returns how close a site is to a partition's replicas. The replica on the broker `besides` is ignored. */
   closeness(partition: BalancePartition, besides: BrokerId, site: Site): number {
     let sum = 0
     for (const id of partition.replicas) if (id !== besides) sum += closeness(this.broker(id).site, site)
@@ -63,8 +63,8 @@ export class ClusterLoad {
   }
 
   /**
-   * Computes each live broker's fair share of the current load plus the load of leaving brokers. Bytes are shared in
-   * proportion to disk size. Replicas and writes are shared equally, because a larger disk does not make a broker
+   * Computes each live broker's fair share of the total load, including the load of leaving brokers. Bytes are divided
+   * in proportion to disk size. Replicas and writes are divided equally, because a larger disk does not make a broker
    * faster.
    */
   share(): void {

@@ -12,7 +12,7 @@ export interface BalanceBroker {
   readonly state: 'live' | 'closed' | 'leaving' | 'away'
   /** Total size of the broker's volumes, or undefined if unknown. */
   readonly diskBytes: number | undefined
-  /** Total usage of the broker's volumes, counting moves in progress as finished. Undefined if unknown. */
+  /** Total usage of the broker's volumes once the moves in progress have finished. Undefined if unknown. */
   readonly usedBytes: number | undefined
 }
 
@@ -46,15 +46,15 @@ export type Resource = 'replicas' | 'bytes' | 'rate'
 
 export type MoveReason =
   | { readonly kind: 'leaving' }
-  /** Two replicas share a rack although another rack has capacity. */
+  /** Two replicas are in the same rack, although another rack has capacity. */
   | { readonly kind: 'racks' }
-  /** Two replicas share a host although another host has capacity. */
+  /** Two replicas are on the same host, although another host has capacity. */
   | { readonly kind: 'hosts'; readonly host: string | undefined }
   /** `used` is the fraction of the disk that was in use, from 0 to 1. */
   | { readonly kind: 'disk'; readonly used: number }
   /**
-   * The resource in which the two brokers differ most. `from` and `to` are their loads before the move, where 1 is a
-   * fair share. `isEmpty` is true if the target had no load at all.
+   * The resource whose load differs most between the two brokers. `from` and `to` are their loads before the move,
+   * where 1 is a fair share. `isEmpty` is true if the target had no load at all.
    */
   | {
       readonly kind: 'balance'
@@ -92,5 +92,5 @@ export type UnplaceableReason =
   | { readonly kind: 'racks'; readonly rack: string | undefined }
   /** All remaining brokers are on hosts that already have a replica. `host` is the replica's current host. */
   | { readonly kind: 'hosts'; readonly host: string | undefined }
-  /** `spaceBytes` is the most free space on any suitable broker. */
+  /** `spaceBytes` is the largest amount of free space on any suitable broker. */
   | { readonly kind: 'disk'; readonly spaceBytes: number }

@@ -1,4 +1,4 @@
-/** The leader's offsets for a tiered partition, from ListOffsets. Undefined or negative values are unknown. */
+/** The leader's offsets for a tiered partition, from ListOffsets. An unknown offset is undefined or negative. */
 export interface TierOffsets {
   readonly localStart: number | undefined
   /** The first offset that has not been uploaded. */

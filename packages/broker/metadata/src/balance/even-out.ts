@@ -8,8 +8,8 @@ import type { Plan } from './plan.ts'
 import { isUneven, VALUE_MIN } from './value.ts'
 
 /**
- * Moves replicas from more loaded to less loaded brokers. Each move lowers the total cost of all brokers, so the loop
- * terminates and no replica moves back and forth.
+ * Moves replicas from heavily loaded brokers to lightly loaded ones. Each move lowers the total cost of all brokers, so
+ * the loop terminates and no replica moves back and forth.
  */
 export function* evenOut(load: ClusterLoad, plan: Plan): InSlices<void> {
   if (plan.full || !isUneven(load)) return
@@ -56,14 +56,14 @@ function* bestMove(
 
 function resetPairs({ mean }: ClusterLoad, pairs: readonly Pair[], { partition, from, to }: Candidate): void {
   const changed = (broker: BrokerLoad): boolean => broker === from || broker === to
-  // Load removed from a closed broker raises the fair share of all other brokers.
+  // Removing load from a closed broker raises the fair share of all other brokers.
   const all = from.state === 'closed'
   for (const pair of pairs) {
     if (all || changed(pair.from) || changed(pair.to) || pair.best?.partition === partition) pair.reset(mean)
   }
 }
 
-/** Returns the resource in which the two brokers differ most. */
+/** Returns the resource whose load differs most between the two brokers. */
 function reasonOf({ from, to }: Candidate): MoveReason {
   const difference = (resource: Resource): number => from.load(resource) - to.load(resource)
   const resource = resources.reduce((most, one) => (difference(one) > difference(most) ? one : most))

@@ -3,7 +3,7 @@ import type { BalanceCluster, BalancePartition, LeaderChange } from './cluster.t
 import { ClusterLoad } from './cluster-load.ts'
 import { forEachInSlices, type InSlices } from './in-slices.ts'
 
-/** The leader load of each broker, assuming that all preferred leaders lead and all planned changes are done. */
+/** The leader load of each broker, assuming that all planned changes are done and every preferred replica leads. */
 export class LeaderPlan {
   readonly load: ClusterLoad
   readonly changes: LeaderChange[] = []

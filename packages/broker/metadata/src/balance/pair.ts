@@ -21,7 +21,7 @@ export function isBetter(left: Candidate, right: Candidate | undefined): boolean
   return order < 0
 }
 
-/** Two brokers and the best move between them, which is computed lazily and valid until either broker changes. */
+/** Two brokers and the best move between them. The move is computed lazily and cached until either broker changes. */
 export class Pair {
   readonly from: BrokerLoad
   readonly to: BrokerLoad

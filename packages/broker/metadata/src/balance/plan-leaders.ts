@@ -6,9 +6,9 @@ import { biggestFirst, byName } from './targets.ts'
 import { isUneven, VALUE_MIN, valueOf } from './value.ts'
 
 /**
- * Plans the next changes of preferred leaders. Leaderships first move off leaving brokers. They are then balanced so
- * that each broker leads its fair share of partitions and writes. An empty plan means that no change is worthwhile. A
- * leadership may pass through several brokers, one plan at a time, before it reaches an underloaded broker.
+ * Plans the next changes of preferred leaders. It first moves leaderships off leaving brokers. It then balances them,
+ * so that each broker gets its fair share of leaderships and writes. An empty plan means that no change is worthwhile.
+ * A leadership may pass through several brokers, one plan at a time, before it reaches an underloaded broker.
  */
 export function* planLeaders(
   cluster: BalanceCluster,
@@ -55,8 +55,8 @@ interface Candidate {
 }
 
 /**
- * Picks the most loaded broker that can give up a leadership, and finds its most helpful change. Cost is ignored,
- * because all changes disrupt clients equally.
+ * Finds the most helpful change for the most loaded broker that can give up a leadership. Cost is ignored, because all
+ * changes disrupt clients equally.
  */
 function* bestChange(plan: LeaderPlan): InSlices<Candidate | undefined> {
   const most = (broker: BrokerLoad): number => Math.max(broker.load('replicas'), broker.load('rate'))

@@ -8,7 +8,7 @@ import { Plan } from './plan.ts'
 import { spreadOut } from './spread-out.ts'
 
 /**
- * Plans the next moves, most urgent first: required moves, then moves that balance the load. The moves of one plan can
+ * Plans the next moves. Required moves come first, followed by moves that balance the load. The moves of one plan can
  * run concurrently and in any order. An empty plan means that the cluster is balanced or that nothing more can be done.
  */
 export function* planMoves(cluster: BalanceCluster, { movesMax }: { readonly movesMax: number }): InSlices<Move[]> {

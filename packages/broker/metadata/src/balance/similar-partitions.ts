@@ -18,9 +18,9 @@ export class SimilarPartitions {
   readonly #from: BrokerLoad
   /** Smallest first. */
   readonly #partitions: readonly BalancePartition[]
-  /** The search position for each target. A partition rejected for a target stays rejected within a plan. */
+  /** The search position for each target. Within one plan, a partition that a target has rejected is not retried. */
   readonly #found = new Map<BrokerLoad, number>()
-  /** The first partition that can move to each site. */
+  /** For each site, the first partition that can move there. */
   readonly #foundForSite = new Map<Site, number>()
 
   constructor(from: BrokerLoad, partitions: readonly BalancePartition[]) {

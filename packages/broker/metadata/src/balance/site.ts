@@ -1,11 +1,11 @@
 import { entryOf } from '../entry-of.ts'
 
-/** One object per rack. A broker without a rack is treated as its own rack. */
+/** One object per rack. A broker that has no rack counts as a separate rack. */
 export interface Rack {
   readonly name: string | undefined
 }
 
-/** One object per host. A broker without a known host is treated as its own host. */
+/** One object per host. A broker whose host is unknown counts as a separate host. */
 export interface Host {
   readonly name: string | undefined
 }
@@ -24,7 +24,7 @@ export function closeness(left: Site, right: Site): number {
   return (left.rack === right.rack ? RACK_WEIGHT : 0) + (left.host === right.host ? 1 : 0)
 }
 
-/** Compares two sums of `closeness` by their shared racks alone. Returns true if `left` has fewer. */
+/** Compares two sums of `closeness`, counting only shared racks. Returns true if `left` has fewer shared racks. */
 export function sharesFewerRacks(left: number, right: number): boolean {
   return Math.floor(left / RACK_WEIGHT) < Math.floor(right / RACK_WEIGHT)
 }

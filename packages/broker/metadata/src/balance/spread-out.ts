@@ -6,7 +6,7 @@ import { byName, targetFor } from './targets.ts'
 import type { Plan } from './plan.ts'
 import { sharesFewerRacks } from './site.ts'
 
-/** Where a rack or host has several replicas of a partition, moves one of them to a rack or host that has fewer. */
+/** If a rack or host has several replicas of a partition, moves one replica to a rack or host that has fewer. */
 export function* spreadOut(load: ClusterLoad, plan: Plan): InSlices<void> {
   if (plan.full) return
   const movable: BalancePartition[] = []
@@ -28,7 +28,7 @@ interface CandidateMove {
   readonly reason: MoveReason
 }
 
-/** Tries the most crowded replica first, then the broker that gains most, and returns the first move that helps. */
+/** Returns the first move that helps. Tries replicas from most to least crowded, and brokers in order of gain. */
 function betterTarget(load: ClusterLoad, partition: BalancePartition): CandidateMove | undefined {
   const closeness = ({ id, site }: BrokerLoad): number => load.closeness(partition, id, site)
   const sources = partition.replicas

@@ -7,7 +7,7 @@ const TOLERANCE_MAX = 0.1
 
 /** Brokers that cannot reach their fair share, because partitions must span as many racks and hosts as possible. */
 export interface UnevenSite {
-  /** Undefined for brokers without a rack, and for a site that is a single host within a rack. */
+  /** Undefined if the brokers have no rack, or if the site is a single host within a rack. */
   readonly rack: string | undefined
   readonly host: string | undefined
   readonly brokers: readonly BrokerId[]
@@ -53,7 +53,7 @@ function unevenOf({ rack, host, brokers, least, most }: Site, average: number): 
   return []
 }
 
-/** Racks with their hosts, and the hosts of brokers without a rack. */
+/** Returns each rack with its hosts. Also returns the hosts of the brokers that have no rack. */
 function sitesOf(cluster: BalanceCluster): Site[] {
   const brokers = [...cluster.brokers]
     .filter(({ state }) => state !== 'leaving')
@@ -74,7 +74,7 @@ function site(members: readonly BalanceBroker[]): Site {
 }
 
 /**
- * Calls `count` with the minimum and maximum number of a partition's replicas that each site gets. Replicas are
+ * Calls `count` with the minimum and maximum number of replicas that each site gets from one partition. Replicas are
  * assigned round-robin to the sites that still have an unused broker. In the last round, any such site may be chosen.
  */
 function spread(

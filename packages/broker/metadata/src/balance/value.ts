@@ -14,7 +14,7 @@ export function isUneven({ brokers }: ClusterLoad): boolean {
   })
 }
 
-/** The value of a move: the cost reduction on both brokers, divided by the replica's share of a mean broker load. */
+/** The value of a move. It is the cost reduction on both brokers, divided by the replica's share of the mean load. */
 export function valueOf({ mean }: ClusterLoad, size: Size, from: BrokerLoad, to: BrokerLoad): number {
   const part = (amount: number, whole: number): number => (whole === 0 ? 0 : amount / whole)
   const parts = part(1, mean.replicas) + part(size.bytes, mean.bytes) + part(rateOf(size), mean.rate)

@@ -100,7 +100,7 @@ export class MetadataStore implements MetadataImage {
     }
   }
 
-  /** Returns an existing topic whose name equals `name` when '.' and '_' are treated alike. */
+  /** Returns an existing topic whose name equals `name` if '.' and '_' count as the same character. */
   collidingTopic(name: string): string | undefined {
     return this.#namesByCollisionKey.get(collisionKey(name))
   }
@@ -128,7 +128,7 @@ export class MetadataStore implements MetadataImage {
     return delta
   }
 
-  /** The image as records; replaying them into an empty store builds an equal image. */
+  /** Converts the image to records. Replaying them into an empty store builds an equal image. */
   toRecords(): MetadataRecord[] {
     return imageRecords(this)
   }
@@ -195,7 +195,7 @@ export class MetadataStore implements MetadataImage {
         if (this.#quorumMembers.delete(record.nodeId)) delta.quorumMember(record.nodeId)
         return undefined
       case 'reassignment':
-        // An earlier version without reassignments may have removed the topic but not its reassignments.
+        // An earlier version that did not support reassignments may have removed the topic but left its reassignments.
         if (this.#topics.has(record.topicId)) this.#reassignments.apply(record)
         return undefined
       case 'acl':
@@ -222,7 +222,7 @@ export class MetadataStore implements MetadataImage {
     invariant(topic !== undefined, 'a partition record refers to a topic that does not exist', { ...record })
     invariant(record.partition <= topic.partitions.length, 'partitions must be created in order', { ...record })
     const before = topic.partitions[record.partition]
-    // Copy field by field. A spread would give each object its own hidden class, three times the object's size.
+    // Copy field by field. A spread would give each object its own hidden class, which is three times as large.
     const after: PartitionImage = {
       topicId: topic.id,
       topic: topic.name,

@@ -1,4 +1,4 @@
-/** A node without a bucket announces this pseudo-feature. Earlier versions ignore it, and never announce it. */
+/** A node that has no bucket announces this pseudo-feature. Earlier versions ignore it and never announce it. */
 const noBucket = 'gregor.bucket=0-0'
 
 /** Extends a node's announced features to show whether it has a bucket configured. */

@@ -4,7 +4,7 @@ import type { MetadataImage } from '../types.ts'
 import type { TopicManifest } from './manifest.ts'
 import type { TopicHistory } from './origins.ts'
 
-/** A deleted topic whose objects all still exist, so that it can be undeleted. */
+/** A deleted topic that still has all of its objects and can therefore be undeleted. */
 export interface KeptTopic {
   readonly state: 'kept'
   readonly deletedMs: number
@@ -16,14 +16,14 @@ export interface KeptTopic {
 }
 
 /**
- * The objects of a topic that was deleted or had tiered storage disabled. In the state `emptying`, the objects are
- * being deleted. In the state `swept`, none are left, but a late upload may still arrive.
+ * The objects left behind when a topic is deleted or its tiered storage is disabled. In the state `emptying`, the
+ * objects are being deleted. In the state `swept`, none are left, but a late upload may still arrive.
  */
 export type Leftover = KeptTopic | { readonly state: 'emptying' | 'swept' }
 
 type Image = Pick<MetadataImage, 'configOverrides'>
 
-/** Stored as configs of a resource type that Kafka does not have. The key is the id of a topic, the value is JSON. */
+/** Stored as configs of a non-Kafka resource type. The key is a topic id, and the value is JSON. */
 const RESOURCE_TYPE = 1_007
 
 export function leftoverOf(image: Image, topicId: TopicId): Leftover | undefined {

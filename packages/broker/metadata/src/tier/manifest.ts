@@ -9,7 +9,7 @@ export interface TopicManifest {
   readonly partitions: number
   readonly replicationFactor: number
   readonly configs: ConfigTexts
-  /** Retention settings inherited from the broker defaults, which may change before the topic is restored. */
+  /** The retention settings that the topic inherits. The broker defaults may change before the topic is restored. */
   readonly inherited: ConfigTexts
 }
 

@@ -3,9 +3,9 @@ import { type ConfigRecord, configRecord } from '../records.ts'
 import type { MetadataImage } from '../types.ts'
 
 /**
- * Determines which objects in the bucket belong to a topic. A cluster that is restored from a backup reuses offsets and
- * leader epochs, so these cannot identify an object. Each term of an active controller therefore has a random id, which
- * is part of the object keys.
+ * Determines which objects in the bucket belong to a topic. Offsets and leader epochs cannot identify an object,
+ * because a cluster that is restored from a backup reuses them. Each term of an active controller therefore has a
+ * random id, which is part of the object keys.
  */
 export interface TopicHistory {
   /** Maps each term id to the metadata index at which the term ended, or to null if it has not ended. */
@@ -28,15 +28,15 @@ export interface PartitionOrigin {
 }
 
 /**
- * The starting point of the logs of a restored or undeleted topic. It is stored in the metadata so that all replicas
- * start identically without accessing the bucket. It is kept as long as the topic exists, because a broker may return
- * at any time with an older log.
+ * Describes where the logs of a restored or undeleted topic start. It is stored in the metadata, so all replicas start
+ * identically and need not access the bucket. It is kept as long as the topic exists, because a broker may return at
+ * any time with an older log.
  */
 export interface TopicOrigin {
   /** The topic's first leader epoch after the restore. All earlier records have lower epochs. */
   readonly epoch: number
   readonly partitions: readonly PartitionOrigin[]
-  /** Determines which objects are valid among those that existed at the restore. Earlier versions did not record it. */
+  /** Determines which of the objects that existed at the restore are valid. Earlier versions did not record this. */
   readonly history?: TopicHistory | undefined
 }
 

@@ -99,7 +99,7 @@ const implying: Readonly<Record<number, readonly number[]>> = {
   [AclOperation.describeConfigs]: [AclOperation.alterConfigs]
 }
 
-/** A naive implementation of the rules in Kafka's documentation, over a plain list. */
+/** A naive implementation of the rules in Kafka's documentation. It scans a plain list of ACLs. */
 function naive(
   acls: readonly Acl[],
   asked: { readonly operation: number; readonly name: string; readonly open: boolean }

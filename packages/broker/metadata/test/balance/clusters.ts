@@ -177,7 +177,9 @@ export function shuffled(cluster: Cluster, seed: number): Cluster {
   return { brokers: shuffle(cluster.brokers), partitions: shuffle(cluster.partitions) }
 }
 
-/** Creates thirty partitions per broker, with three replicas each and skewed sizes, on brokers with plenty of space. */
+/**
+ * Creates brokers with plenty of space and thirty partitions each. The partitions have three replicas and skewed sizes.
+ */
 export function evenCluster(size: {
   readonly brokers: number
   readonly racks: number

@@ -8,7 +8,7 @@ function plan(cluster: Cluster, movesMax = 200): Move[] {
   return finish(planMoves(cluster, { movesMax }))
 }
 
-/** Plans and moves until nothing is left to do. */
+/** Plans and executes moves until no more are needed. */
 function settle(start: Cluster): { readonly cluster: Cluster; readonly moves: readonly Move[] } {
   const moves: Move[] = []
   let cluster = start
@@ -143,7 +143,7 @@ describe('planMoves', () => {
         const bytes = (partitions: Cluster['partitions']): number => partitions.reduce((sum, one) => sum + one.bytes, 0)
         const share = (3 * bytes(cluster.partitions)) / (cluster.brokers.length + 1)
         const got = bytes(after.partitions.filter(({ replicas }) => replicas.includes(added.id)))
-        // If each partition needs all racks, the new broker only shares the load of its own rack.
+        // If each partition needs all racks, the new broker can take over load only from its own rack.
         const shareOfRack = bytes(cluster.partitions) / after.brokers.filter(({ rack }) => rack === added.rack).length
         expect(got).toBeGreaterThan(0.85 * (size.racks === 0 ? share : shareOfRack))
         expect(bytesOf(moves)).toBeLessThanOrEqual(1.2 * share)

@@ -38,7 +38,7 @@ function admitPlain({ position, window }: ShareState, upToOffset: number): void 
   }
 }
 
-/** Records with unknown keys are delivered one at a time, after all earlier records. */
+/** If a record's key is unknown, the record is delivered on its own, after all earlier records. */
 function admitUnknownKeys(state: ShareState, batch: BatchHeader, now: Now): void {
   const { position, window } = state
   if (!window.keys.isEmpty) return

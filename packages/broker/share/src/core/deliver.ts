@@ -7,7 +7,7 @@ import type { Now } from './now.ts'
 import type { ShareState } from './share-state.ts'
 
 export interface Delivered {
-  /** Runs of consecutive complete batches. Each batch contains some acquired records, and the client skips the rest. */
+  /** Runs of consecutive, complete batches. Each has some acquired records. The client skips the other records. */
   readonly batches: Buffer[]
   readonly acquired: AcquiredRange[]
   bytes: number
@@ -32,7 +32,7 @@ export function stallOf(state: ShareState, isLowOnMemory: boolean): SharePartiti
   return isLowOnMemory && window.open.size > rules.config['share.partition.max.record.locks'] ? 'memory' : undefined
 }
 
-/** Returns the offset that a fetch should read from, or undefined if the fetch would get nothing. */
+/** Returns the offset at which a fetch should start reading, or undefined if the fetch would get nothing. */
 export function fetchOffsetOf(state: ShareState, endOffset: number, isLowOnMemory: boolean): number | undefined {
   if (state.locksLeft <= 0) return undefined
   const offset = state.window.available.first?.firstOffset
@@ -64,7 +64,7 @@ export function deliver(
   runs.end()
 }
 
-/** Admits the records from a read into the window without acquiring any. */
+/** Adds the records from a read to the window, but does not acquire any of them. */
 export function admitRead(
   state: ShareState,
   read: Read,
@@ -78,7 +78,7 @@ export function admitRead(
   }
 }
 
-/** Yields the batches to deliver, skipping offsets that have no record for the group. */
+/** Yields the batches to deliver. Skips the offsets that hold no record for the group. */
 function* batchesForMembers(state: ShareState, read: Read): Generator<BatchHeader> {
   let nextOffset = read.fetchOffset
   for (const batch of batchesOf(read.records)) {

@@ -18,7 +18,7 @@ export class Delivery {
   readonly holder: Holder
   #limits: DeliveryLimits
   #records = 0
-  /** Set to the records' delivery count if they have failed so often that they are delivered in small groups. */
+  /** If the records have failed so often that they are delivered in small groups, this is their delivery count. */
   #suspectCount: number | undefined
 
   constructor(holder: Holder, limits: DeliveryLimits) {
@@ -34,14 +34,14 @@ export class Delivery {
     return Math.max(0, this.#limits.maxRecords - this.#records)
   }
 
-  /** Whether the delivery can take records from another partition or read. */
+  /** Whether the delivery can take more records, either from another partition or from another read. */
   get wantsMore(): boolean {
     return this.recordsLeft > 0 && this.#suspectCount === undefined
   }
 
   /**
-   * Returns how many records of a range this delivery can take. Records that are limited to `perAttempt` at a time are
-   * never mixed with other records.
+   * Returns how many records this delivery can take from a range. If `perAttempt` limits the records, they are never
+   * mixed with other records.
    */
   capacityFor({ deliveryCount }: AcquiredRange, perAttempt: number): number {
     if (perAttempt < Infinity && this.#records === 0) {

@@ -41,7 +41,7 @@ export class DueHeap<Item> {
     return this.#times[this.#items.indexOf(item)]
   }
 
-  /** Removes the items that fail the test, by rebuilding the heap. */
+  /** Keeps only the items that pass the test. Rebuilds the heap. */
   keep(isKept: (item: Item, dueMs: number) => boolean): void {
     const [times, items] = [this.#times, this.#items]
     this.#times = []

@@ -1,9 +1,9 @@
-/** Every Nth fetch starts with the lowest-priority topic, so that it does not starve. */
+/** Every Nth fetch starts with the lowest-priority topic, so that this topic does not starve. */
 const REVERSED_EVERY = 10
 
 /**
- * Returns the order in which a session's fetch number `turn` visits its partitions. For fairness, each fetch starts
- * with a different partition. Topics listed in `priority` come first, in the listed order.
+ * Returns the order in which a fetch visits the session's partitions. `turn` is the number of the fetch. For fairness,
+ * each fetch starts with a different partition. Topics listed in `priority` come first, in the listed order.
  */
 export function fetchOrder<Partition extends { readonly topic: string }>(
   partitions: readonly Partition[],

@@ -2,8 +2,8 @@ import type { RecordRange } from './record-range.ts'
 
 /**
  * The incomplete records of each key, oldest first. Ordering is per key rather than per member, so nothing is blocked
- * when members join or leave. Each key's records form a ring: the map points to the newest record, whose `nextOfKey` is
- * the oldest.
+ * when members join or leave. The records of each key form a ring. The map points to the newest record, whose
+ * `nextOfKey` points to the oldest.
  */
 export class KeyOrder {
   readonly #newest = new Map<number, RecordRange>()

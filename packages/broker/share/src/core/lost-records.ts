@@ -6,7 +6,7 @@ type Progress = Pick<SavedState, 'startOffset' | 'stateBatches'>
 export const seenEndOffset = ({ startOffset, stateBatches }: Progress): number =>
   Math.max(startOffset, (stateBatches.at(-1)?.lastOffset ?? -1) + 1)
 
-/** Returns the progress without the records from `offset` on, which are then treated as never delivered. */
+/** Returns the progress up to `offset`. The records at or after that offset are treated as never delivered. */
 export function progressBefore({ startOffset, stateBatches }: Progress, offset: number): Progress {
   return {
     startOffset: Math.min(startOffset, offset),

@@ -1,7 +1,7 @@
 import { DeliveryState, type StateBatch } from '@gregor/coordinator'
 import { sizeOf } from './record-range.ts'
 
-/** Tracks how far this leader has read, and the state that previous leaders saved for the unread records. */
+/** Tracks how far this leader has read. Also holds the state that previous leaders saved for the unread records. */
 export class ReadPosition {
   /** The first offset that has not been read and may still need delivery. */
   #offset = -1
@@ -37,7 +37,7 @@ export class ReadPosition {
     return next.firstOffset <= this.#offset ? next.lastOffset : next.firstOffset - 1
   }
 
-  /** Advances to `offset`, and then past any records that need no delivery. It never moves backwards. */
+  /** Advances to `offset` and then skips any records that need no delivery. The position never moves backwards. */
   advance(offset: number): void {
     this.#offset = Math.max(this.#offset, offset)
     for (let next = this.#saved.at(-1); next !== undefined; next = this.#saved.at(-1)) {

@@ -15,7 +15,7 @@ export interface RecordTraits {
   readonly offset: number
   /** The hash of the key. Undefined if the record has no key or the group does not order by key. */
   readonly key: number | undefined
-  /** Each time is NaN if its header cannot be parsed. */
+  /** Each of these times is NaN if its header cannot be parsed. */
   readonly deliverWallMs: number | undefined
   readonly expiresWallMs: number | undefined
 }
@@ -37,12 +37,12 @@ export const UNPACKED_BYTES_MAX = 32 * 1024 * 1024
 
 const DELIVER_AT = Buffer.from('deliver-at')
 const EXPIRES_AT = Buffer.from('expires-at')
-/** Marks a dead letter. Its time headers are ignored, because they were copied and may have caused the failure. */
+/** This header marks a dead letter. Its time headers are ignored, because they may have caused the original failure. */
 const DEAD_LETTER_OFFSET = Buffer.from('__dlq.errors.offset')
 
 /**
- * Returns the traits of up to `recordsMax` records of a batch, starting at `fromOffset`. Unless keys are needed,
- * records are decoded only if a byte search finds one of the header names.
+ * Returns the traits of up to `recordsMax` records in a batch, starting at `fromOffset`. If keys are not needed, the
+ * records are decoded only when a byte search finds one of the header names.
  */
 export function inspectBatch(
   records: Buffer,

@@ -38,7 +38,7 @@ export class RecordWindow {
     return this.waitingRecords + this.counts.available + this.counts.acquired
   }
 
-  /** All state changes go through this method. A new range is 'done' until it is first moved. */
+  /** All state changes go through this method. A new range has the state 'done' until the first call. */
   move(range: RecordRange, state: RangeState): void {
     if (range.state === 'done') this.open.add(range)
     else this.counts[range.state] -= sizeOf(range)
@@ -70,7 +70,7 @@ export class RecordWindow {
     }
   }
 
-  /** Splits off the part of a range that lies within `bounds`. The range must not be delayed or waiting to be saved. */
+  /** Splits off the part of a range that lies within `bounds`. The range must not be delayed or awaiting a save. */
   carve(range: RecordRange, bounds: OffsetRange): RecordRange {
     const part = range.firstOffset < bounds.firstOffset ? this.#split(range, bounds.firstOffset) : range
     if (part.lastOffset > bounds.lastOffset) this.#split(part, bounds.lastOffset + 1)

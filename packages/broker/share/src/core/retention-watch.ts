@@ -1,12 +1,12 @@
 import type { RecordRange } from './record-range.ts'
 
-/** A record is abandoned this long before retention may delete it. Capped at half the retention time. */
+/** How long before its possible deletion a record is abandoned. The margin is capped at half the retention time. */
 const MARGIN_MS = 3_600_000
 
 /**
  * Finds scheduled records that retention would delete before they are due. Such records are abandoned as late as
- * possible, because an operator may still raise the retention. The margin leaves just enough time to copy them into
- * their dead letters.
+ * possible, because an operator may still increase the retention time. The margin leaves just enough time to copy them
+ * to the dead-letter topic.
  */
 export class RetentionWatch {
   #retentionMs = Infinity
@@ -23,7 +23,7 @@ export class RetentionWatch {
     const deletedWallMs = writtenWallMs! + this.#retentionMs
     if (dueWallMs <= deletedWallMs) return false
     const marginMs = Math.min(MARGIN_MS, this.#retentionMs / 2)
-    // Also abandon records that a check would soon find, because each check scans all scheduled records.
+    // Each check scans all scheduled records, so also abandon those that would soon need another check.
     if (deletedWallMs - 1.5 * marginMs <= nowWallMs) return true
     this.nextWallMs = Math.min(this.nextWallMs, deletedWallMs - marginMs)
     return false

@@ -18,8 +18,8 @@ export function backoffMs({ firstOffset, deliveryCount }: RecordRange, config: S
 
 /**
  * Returns the maximum number of records to deliver together with this range. A record that crashes its consumer must
- * not use up the attempts of the records delivered with it. Once half the delivery limit is reached, each attempt
- * therefore has half as many records as the previous one, and the last attempt has a single record.
+ * not use up the attempts of other records in the same delivery. After half the delivery limit is reached, each attempt
+ * therefore has half as many records as the previous one. The last attempt has a single record.
  */
 export function recordsPerAttempt(range: RecordRange, deliveryLimit: number): number {
   if (range.deliveryCount < Math.max(2, Math.ceil(deliveryLimit / 2))) return Infinity

@@ -31,22 +31,22 @@ export interface Save {
   readonly state: Omit<StateChange, 'stateEpoch' | 'leaderEpoch'>
 }
 
-/** The maximum number of due ranges handled per step, so that 100,000 due at once do not stall the broker. */
+/** The maximum number of due ranges per step. Otherwise 100,000 ranges that are due at once would stall the broker. */
 const DUE_RANGES_MAX = 2000
 
 /** The placeholder owner of locks that a previous leader may have granted. The real owners are not saved. */
 const UNKNOWN_HOLDER: Holder = { memberId: '', clientId: 'a worker of the previous leader', host: 'unknown' }
 
 /**
- * The state of the records of one partition in one share group (KIP-932).
+ * The state of one partition's records in one share group (KIP-932).
  *
- * Only changes that end a lock are saved, and they are never undone. Whatever follows from such a change (the next
- * attempt, the next record with the same key, or the dead letter) waits until the change is saved. As a result, a new
- * leader is unaware of at most one delivery of each record.
+ * Only changes that end a lock are saved, and they are never undone. The next step (a retry, the next record with the
+ * same key, or the dead letter) waits until the change is saved. As a result, a new leader misses at most one delivery
+ * of each record.
  *
- * With ordering by key, the start of a delivery is saved too, and a new leader keeps the record locked for one more
- * lock duration. Otherwise the key's next record could be delivered while a worker is still processing the previous
- * one. The worker takes over the lock by acknowledging or renewing the record.
+ * If the group orders by key, the start of a delivery is saved too. A new leader then keeps the record locked for one
+ * more lock duration. Otherwise the key's next record could be delivered while a worker is still processing the
+ * previous one. The worker takes over the lock by acknowledging or renewing the record.
  */
 export class ShareState {
   rules: GroupRules
@@ -60,7 +60,7 @@ export class ShareState {
   #logStartOffset = 0
   /** No lock expires before this time. */
   #lockEndMs = Infinity
-  /** When the locks inherited from previous leaders expire, and the last offset that may have such a lock. */
+  /** The expiry time of the locks inherited from previous leaders, and the last offset that may have such a lock. */
   readonly #inherited: { readonly endMs: number; readonly lastOffset: number }
 
   /** `startOffset` is the saved start offset, or a newly chosen one if none was saved. */
@@ -97,7 +97,7 @@ export class ShareState {
     return this.rules.config['share.partition.max.record.locks'] - this.window.counts.acquired
   }
 
-  /** Ends expired locks and delays, and drops deleted records. Returns the number of in-flight records dropped. */
+  /** Handles expired locks and delays. Drops deleted records, and returns how many of them were in flight. */
   advance(now: Now, logStartOffset: number): number {
     const deleted = logStartOffset > this.#logStartOffset ? this.#dropBelow(logStartOffset) : 0
     if (now.monotonicMs >= this.#lockEndMs) this.#expireLocks(now)
@@ -111,7 +111,7 @@ export class ShareState {
     return deleted
   }
 
-  /** Deleted scheduled records get a dead letter without content. Others are only counted, as there may be millions. */
+  /** Deleted records get an empty dead letter if they were scheduled. The rest, possibly millions, are only counted. */
   #dropBelow(logStartOffset: number): number {
     const { window, position } = this
     this.#logStartOffset = logStartOffset
@@ -125,7 +125,7 @@ export class ShareState {
     return scheduled + others
   }
 
-  /** Without a dead-letter topic, a scheduled record keeps waiting, because retention may not delete it after all. */
+  /** If there is no dead-letter topic, a scheduled record keeps waiting, because it might never be deleted. */
   setRetention(retentionMs: number): void {
     this.retention.setRetention(this.rules.deadLetterTopic === undefined ? Infinity : retentionMs)
   }
@@ -140,7 +140,7 @@ export class ShareState {
     return before - counts.scheduled
   }
 
-  /** Returns how long until `advance` has work to do. */
+  /** Returns the time until `advance` next has work to do. */
   idleMs({ monotonicMs, wallMs }: Now): number {
     const { backoff, scheduled } = this.window
     return Math.min(
@@ -175,7 +175,7 @@ export class ShareState {
     return isUnread && now.monotonicMs < endMs && ordersByKey(this.rules)
   }
 
-  /** Locks a newly read record if a previous leader's lock on it may still be held. Returns whether it was locked. */
+  /** Locks a newly read record if a lock granted by a previous leader may still be held. Returns true if it does so. */
   inheritLock(range: RecordRange, now: Now): boolean {
     const { endMs } = this.#inherited
     const isNext = range.key !== undefined && this.window.keys.oldest(range.key) === range
@@ -248,7 +248,7 @@ export class ShareState {
   releaseAll(memberId: string): void {
     for (const range of this.window.acquired.toArray()) {
       const { holder } = range.lock!
-      // An HTTP worker may still be processing the record after the broker that served the worker has stopped.
+      // An HTTP worker may still be processing the record even though the worker's broker has stopped.
       const mayStillBeProcessed = range.key !== undefined && holder.clientId.startsWith(HTTP_MEMBER_CLIENT_PREFIX)
       if (holder.memberId === memberId && !mayStillBeProcessed) this.#release(range, 'offer')
     }
@@ -260,7 +260,7 @@ export class ShareState {
         'The group does not allow members to renew locks. Set its config share.renew.acknowledge.enable=true'
       return { errorCode: ErrorCode.INVALID_RECORD_STATE, errorMessage }
     }
-    // Ignore records that the log has deleted, because the member cannot know about the deletion.
+    // Ignore records that were deleted from the log, because the member cannot know about the deletion.
     let offset = Math.max(firstOffset, this.#logStartOffset)
     while (offset <= lastOffset) {
       const held = this.window.acquired.from(offset)
@@ -335,7 +335,7 @@ export class ShareState {
     }
   }
 
-  /** Kafka's format has no field for the cause, so after a leader change it is inferred from the delivery count. */
+  /** Kafka's format has no field for the cause, so a new leader infers the cause from the delivery count. */
   #causeOf(range: RecordRange): Cause {
     const known = this.#causes.get(range)
     if (known !== undefined) return known

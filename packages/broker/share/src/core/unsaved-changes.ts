@@ -6,7 +6,7 @@ export interface AfterSave {
   readonly next: 'offer' | 'backoff' | 'dead-letter' | 'end-turn'
 }
 
-/** The changes to a share partition that are saved together in one write. */
+/** The changes to a share partition that will be saved in a single write. */
 export class UnsavedChanges {
   #batches: StateBatch[] = []
   #afterwards: AfterSave[] = []

@@ -30,9 +30,9 @@ interface Attempt {
 }
 
 /**
- * Writes a share partition's failed records to its dead-letter topic (KIP-1191), one batch at a time. Records are saved
- * as archiving before the write and as archived after it, so a leader failure may duplicate a dead letter but cannot
- * lose one.
+ * Writes a share partition's failed records to its dead-letter topic (KIP-1191), one batch at a time. The state
+ * 'archiving' is saved before the write, and 'archived' is saved after it. A leader failure may therefore duplicate a
+ * dead letter but cannot lose one.
  */
 export class DeadLetterWriter {
   readonly #options: DeadLetterWriterOptions
@@ -95,7 +95,7 @@ export class DeadLetterWriter {
     return outcome(ranges, refusal && obstacleOf(`${target.value.name} is not accepting writes`, refusal))
   }
 
-  /** Packs as many dead letters into a batch as the topic accepts. An oversized one is sent without the record copy. */
+  /** Packs as many dead letters into a batch as the topic accepts. An oversized letter omits the copy of the record. */
   #pack(dead: readonly DeadRange[], copies: Copies, target: TopicImage): { batch: Buffer; ranges: OffsetRange[] } {
     const { ports, key, topic } = this.#options
     const bytesMax = ports.deadLetterTopics.configOf(target.name)['max.message.bytes']

@@ -7,7 +7,7 @@ import type { SharePorts } from '../ports.ts'
 export interface Obstacle {
   readonly problem: string
   /**
-   * If true, dead letters wait until the problem clears. If false, an operator must fix the problem, and the dead
+   * If true, dead letters wait until the problem clears. If false, an operator must fix the problem. Meanwhile, dead
    * letters are dropped so that the group does not stall (KIP-1191).
    */
   readonly isTransient: boolean
@@ -20,7 +20,7 @@ export const obstacleOf = (what: string, { errorCode, errorMessage }: Refusal): 
   isTransient: errorInfo(errorCode).retriable
 })
 
-/** Returns the dead-letter topic if share groups may write to it. Creates the topic if the broker's settings allow. */
+/** Returns the dead-letter topic if share groups may write to it. Creates it if the broker's settings permit. */
 export async function findTarget(
   { metadata, settings, deadLetterTopics }: Pick<SharePorts, 'metadata' | 'settings' | 'deadLetterTopics'>,
   name: string
@@ -36,7 +36,7 @@ export async function findTarget(
       )
     }
     const refusal = await deadLetterTopics.create(name)
-    // The usual cause is too few brokers for the replication factor, which resolves when the missing broker returns.
+    // The usual cause is too few brokers for the replication factor. The error clears when the missing broker returns.
     if (refusal !== undefined) return err({ ...obstacleOf(`${name} cannot be created`, refusal), isTransient: true })
   }
   const topic = metadata.image.topicByName(name)

@@ -7,7 +7,7 @@ import type { SharePorts } from '../ports.ts'
 import { readLog } from '../read-log.ts'
 import type { Obstacle } from './find-target.ts'
 
-/** The size limit for one read, both before and after decompression. A single batch may exceed it. */
+/** The size limit for one read. It applies before and after decompression. A single batch may exceed it. */
 const BYTES_MAX = 256 * 1024
 const HEADERS_MAX = 10_000
 

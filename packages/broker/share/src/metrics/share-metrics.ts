@@ -2,7 +2,7 @@ import { defineMetrics } from '@gregor/base'
 
 const labels = ['group', 'topic'] as const
 
-/** Metrics that also exist in Kafka follow the usual JMX exporter naming, but are summed per topic. */
+/** If a metric also exists in Kafka, it follows the usual JMX exporter naming but is summed per topic. */
 export const shareMetrics = defineMetrics({
   acknowledgements: {
     name: 'kafka_server_sharegroupmetrics_recordacknowledgements_total',

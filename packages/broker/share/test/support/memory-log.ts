@@ -18,7 +18,7 @@ import {
   type Replicas
 } from '@gregor/replication'
 
-/** An in-memory partition that this broker leads until a test says otherwise. */
+/** An in-memory partition. This broker leads it until a test changes the leader. */
 export class MemoryLog {
   readonly topic: string
   batches: Buffer[] = []

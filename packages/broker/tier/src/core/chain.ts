@@ -12,9 +12,9 @@ export interface Link {
 export type History = Pick<PartitionLog, 'endOffsetForEpoch' | 'nextEpoch' | 'logStartOffset'>
 
 /**
- * Returns the offset up to which an object matches the log. Returns undefined if that cannot be determined without the
- * epochs in the object's footer. After an unclean election, the object may contain a divergent history. Two logs match
- * up to the point where their last common epoch ends in either log (KIP-101).
+ * Returns the offset up to which an object matches the log. Returns undefined if the epochs in the object's footer are
+ * needed to decide. After an unclean election, the object may contain a divergent history. Two logs match up to the
+ * point where their last common epoch ends in either log (KIP-101).
  */
 export function agreesUpTo(object: TierObject, log: History, epochs?: LogPrefix['epochs']): number | undefined {
   const endOfEpoch = (epoch: number): number | undefined => {
@@ -32,7 +32,7 @@ export function agreesUpTo(object: TierObject, log: History, epochs?: LogPrefix[
   return Math.min(endOfEpoch(epochs[shared]!.epoch)!, epochs[shared + 1]?.startOffset ?? object.endOffset)
 }
 
-/** Chains objects to cover as many offsets from `startOffset` as possible. Duplicate uploads are used only once. */
+/** Chains objects to cover as many offsets from `startOffset` as possible. Duplicate uploads are skipped. */
 export function chainOf(objects: readonly Omit<Link, 'fromOffset'>[], startOffset: number): Link[] {
   const byBase = objects.toSorted(
     (left, right) => left.object.baseOffset - right.object.baseOffset || right.endOffset - left.endOffset

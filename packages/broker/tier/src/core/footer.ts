@@ -13,7 +13,7 @@ export interface IndexEntry {
 export interface Footer extends Omit<LogPrefix, 'endOffset'> {
   /** Sorted by offset. The first batch always has an entry. */
   readonly index: readonly IndexEntry[]
-  /** All aborted transactions with records in this object, even those that end later, so reads need one object. */
+  /** All aborted transactions that overlap this object, even if they end later. A read thus needs only one object. */
   readonly aborted: readonly AbortedTransaction[]
 }
 

@@ -5,13 +5,13 @@ interface PartitionLocation {
   readonly partition: number
 }
 
-/** The uploading leader's position in the metadata log: the controller's term and the last applied index. */
+/** The metadata position of the leader that uploads an object: the controller's term and the last applied index. */
 export interface Stamp {
   readonly term: string
   readonly index: number
 }
 
-/** The fields encoded in a segment object's key. With these, retention and lookups need only a bucket listing. */
+/** The fields encoded in a segment object's key. They allow retention and lookups to work from a bucket listing. */
 export interface SegmentFacts {
   readonly baseOffset: number
   /** The first offset after the object. */
@@ -22,7 +22,7 @@ export interface SegmentFacts {
   readonly maxTimestampMs: number
   /** The total size of the batches, which is also where the footer starts. */
   readonly recordBytes: number
-  /** Undefined if the uploader or its controller ran an earlier version. */
+  /** Undefined if the uploader or its controller was running an earlier version. */
   readonly stamp?: Stamp | undefined
 }
 
@@ -42,7 +42,7 @@ export const startKey = ({ topicId, partition }: PartitionLocation): string =>
   `${topicNotesPrefix(topicId)}start-${partition}`
 
 /**
- * Keys sort by last offset. `random` is 16 hex digits and prevents two leaders from writing the same key. The stamp is
+ * Keys sort by last offset. `random` has 16 hex digits and prevents two leaders from writing the same key. The stamp is
  * appended without a separator, so that earlier versions parse it as part of `random`.
  */
 export function objectKey(place: PartitionLocation, facts: SegmentFacts, random: string): string {

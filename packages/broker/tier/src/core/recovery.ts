@@ -11,8 +11,8 @@ const lastOf = (objects: readonly TierObject[]): TierObject =>
 
 /**
  * Returns the last object uploaded by the most recent leader. After an unclean election, an earlier leader may have
- * uploaded higher offsets, which are ignored. An object of unknown lineage may belong to a discarded history, so it is
- * accepted after an object of our own lineage only if it is an exact continuation.
+ * uploaded higher offsets. Those are ignored. An object of unknown lineage may belong to a discarded history. It may
+ * therefore follow an object of our own lineage only if it is an exact continuation.
  */
 export function newestOf(own: readonly TierObject[], unknown: readonly TierObject[]): TierObject {
   if (own.length === 0) return lastOf(unknown)
@@ -27,7 +27,7 @@ export function newestOf(own: readonly TierObject[], unknown: readonly TierObjec
   }
 }
 
-/** Builds the history of a log that ends with the given object. It includes only epochs that have records. */
+/** Builds the history of a log that ends with the given object. The history includes only epochs that have records. */
 export function historyOf({ epochs, endOffset }: Pick<LogPrefix, 'epochs' | 'endOffset'>): History {
   return {
     nextEpoch: (after) => epochs.find(({ epoch }) => epoch > after),

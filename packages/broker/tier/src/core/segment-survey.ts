@@ -39,7 +39,7 @@ export class SegmentSurvey {
   maxTimestampMs = -1
   readonly #fromOffset: number
   #position = 0
-  /** The batch being scanned. `combinedBytes` is how many bytes of the upload checksum its own CRC supplies. */
+  /** The batch being scanned. For `combinedBytes` of its bytes, the upload checksum reuses the batch's own CRC. */
   #batch = { offset: 0, leftBytes: 0, crc: 0, wantedCrc: 0, combinedBytes: 0 }
   #nextOffset: number
 
@@ -53,7 +53,7 @@ export class SegmentSurvey {
     return this.#position
   }
 
-  /** Consumes a chunk, except for an incomplete batch header at its end. */
+  /** Consumes a chunk. An incomplete batch header at the end of the chunk is not consumed. */
   take(chunk: Buffer, isLast: boolean): void {
     let at = 0
     let summed = 0

@@ -21,7 +21,7 @@ const bytesOfPart = (
   to: number
 ): number => Math.round((bytes * (to - from)) / Math.max(1, whole.endOffset - whole.baseOffset))
 
-/** Returns the segments that are not fully uploaded, each with the number of bytes still missing from the bucket. */
+/** Returns the segments that are not fully uploaded, along with how many of their bytes are missing from the bucket. */
 export function onlyLocal({ segments, tierEndOffset }: Pick<TwoTiers, 'segments' | 'tierEndOffset'>): LocalSegment[] {
   return segments
     .filter(({ endOffset }) => endOffset > tierEndOffset)
@@ -31,7 +31,7 @@ export function onlyLocal({ segments, tierEndOffset }: Pick<TwoTiers, 'segments'
     })
 }
 
-/** Returns the log start offset after applying retention. Records in both tiers are counted once (kafka#22661). */
+/** Returns the log start offset after applying retention. A record that is in both tiers counts once (kafka#22661). */
 export function retainedFrom(
   log: TwoTiers,
   bounds: { readonly logStartOffset: Offset; readonly highWatermark: Offset }

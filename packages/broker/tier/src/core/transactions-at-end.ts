@@ -9,8 +9,8 @@ export interface TransactionsAtEnd {
 }
 
 /**
- * An object is uploaded only after all its transactions have ended. So a transaction that is open at the end of the
- * object and is not listed as aborted was committed.
+ * An object is uploaded only after all its transactions have ended. If a transaction is open at the end of the object
+ * and is not listed as aborted, it must have been committed.
  */
 export function transactionsAtEnd(
   producers: NonNullable<ReturnType<typeof decodeProducerSnapshot>>,

@@ -25,7 +25,7 @@ const sourcesByName: Readonly<Record<string, (sources: CredentialSources) => Fie
   instance: ofInstance
 }
 
-/** Queries only the configured source. Trying each in turn would send requests that the operator did not intend. */
+/** Queries only the configured source. Trying every source would send requests that the operator did not intend. */
 export async function fetchCredentials(sources: CredentialSources): Promise<Credentials> {
   const name = sources.settings['gregor.tier.credentials']
   try {
@@ -74,7 +74,7 @@ async function ofWebIdentity(sources: CredentialSources): Promise<Fields> {
     Version: '2011-06-15',
     RoleArn: required(sources, 'AWS_ROLE_ARN'),
     RoleSessionName: environment['AWS_ROLE_SESSION_NAME'] ?? 'gregor',
-    // Kubernetes replaces the file before the token in it expires.
+    // Kubernetes replaces the file before its token expires.
     WebIdentityToken: await readToken(required(sources, 'AWS_WEB_IDENTITY_TOKEN_FILE'))
   })
   const domain = region.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com'

@@ -10,7 +10,7 @@ export interface HttpRequest {
   readonly body?: Pick<ObjectBody, 'sizeBytes' | 'chunks'> | undefined
   /** The maximum body size of a successful response. */
   readonly bytesMax?: number | undefined
-  /** Receives the body of a successful response as it arrives. Must hold at least `bytesMax` bytes. */
+  /** The buffer that receives the body of a successful response. It must hold at least `bytesMax` bytes. */
   readonly into?: Buffer | undefined
   readonly signal: AbortSignal
 }
@@ -45,14 +45,12 @@ export class HttpClient {
     this.#timeoutMs = timeoutMs
   }
 
-  /**
-   * Rejects with a BucketError, the abort reason or the body's error, but only once it has stopped reading the body.
-   */
+  /** Rejects with a BucketError, the abort reason or the body's error. It stops reading the body before it rejects. */
   async send(request: HttpRequest): Promise<HttpResponse> {
     const { method, url, body, signal } = request
     signal.throwIfAborted()
     const headers = { ...request.headers, ...(body && { 'content-length': String(body.sizeBytes) }) }
-    // A store closes the connection when it rejects a request, and the response is lost if the body is still in flight.
+    // A store closes the connection when it rejects a request. If the body is still in flight, the response is lost.
     const expectsContinue = (body?.sizeBytes ?? 0) > SMALL_BYTES
     const [client, agent] = url.protocol === 'https:' ? [https, this.#secure] : [http, this.#plain]
     const expect = expectsContinue && { expect: '100-continue' }

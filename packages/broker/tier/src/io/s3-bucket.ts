@@ -59,7 +59,7 @@ class S3Client implements S3Bucket {
     checksum.writeUInt32BE(body.crc32c >>> 0)
     const headers = { 'x-amz-checksum-crc32c': checksum.toString('base64'), ...(ifAbsent && { 'if-none-match': '*' }) }
     const response = await this.#call({ action: 's3:PutObject', method: 'PUT', key, headers, body, signal })
-    // Local segments are deleted after a put, so a server that always returns 200 must not pass for a bucket.
+    // Local segments are deleted after a put, so a server that always returns 200 must not be mistaken for a bucket.
     if (response.headers.etag === undefined) throw unexpectedResponse(this.#address, 's3:PutObject', 'no ETag')
   }
 
@@ -118,7 +118,7 @@ class S3Client implements S3Bucket {
     this.#http.close()
   }
 
-  /** Returns a successful response. Every call is safe to retry, because a put writes the same bytes again. */
+  /** Returns a successful response. Every call is safe to retry, because a repeated put writes the same bytes. */
   async #call(call: Call): Promise<HttpResponse> {
     const { signal, release } = either(this.#closed.signal, call.signal)
     try {

@@ -6,9 +6,9 @@ import type { TierObject } from '../core/object-keys.ts'
 import type { TierPorts } from '../ports.ts'
 import { SpareBuffers } from './spare-buffers.ts'
 
-/** The number of bytes fetched per request. With smaller chunks, requests would cost more than storage (aiven#538). */
+/** The bytes fetched per request. If chunks were smaller, requests would cost more than storage (aiven#538). */
 export const CHUNK_BYTES = 4 * 1024 * 1024
-/** A batch may span two chunks. With a smaller cache, every fetch would need a request to the bucket. */
+/** A batch may span two chunks. If the cache were smaller, every fetch would need a request to the bucket. */
 const BYTES_MIN = 2 * CHUNK_BYTES
 /** The maximum number of concurrent requests. Each request holds a chunk in memory until the chunk is on disk. */
 const FETCHES_MAX = 8
@@ -64,7 +64,7 @@ export class ChunkCache {
     this.#evictToFit()
   }
 
-  /** Returns how many bytes of the object are cached starting at `position`, up to `wantedBytes`. */
+  /** Returns how many of the object's bytes are cached from `position` onward. The result is at most `wantedBytes`. */
   bytesFrom(object: TierObject, position: number, wantedBytes: number): number {
     const end = Math.min(object.recordBytes, position + wantedBytes)
     let reached = position
@@ -172,7 +172,7 @@ export class ChunkCache {
     await this.#open.use(path, 'create', (file) => file.write([bytes], 0))
   }
 
-  /** Evicts unused chunks until the cache fits its size limit and its limit on chunks that are only in memory. */
+  /** Evicts unused chunks until the cache is within its size limit and has few enough memory-only chunks. */
   #evictToFit(): void {
     for (const [name, chunk] of this.#chunks) {
       if (this.#bytes <= this.bytesMax && this.#unwritten <= UNWRITTEN_MAX) return

@@ -20,7 +20,7 @@ export interface ColdReaderOptions {
   readonly onProblem: (error: Error | undefined) => void
 }
 
-/** How many bytes must be cached before a fetch can read. A fetch that asks for more gets whatever is cached. */
+/** How many bytes must be cached before a fetch can proceed. A fetch that asks for more gets only the cached bytes. */
 const READY_BYTES = 1024 * 1024
 /** The prefetch limits for a sequential reader: the number of bytes and the number of objects. */
 const AHEAD = { bytes: 4 * CHUNK_BYTES, objects: 5 }
@@ -29,14 +29,14 @@ const FAILURE_PAUSE_MS = 1000
 /** The minimum interval between bucket listings triggered by missing records. */
 const RELIST_MS = 10_000
 /**
- * How long a fetch may still read data that was loaded for it, even if the data has since been evicted. Without this
- * grace period, an overloaded cache would never serve any fetch.
+ * How long a fetch may use the data that was loaded for it, even after the data has been evicted. Without this grace
+ * period, an overloaded cache would never serve any fetch.
  */
 const LOADED_MS = 5000
-/** The maximum number of readers per partition for which offsets are tracked or loads are in progress. */
+/** The maximum number of readers per partition. It limits both the tracked offsets and the loads in progress. */
 const READERS_MAX = 64
 
-/** Reads the records of a partition that exist only in the bucket. */
+/** Reads those records of a partition that exist only in the bucket. */
 export class ColdReader implements ColdRecords {
   readonly #options: ColdReaderOptions
   /** The offsets at which recent reads ended. */
@@ -147,14 +147,14 @@ export class ColdReader implements ColdRecords {
     return this.#pause
   }
 
-  /** Backs off. If an object was missing, lists again, since another object may have its records (redpanda#15422). */
+  /** Backs off. If an object was missing, lists the bucket again, as another may hold its records (redpanda#15422). */
   async #backOff(listsAgain: boolean): Promise<void> {
     await new Promise<void>((resolve) => void this.#options.services.ports.scheduler.after(FAILURE_PAUSE_MS, resolve))
     if (listsAgain) await this.#list().catch(() => {})
     this.#pause = undefined
   }
 
-  /** Fetches damaged data once more, in case only the cached copy is corrupt or the object was repaired. */
+  /** Fetches damaged data again, because the object may have been repaired or only the cached copy may be corrupt. */
   async #readIntact(from: number, options: Parameters<ColdRecords['read']>[1]): Promise<LogRead> {
     const { catalog, services } = this.#options
     try {

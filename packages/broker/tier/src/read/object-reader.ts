@@ -9,7 +9,7 @@ import { DamagedRecordsError, isIntact } from './check-batches.ts'
 export interface OpenObject {
   readonly object: TierObject
   readonly footer: Footer
-  /** Reads bytes from the object's batches. The result is shorter if it reaches the end of the last batch. */
+  /** Reads bytes from the object's batches. Returns fewer bytes if the read reaches the end of the last batch. */
   readonly read: (position: number, length: number) => Promise<Buffer>
 }
 
@@ -31,7 +31,7 @@ export const positionBefore = (footer: Footer, offset: number): number => entryB
 const entryBefore = (footer: Footer, offset: number): IndexEntry | undefined =>
   footer.index[Math.max(0, entryAfter(footer, offset) - 1)]
 
-/** A position at or after the end of the batch that contains `offset`, or undefined for the end of the object. */
+/** Returns a position at or after the end of the batch that contains `offset`. Undefined means the object's end. */
 export const positionAfter = (footer: Footer, offset: number): number | undefined =>
   footer.index[entryAfter(footer, offset)]?.position
 
@@ -103,7 +103,7 @@ async function isGap({ object, footer, read }: OpenObject, offset: number, posit
   return true
 }
 
-/** The first batch has already been checked. A batch after a gap is included only if the next batch confirms it. */
+/** The first batch has already been checked. A batch after a gap is included only if the next one confirms the gap. */
 function wholeBatches(
   bytes: Buffer,
   object: TierObject,

@@ -32,7 +32,7 @@ export class RenewedCredentials {
   }
 
   /**
-   * Renews in the background, unless the last renewal is recent. Also called when the store rejects the credentials.
+   * Renews in the background unless the last renewal was recent. Also called when the store rejects the credentials.
    */
   renewSoon(): void {
     if (this.#wallMs() - this.#fetchedMs >= RENEW_PAUSE_MS) this.#renew().catch(() => {})

@@ -89,7 +89,7 @@ export function unexpectedResponse({ url }: S3Address, action: S3Action, what: s
   )
 }
 
-/** Uses only the code and message, because other elements of an error echo the request, including its token. */
+/** Uses only the code and the message. The other elements repeat parts of the request, including its token. */
 export function errorSummary(status: number, body: string): string {
   const words = [textOf(body, 'Code'), textOf(body, 'Message')].filter((text) => text !== undefined).join(': ')
   return `${status} ${words.replaceAll(/\s+/g, ' ').replace(/\.$/, '').slice(0, 300)}`.trim()

@@ -23,7 +23,7 @@ export interface ListPage {
   readonly continuationToken: string | undefined
 }
 
-/** Parses ListObjectsV2. Any other document yields undefined, and must not be mistaken for an empty listing. */
+/** Parses ListObjectsV2. Returns undefined for any other document, so that it is not mistaken for an empty listing. */
 export function parseList(xml: string): ListPage | undefined {
   const truncated = textOf(xml, 'IsTruncated')
   if (!xml.trimEnd().endsWith('</ListBucketResult>') || truncated === undefined) return undefined

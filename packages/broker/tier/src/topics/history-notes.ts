@@ -28,7 +28,7 @@ async function listNotes(bucket: Bucket, topicId: TopicId): Promise<HistoryNote[
     .sort((left, right) => right.number - left.number)
 }
 
-/** Writes the note for a term if there is none yet, and deletes the older notes that it supersedes. */
+/** Writes the note for a term unless it already exists. Deletes the older notes that it supersedes. */
 export async function noteHistory(
   bucket: Bucket,
   topicId: TopicId,

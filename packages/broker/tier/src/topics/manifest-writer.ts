@@ -6,7 +6,7 @@ import type { TopicPorts } from './ports.ts'
 
 const OTHER_NAMES_MAX = 100
 
-/** Writes the cluster information that `gregor restore` needs to the bucket. */
+/** Stores information about the cluster in the bucket, for use by `gregor restore`. */
 export class ManifestWriter {
   readonly #ports: TopicPorts
   /** The notes that are known to be in the bucket. */
@@ -31,7 +31,7 @@ export class ManifestWriter {
     }
   }
 
-  /** Writes the cluster heartbeat, as long as the bucket has data that another cluster could take over. */
+  /** Writes the cluster heartbeat, but only if the bucket has data that another cluster could take over. */
   async writeHeartbeat(everyMs: number): Promise<void> {
     const { prefix, controller, clock } = this.#ports
     const { image } = controller

@@ -8,11 +8,11 @@ import type { TopicPorts } from './ports.ts'
 
 const DELETIONS_MAX = 8
 
-/** Deletes the objects of deleted or no longer tiered topics. After a failover, it resumes from the metadata. */
+/** Deletes a topic's objects once it is deleted or no longer tiered. After a failover, it resumes from the metadata. */
 export class ObjectDeleter {
   readonly #ports: TopicPorts
   readonly #deletions = new Semaphore(DELETIONS_MAX)
-  /** For each topic, the monotonic time since which all its listings have been empty. */
+  /** For each topic, the monotonic time at which its listings started coming back empty. */
   readonly #emptySinceMs = new Map<TopicId, number>()
 
   constructor(ports: TopicPorts) {
@@ -42,7 +42,7 @@ export class ObjectDeleter {
     // Confirm with the controller after listing. This node may no longer be the active controller, and the topic may
     // have been restored with new objects.
     if ((await controller.client.changeTier({ kind: 'empty', topicId })) !== undefined) return false
-    // Delete the topic's note first, because a topic with missing objects must not be restored.
+    // Delete the topic's note first, so that the topic cannot be restored once some of its objects are gone.
     if (keys.includes(noteKey(topicId))) await prefix.bucket.delete(noteKey(topicId))
     await this.#deleteAll(keys.filter((key) => key !== noteKey(topicId)))
     return true

@@ -16,8 +16,8 @@ import type { RecoveredPartition, RecoveredTopic, RecoveryOptions } from './reco
 import { type PartitionSurvey, surveyTopic } from './survey-topic.ts'
 
 /**
- * Leaders that were elected after the last upload had higher epochs. The restored topic must skip those epochs, because
- * clients remember them, and because late uploads must not be mistaken for new records.
+ * Any leaders that were elected after the last upload had higher epochs. The restored topic must skip those epochs,
+ * because clients remember them. Late uploads could also be mistaken for new records otherwise.
  */
 const EPOCH_MARGIN = 1000
 
@@ -31,7 +31,7 @@ export interface Candidate {
   readonly kept: KeptTopic | undefined
 }
 
-/** Recreates a topic from its objects. This is a single metadata change, so it is atomic across a crash. */
+/** Recreates a topic from its objects. This is a single metadata change, so a crash cannot leave it half done. */
 export async function recoverTopic(
   ports: TopicPorts,
   { topicId, manifest, kept }: Candidate,

@@ -2,7 +2,7 @@ import type { Gap } from '../core/recovery.ts'
 
 export interface RecoveryOptions {
   readonly dryRun: boolean
-  /** If true, a partition with gaps starts after the last gap, and its earlier objects are deleted. */
+  /** If true, a partition that has gaps starts after the last gap. Its earlier objects are deleted. */
   readonly acceptLoss: boolean
 }
 
@@ -40,7 +40,7 @@ export interface RecoveredTopic {
 }
 
 export interface RestoreReport {
-  /** The cluster that owned the prefix, or null if this cluster did. */
+  /** The cluster that owned the prefix, or null if this cluster already owned it. */
   readonly formerCluster: string | null
   /** The time of that cluster's last heartbeat, or null if unknown. */
   readonly lastSeenMs: number | null

@@ -24,7 +24,7 @@ interface Noted {
   readonly note: TopicNote
 }
 
-/** Recreates the bucket's topics and takes over the prefix. Calling it again completes an interrupted restore. */
+/** Recreates the topics in the bucket and takes over the prefix. A second call completes an interrupted restore. */
 export async function restore(ports: TopicPorts, request: RestoreRequest): Promise<RestoreReport> {
   const place = checkLocation(ports, request.from)
   const found = await ports.prefix.look()
@@ -68,7 +68,7 @@ function checkLocation({ config: { values } }: TopicPorts, from: string): string
   )
 }
 
-/** If several topics have the same name, the topic that had the name most recently comes first. */
+/** If several topics have the same name, the most recent one comes first. */
 async function readNotes(bucket: Bucket): Promise<{ readonly noted: Noted[]; readonly damaged: RecoveredTopic[] }> {
   const noted: Noted[] = []
   const damaged: RecoveredTopic[] = []

@@ -25,11 +25,11 @@ export interface SurveyOptions {
   readonly bucket: Pick<Bucket, 'get'>
   readonly footers: Footers
   readonly history: TopicHistory
-  /** Whether the survey includes the records before gaps. */
+  /** Whether the survey includes records that precede a gap. */
   readonly keepsGaps: boolean
 }
 
-/** Returns one survey per partition. There are more than `partitions` if the topic grew after its note was written. */
+/** Returns one survey per partition. The count exceeds `partitions` if the topic grew after its note was written. */
 export async function surveyTopic(
   bucket: Bucket,
   topicId: TopicId,

@@ -4,7 +4,7 @@ import { ObjectDeleter } from './object-deleter.ts'
 import type { TopicPorts } from './ports.ts'
 import { ManifestWriter } from './manifest-writer.ts'
 
-/** A restore waits for a few of these intervals to be sure that a cluster is gone. */
+/** A restore waits for a few of these intervals before it concludes that a cluster is gone. */
 const ROUND_MS_MAX = 30_000
 const ROUND_MS_MIN = 1000
 /** Metadata changes within this time are handled in a single round. */
@@ -14,7 +14,7 @@ const SOON_MS = 100
 export class TopicKeeper {
   readonly #ports: TopicPorts
   readonly #everyMs: number
-  /** Recreated when this node becomes the active controller, since another one may have changed the bucket. */
+  /** Recreated when this node becomes the active controller, since another controller may have changed the bucket. */
   #workers: { readonly manifestWriter: ManifestWriter; readonly objectDeleter: ObjectDeleter } | undefined
   /** The jobs in progress. They run independently, so that heartbeats continue during a deletion that takes hours. */
   readonly #running = new Set<string>()

@@ -18,11 +18,11 @@ export interface Upload {
   readonly signal: AbortSignal
 }
 
-/** The size of an upload's only buffer, apart from the footer. It is large because each chunk wakes three threads. */
+/** The size of an upload's only buffer (the footer is separate). It is large because each chunk wakes three threads. */
 const CHUNK_BYTES = 4 * 1024 * 1024
 /** How many bytes are verified per event-loop iteration. */
 const SURVEY_BYTES = 1024 * 1024
-/** An upload is aborted if it consumes no chunk for this long. Otherwise disks would fill up unnoticed (aiven#820). */
+/** Uploads that consume no chunk for this long are aborted. Otherwise disks would fill up unnoticed (aiven#820). */
 const STALL_MS = 120_000
 
 /** Uploads a closed segment as one object. The file is read twice, because the checksum must be sent first. */
@@ -78,7 +78,7 @@ async function surveySegment(
     }
   } catch (error) {
     if (error instanceof DamagedBatchError) {
-      // Read the batch through the log, which then detects the damage and hands the partition to an intact replica.
+      // Read the batch through the log, so that the log detects the damage and an intact replica takes over.
       const from = Offset(Math.max(error.offset, log.localStartOffset))
       await log.read(from, { maxBytes: SURVEY_BYTES, upTo: content.endOffset, minOneBatch: true, checkCrc: true })
     }
@@ -92,7 +92,7 @@ interface Watch {
   excuse(wait: Promise<void>): Promise<void>
 }
 
-/** Abandons `work` when it stalls or `outer` is aborted, even if `work` ignores its signal. */
+/** Abandons `work` if it stalls or if `outer` is aborted. This happens even if `work` ignores its signal. */
 async function watched(
   { scheduler }: TierPorts,
   outer: AbortSignal,

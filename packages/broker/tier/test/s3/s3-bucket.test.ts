@@ -16,7 +16,7 @@ const silence: Answer = () => {}
 const digits = bodyOf(Buffer.from('123456789'))
 const hasty = { 'gregor.tier.timeout.ms': 100 }
 
-/** A body that reuses one buffer for all its chunks, like a segment upload does. */
+/** A body that reuses one buffer for all its chunks, as a segment upload does. */
 function inOneChunk(bytes: Buffer, chunkBytes: number, before = (): Promise<void> => Promise.resolve()): ObjectBody {
   const chunk = Buffer.alloc(chunkBytes)
   async function* chunks(): AsyncGenerator<Buffer> {

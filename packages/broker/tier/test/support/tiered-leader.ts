@@ -22,7 +22,7 @@ export interface LeaderOptions {
   readonly cacheDisk?: FileSystem
 }
 
-/** Stores history notes in a separate bucket, so that counted calls and injected failures involve only segments. */
+/** Stores history notes in a separate bucket, so that call counts and injected failures apply only to segments. */
 function withNotesApart(bucket: Bucket): Bucket {
   const notes = new MemoryBucket()
   const of = (key: string): Bucket => (key.includes('/history-') ? notes : bucket)
@@ -171,7 +171,7 @@ export class TieredLeader {
     return Buffer.concat(parts)
   }
 
-  /** Counts bucket calls, excluding the read of the start note that precedes a leader's first upload. */
+  /** Counts bucket calls. A leader reads the start note before its first upload, but that call is not counted. */
   count(kind: BucketCall['kind']): number {
     return this.calls.filter((call) => call.kind === kind && !(kind === 'get' && call.key.includes('/start-'))).length
   }

@@ -33,7 +33,7 @@ import { updateFeatures } from './update-features.ts'
 /** A Kafka API that the active controller serves, with encoded request and response bodies. */
 export interface AdminOperation {
   /**
-   * Decodes a request into its operation. Throws a ProtocolError if the bytes are malformed. `from.requestId` is the
+   * Decodes a request into an operation. Throws a ProtocolError if the bytes are malformed. `from.requestId` is the
    * same for all retries of a request, or undefined if unknown. `from.principal` identifies the client.
    */
   decode(body: Uint8Array, version: number, from: RequestOrigin): Operation<unknown>

@@ -31,7 +31,7 @@ type Moved = Result<readonly MetadataRecord[], Refusal>
 
 /**
  * AlterPartitionReassignments (45): starts or cancels reassignments (KIP-455). Each partition succeeds or fails
- * independently. `byHand` marks a request from outside the balancer, whose partitions are then pinned for a while.
+ * independently. `byHand` is true unless the balancer sent the request. It pins the partitions for a while.
  */
 export function alterPartitionReassignments(
   request: AlterPartitionReassignmentsRequest,
@@ -129,7 +129,7 @@ function move(state: ControllerState, partition: PartitionImage, reassignment: R
   if ('code' in raised) return err(raised)
   const [changed] = records.filter((record) => record.type === 'partition')
   if (changed === undefined || changed.leader !== NO_BROKER) return ok([...raised, ...records])
-  // A partition that was already leaderless may keep waiting, but only for a replica that has all records.
+  // A partition that was already leaderless may stay so, but only if it is waiting for a replica with all records.
   const awaited = changed.isr.length + changed.elr.length + changed.lastKnownElr.length
   if (awaited > 0 && !canLead(state, partition.leader)) return ok([...raised, ...records])
   const name = `${partition.topic}-${partition.partition}`

@@ -34,10 +34,10 @@ type Configs = ReadonlyMap<string, string>
 
 export interface ResourceKind {
   readonly keyOf: (name: string) => ConfigKey | undefined
-  /** Returns the reason why the resource cannot have configs, if any. */
+  /** If the resource cannot have configs, returns the reason. */
   problem(state: ControllerState, name: string): Refusal | undefined
   check(state: ControllerState, configs: Configs): ConfigCheck
-  /** Returns the additional records that these validated configs require, or a rejection. */
+  /** Returns either a rejection or the additional records that these validated configs require. */
   readonly consequences?: (state: ControllerState, name: string, configs: Configs) => Consequences
   /** Returns the effective value, given the explicit configs. */
   resolve(state: ControllerState, key: ConfigKey, configs: Configs): ConfigEntry | undefined
@@ -131,7 +131,7 @@ export function configChange(
   const { resourceType, resourceName } = resource
   const before = state.image.configOverrides(resourceType, resourceName)
   const changed = new Map([...after].filter(([key, value]) => before.get(key) !== value))
-  // Broker configs are validated individually. Other resources' configs must also be mutually consistent.
+  // Broker configs are validated individually. The configs of other resources are also checked against each other.
   const checked = kind.check(state, resourceType === ConfigResourceType.broker ? changed : after)
   if (!checked.ok) return reject(ErrorCode[checked.error.code], checked.error.message)
   const own = resourceType === ConfigResourceType.broker && resourceName !== ''
@@ -154,7 +154,7 @@ export function configChange(
   return ok({ records, warning: effectWarning(withoutEffect.filter(({ name }) => changed.has(name))) })
 }
 
-/** Elections rely on all brokers using the same value (KIP-966). */
+/** Elections require the value to be the same on all brokers (KIP-966). */
 function ownMinIsr(): Refusal {
   const message =
     'min.insync.replicas must be the same on all brokers: set it as the cluster-wide default (with an empty broker name) or for a topic'

@@ -73,7 +73,7 @@ function countProblem(topic: TopicImage, requested: CreatePartitionsTopic, conte
   return refusal(ErrorCode.INVALID_PARTITIONS, `A request can create at most ${REQUEST_RECORDS_MAX} partitions`)
 }
 
-/** The first partition may be in a reassignment, during which it has additional replicas. */
+/** The first partition may have extra replicas because it is being reassigned. */
 function factorOf({ image }: ControllerState, { id, partitions }: TopicImage): number {
   const { partition, replicas } = partitions[0]!
   return (image.reassignment(id, partition)?.original ?? replicas).length

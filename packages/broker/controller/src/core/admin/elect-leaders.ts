@@ -48,7 +48,7 @@ export function electLeaders(request: ElectLeadersRequest): Operation<ElectLeade
         const rules = topicRules(state.image, state.config)
         return (wanted, recordsLeft) => {
           const { result, record } = electOne(state, wanted, { unclean, rules, recordsLeft })
-          // A request for all partitions only returns results for partitions that needed an election.
+          // If the request covers all partitions, the response lists only those that needed an election.
           const isReported = topicPartitions !== null || result.errorCode !== ErrorCode.ELECTION_NOT_NEEDED
           if (isReported) wanted.results.push(result)
           return record === undefined ? [] : [record]

@@ -12,7 +12,7 @@ import type { ControllerState } from '../state.ts'
 
 /**
  * UnregisterBroker (64): removes a broker that will not come back. Unlike Kafka, Gregor rejects the request while the
- * broker has replicas, because their partitions would silently be one replica short.
+ * broker has replicas, because the affected partitions would silently lose a replica.
  */
 export function unregisterBroker(
   state: ControllerState,
@@ -39,7 +39,7 @@ export function unregisterBroker(
   const forget: MetadataRecord = { type: 'unregisterBroker', brokerId: broker.id, brokerEpoch: broker.epoch }
   const records = [...openVacancy(state.image, broker.id), forget]
   return {
-    // A new broker with the same id must not be drained.
+    // A new broker that reuses this id must not inherit the drain.
     records: isDraining(state.image, broker.id) ? [stopDraining(broker.id), ...records] : records,
     response: { errorCode: ErrorCode.NONE, errorMessage: null }
   }

@@ -18,7 +18,7 @@ export interface BalanceKnowledge {
   readonly nowMs: number
   /** `gregor.balance.replace.after.ms`. A value of -1 disables replacement. */
   readonly replaceAfterMs: number
-  /** When this controller became active. The controller does not know how long a broker was down before then. */
+  /** The time when this controller became active. It does not know how long a broker was down before then. */
   readonly activeSinceMs: number
   readonly wallMs: number
 }
@@ -35,7 +35,7 @@ export function balanceCluster(state: ControllerState, knowledge: BalanceKnowled
   return { brokers, partitions: { [Symbol.iterator]: () => partitionsOf(state, knowledge) } }
 }
 
-/** Returns the bytes that the moves in progress will add to or remove from each broker's disk. */
+/** Returns how much each broker's disk usage will grow or shrink because of the moves in progress. */
 function bytesToCome({ image }: ControllerState, { loads }: BalanceKnowledge): ReadonlyMap<BrokerId, number> {
   const coming = new Map<BrokerId, number>()
   for (const [topicId, moving] of image.reassignments) {

@@ -12,7 +12,7 @@ export const copiedBy = ({ partition }: Move): number => partition.copyBytes ?? 
 
 /** Maximum number of concurrent copies that a broker sends or receives. */
 const COPIES_MAX = 2
-/** Many small partitions may move concurrently, as long as their total size stays within this limit. */
+/** Many small partitions may move concurrently, provided that their total size is within this limit. */
 const SMALL_BYTES_MAX = 16 * 1024 * 1024
 const SMALL_COPIES_MAX = 20
 

@@ -7,7 +7,7 @@ import type { ControllerState } from '../state.ts'
 import { minIsrOf, topicRules } from '../topic-rules.ts'
 import { type ControllerTimes, silentMs } from './balance-cluster.ts'
 
-/** Quiet period after a broker starts, while its caches are cold and its followers are catching up. */
+/** How long balancing pauses after a broker starts, because its caches are cold and its replicas are catching up. */
 const QUIET_MS = 60_000
 
 const PARTITIONS_PER_SLICE = 256
@@ -15,7 +15,7 @@ const PARTITIONS_PER_SLICE = 256
 /** The topic in which Cruise Control collects metrics. If it exists, Cruise Control is balancing the cluster. */
 const cruiseControlTopic = '__CruiseControlMetrics'
 
-/** Returns a human-readable reason why no balancing moves can start now, or undefined if they can. */
+/** If balancing moves cannot start now, returns a human-readable reason. */
 export function* balanceObstacle(state: ControllerState, nowMs: number): InSlices<string | undefined> {
   const { image } = state
   const blocker = movesBlocker(state)
@@ -44,13 +44,13 @@ function* underMinIsr({ image, config }: ControllerState): InSlices<string | und
   return undefined
 }
 
-/** Returns why all moves are blocked, if any node runs a version that is too old to complete a move. */
+/** If any node's version is too old to complete a move, returns the reason why all moves are blocked. */
 export function movesBlocker(state: ControllerState): string | undefined {
   const raised = raiseFeature(state, gregorVersion, MOVES_LEVEL)
   return 'code' in raised ? raised.message : undefined
 }
 
-/** A move to a broker that has been down for this long is canceled. */
+/** A move is canceled once its target broker has been down for this long. */
 const DOWN_TIMEOUT_MS = 60_000
 
 /** Returns the partitions that are waiting for a new replica on a broker that is down or now leaving. */

@@ -28,8 +28,8 @@ interface PartitionLoad {
 }
 
 /**
- * Tracks partition sizes and write rates, based on periodic reports from brokers. A report in which a log has shrunk is
- * ignored for the write rate, because old segments were deleted.
+ * Tracks partition sizes and write rates, based on periodic reports from brokers. If a log has shrunk, old segments
+ * were deleted, so that report does not affect the write rate.
  */
 export class ReplicaLoads {
   readonly #topics = new Map<string, PartitionLoad[]>()

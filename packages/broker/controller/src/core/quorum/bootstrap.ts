@@ -15,7 +15,7 @@ export interface LogPosition {
 /** What a node reports about its copy of the metadata log. */
 export interface QuorumState {
   readonly nodeId: BrokerId
-  /** True if the directory has never been in a quorum. False if its metadata log is empty because it was lost. */
+  /** True if the directory has never belonged to a quorum. False if its metadata log was lost. */
   readonly empty: boolean
   readonly directoryId: string
   /** The initial voters of the quorum. Empty if the node joined later or has no log. */
@@ -57,15 +57,15 @@ export type BootstrapDecision =
   | { readonly type: 'first'; readonly directoryIds: ReadonlyMap<BrokerId, string> }
   /** This node is one of the initial voters, and the others have started without it. */
   | { readonly type: 'late'; readonly firstVoters: readonly QuorumMember[] }
-  /** The quorum does not know this node, or knows it by an earlier directory whose votes and acks are void (B6). */
+  /** The quorum does not know this node, or knows only an earlier directory whose votes and acks are void (B6). */
   | { readonly type: 'join' }
 
 /**
- * Decides how a directory without a metadata log joins the quorum. It must not simply vote, because the node may have
- * voted and acknowledged entries with a directory that is now lost. The quorum therefore only starts once all of its
- * voters have reported twice that they are empty. That proves that there was a moment between the two rounds at which
- * none of these directories had voted or acknowledged anything. One round is not enough: after node A responds, it may
- * start a quorum with node B, and B may then respond from a new directory.
+ * Decides how a directory without a metadata log joins the quorum. It must not simply start voting, because the node
+ * may have voted and acknowledged entries with a directory that is now lost. The quorum therefore starts only after all
+ * of its voters have reported twice that they are empty. This proves that, at some moment between the two rounds, none
+ * of these directories had voted or acknowledged anything. One round is not enough. After node A responds, it may start
+ * a quorum with node B, and B may then respond from a new directory.
  */
 export function decideBootstrap(
   self: BootstrappingNode,

@@ -5,13 +5,13 @@ import type { ReportedLogEnds } from '../broker-sessions.ts'
 import { changePartition } from '../partition-change.ts'
 import type { ControllerState } from '../state.ts'
 
-/** How long to wait for a broker after the first report, depending on that broker's state during the recovery. */
+/** How long to wait for a broker after the first report. The time depends on the broker's state during the recovery. */
 const waitMs = { surviving: 120_000, unknown: 10_000, empty: 0, checked: 0 }
 
 /**
  * The recovered metadata may be older than the partition logs, so its ISRs do not show which log is complete. As in the
- * unclean recovery of KIP-966, the brokers report their log ends, and only the longest logs of the latest leader epoch
- * stay eligible to lead. Returns no records while reports are missing.
+ * unclean recovery of KIP-966, the brokers report their log end offsets. Only the longest logs of the latest leader
+ * epoch stay eligible to lead. Returns no records while reports are missing.
  */
 export function compareReplicas({ image, sessions }: ControllerState, nowMs: number): MetadataRecord[] {
   const reports = new Map<BrokerId, ReportedLogEnds>()

@@ -3,7 +3,7 @@ import type { QuorumMember } from '@gregor/metadata'
 import type { QuorumState } from './bootstrap.ts'
 
 export type KafkaMetadataChoice =
-  /** The quorum is not migrated from Kafka, or most voters already have the metadata. */
+  /** Either the quorum was not migrated from Kafka, or most voters already have the metadata. */
   | { readonly type: 'none' }
   | { readonly type: 'wait'; readonly why: string }
   | { readonly type: 'newest'; readonly nodeId: BrokerId }

@@ -35,11 +35,11 @@ export interface JoiningNode {
 }
 
 /**
- * Returns the next step to make a node with this directory a member (B6). The order matters:
+ * Returns the next step in adding a node and its directory to the quorum (B6). The order matters:
  *
- * 1. A voter with this id and another directory is removed, so that no majority counts what that directory
- *   acknowledged.
- * 2. The node becomes a learner, so that it receives the log without counting towards a majority.
+ * 1. Any voter with the same id but another directory is removed, so that the acknowledgements from that directory
+ *   no longer count towards a majority.
+ * 2. The node becomes a learner. It receives the log but does not count towards a majority.
  * 3. The directory is recorded. A node that has this record knows that step 1 is committed.
  * 4. Once the node has applied the record, it has everything that its earlier directory may have acknowledged before
  *   step 1. If it was a voter, it may become one again.
@@ -69,8 +69,8 @@ export interface VoterKey {
 }
 
 /**
- * Returns the next step to record a member as a voter, or 'done' if it is already recorded. The member starts voting
- * once it has caught up and asks to be promoted. A node that is not a member yet has to join first.
+ * Returns the next step in recording a member as a voter, or 'done' if it is already recorded. The member starts voting
+ * after it has caught up and requested promotion. A node that is not a member yet has to join first.
  */
 export function nextAddVoterStep(view: QuorumView, key: VoterKey): MembershipStep {
   const { conf, members } = view
@@ -89,8 +89,8 @@ export function nextAddVoterStep(view: QuorumView, key: VoterKey): MembershipSte
 }
 
 /**
- * Returns the next step to remove a voter. A live node continues as a learner, because its broker needs the metadata.
- * The node's vote is removed before its record is changed, so that it gets the vote back if the removal is interrupted.
+ * Returns the next step in removing a voter. A live node continues as a learner, because its broker needs the metadata.
+ * The vote is removed before the record is changed, so the node gets its vote back if the removal is interrupted.
  */
 export function nextRemoveVoterStep(
   { conf, members }: QuorumView,
@@ -109,8 +109,8 @@ export function nextRemoveVoterStep(
 }
 
 /**
- * Rejects a removal up front if there is no such voter, or if too many other voters are dead. In the latter case the
- * remaining voters could commit nothing, not even the addition of a new voter.
+ * Rejects a removal up front if there is no such voter, or if too many other voters are dead. In the latter case, the
+ * remaining voters could not commit anything, not even the addition of a new voter.
  */
 export function removalProblem(
   { conf, members }: QuorumView,

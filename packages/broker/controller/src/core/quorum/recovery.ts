@@ -31,7 +31,7 @@ const skipped = {
   entries: 1_000_000_000,
   producerIds: 1_000_000_000
 }
-/** Recovered terms are seconds since 2020, so that they fit the 31 bits in which DescribeQuorum reports them. */
+/** A recovery uses the seconds since 2020 as its term, so that the term fits into DescribeQuorum's 31 bits. */
 const termZeroMs = Date.UTC(2020, 0)
 
 /** Replays an entire log, even beyond its commit index, since the lost voters may have committed more. */
@@ -57,8 +57,8 @@ export interface PartitionAtRisk {
   readonly topic: string
   readonly partition: number
   /**
-   * Brokers that have all records but did not respond. The partition stays offline until one of them returns, with or
-   * without its disk.
+   * Brokers that have all records but did not respond. The partition stays offline until one of them returns, even if
+   * it returns with an empty disk.
    */
   readonly waitsFor: readonly BrokerId[]
   /** Surviving brokers whose replica was out of sync. Empty if no surviving broker has a replica. */
@@ -88,13 +88,13 @@ export function partitionsAtRisk(image: MetadataStore, { surviving, empty }: Dis
 }
 
 /**
- * Returns the snapshot with which `self` continues as the only voter. The snapshot's term and index are higher than
- * those of every earlier log. Raft itself therefore replaces the logs of the other members, whether or not they are
- * running now. Those members stop voting as soon as they learn the term. Term and index are also at least the current
- * time, so that if two recoveries start from different copies, the later one wins.
+ * Returns the snapshot from which `self` continues as the only voter. The snapshot's term and index are higher than
+ * those of every earlier log. Raft itself therefore replaces the logs of the other members, even if they are down now.
+ * Those members stop voting as soon as they learn the term. The term and the index are also at least the current time.
+ * If two recoveries start from different copies, the later one therefore wins.
  *
- * The other members become learners. Former voters stay marked as voters in their records, and so vote again once they
- * have caught up.
+ * The other members become learners. The records of former voters still mark them as voters, so they vote again once
+ * they have caught up.
  */
 export function recoveredSnapshot(
   copy: MetadataCopy,
@@ -133,7 +133,7 @@ export function recoveredSnapshot(
 
 /**
  * Returns the partition's state once all brokers are fenced. Its leader is elected after `compareReplicas`. An
- * out-of-sync replica in `lastResort` only leads after all eligible replicas have registered with empty disks.
+ * out-of-sync replica in `lastResort` may lead only after all eligible replicas have registered with empty disks.
  */
 function withoutLeader(partition: PartitionImage, lastResort: ReadonlySet<BrokerId>): PartitionImage {
   const { replicas, leaderEpoch, partitionEpoch } = partition

@@ -28,7 +28,7 @@ export type Consequences = Result<readonly MetadataRecord[], Refusal>
 
 /**
  * The `gregor.version` level for tiered storage. A broker of an earlier version would delete local segments before they
- * are uploaded, and would not see the uploaded ones.
+ * are uploaded. It would also be unaware of uploaded segments.
  */
 export const TIER_LEVEL = 3
 
@@ -67,7 +67,7 @@ export function tierOfTopic(state: ControllerState, name: string, configs: Confi
   return ok(leftover ? [...raised, leftoverRecord(topicId, undefined)] : raised)
 }
 
-/** Finds a partition whose replicas may all be unaware that tiering was disabled, and would look for its objects. */
+/** Finds a partition where every replica may still believe that tiering is enabled, and so may look for objects. */
 export function unawarePartition({ image }: ControllerState, topicId: TopicId): number | undefined {
   return image.topics.get(topicId)?.partitions.find(({ leader }) => leader === NO_BROKER)?.partition
 }
@@ -93,7 +93,7 @@ function nodeWithoutBucket({ image, memberFeatures }: ControllerState): BrokerId
   return broker?.id ?? controllers.find((id) => lacksBucket(memberFeatures.get(id)))
 }
 
-/** Checks new defaults that tiered topics may inherit. An empty `broker` stands for all brokers. */
+/** Checks new defaults that tiered topics may inherit. If `broker` is empty, the defaults apply to all brokers. */
 export function tierOfDefaults(state: ControllerState, broker: string, configs: Configs): Consequences {
   const { image, config } = state
   const tiered = tieredNames(state)
@@ -111,7 +111,7 @@ export function tierOfDefaults(state: ControllerState, broker: string, configs: 
   return ok([])
 }
 
-/** Returns the reason why `gregor.version` cannot go below `TIER_LEVEL`, if any. */
+/** If `gregor.version` cannot go below `TIER_LEVEL`, returns the reason. */
 export function whatNeedsTier(state: ControllerState): string | undefined {
   const [name] = tieredNames(state)
   if (name !== undefined) {
