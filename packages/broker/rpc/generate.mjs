@@ -1,4 +1,4 @@
-// Compiles proto/*.proto to src/generated/*.ts. With --check: writes nothing, and exits 1 when a file would change.
+// Compiles proto/*.proto to src/generated/*.ts. With --check, it writes nothing and exits 1 if a file would change.
 import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'

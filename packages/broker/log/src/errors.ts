@@ -19,7 +19,7 @@ export class OffsetOutOfRangeError extends Error {
   }
 }
 
-/** A log has damage that a crash cannot explain. It is not served until it is re-replicated or repaired manually. */
+/** A log has damage that no crash could cause. The log is not served until it is re-replicated or repaired. */
 export class CorruptLogError extends Error {
   override readonly name = 'CorruptLogError'
 }

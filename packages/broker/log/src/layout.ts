@@ -13,17 +13,17 @@ export const LOG_START_FILE = 'log-start-offset-checkpoint'
 export const CLEANER_OFFSET_FILE = 'cleaner-offset-checkpoint'
 export const LEADER_EPOCH_FILE = 'leader-epoch-checkpoint'
 export const PARTITION_METADATA_FILE = 'partition.metadata'
-/** A file in a log's directory that describes damage found while the log was open. */
+/** A file in a log's directory. It describes damage that was found while the log was open. */
 export const DAMAGE_FILE = 'damaged.txt'
-/** A subdirectory of a log dir that holds the directories of the other brokers on this host. */
+/** A subdirectory of a log dir. It holds the directories of the other brokers on this host. */
 export const BROKERS_DIRECTORY = 'brokers'
-/** A file in the metadata log directory that records which log dirs were used or offline. */
+/** A file in the metadata log directory. It records which log dirs were used and which were offline. */
 export const DIR_HISTORY_FILE = 'log-dirs-history'
 /** The file in the metadata log directory that LevelDB locks while a process has the metadata log open. */
 export const METADATA_LOG_LOCK = 'metadata/LOCK'
 
 export const LOG_SUFFIX = '.log'
-/** Suffix of a journal file in a log dir. The file is named after the sequence of its first block. */
+/** Suffix of a journal file in a log dir. The file is named after the sequence number of its first block. */
 export const JOURNAL_SUFFIX = '.journal'
 /** A released journal file in a log dir, kept for reuse. */
 export const JOURNAL_SPARE_FILE = 'journal.spare'
@@ -35,7 +35,7 @@ export const SNAPSHOT_SUFFIX = '.snapshot'
 export const DELETED_SUFFIX = '.deleted'
 /** The output of an unfinished compaction. */
 export const CLEANED_SUFFIX = '.cleaned'
-/** The output of a finished compaction, which replaces the file of the same name without the suffix. */
+/** The output of a finished compaction. It replaces the file that has the same name without this suffix. */
 export const SWAP_SUFFIX = '.swap'
 
 const DELETED_DIRECTORY_SUFFIX = '-delete'
@@ -70,12 +70,12 @@ export function deletedDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${DELETED_DIRECTORY_SUFFIX}`)
 }
 
-/** The new name of a directory that holds an outdated copy, or belongs to another topic with the same name. */
+/** The new name of a directory that holds an outdated copy, or whose topic name now belongs to another topic. */
 export function strayDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${STRAY_DIRECTORY_SUFFIX}`)
 }
 
-/** The new name of a directory whose log is damaged. It is kept until an operator removes it. */
+/** The new name of a directory whose log is damaged. The directory is kept until an operator removes it. */
 export function damagedDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${DAMAGED_DIRECTORY_SUFFIX}`)
 }
@@ -85,7 +85,7 @@ export function futureDirectory(directory: string, uniqueId: string): string {
   return `${directory}.${uniqueId}${FUTURE_DIRECTORY_SUFFIX}`
 }
 
-/** Whether a partition directory's name is too long to take the suffix of a future directory. */
+/** Whether a partition directory's name would become too long if the future-directory suffix were added. */
 export function isTooLongToMove(directory: string): boolean {
   return futureDirectory(directory, 'x'.repeat(FUTURE_ID_LENGTH)).length > FILE_NAME_MAX
 }
@@ -109,7 +109,7 @@ export function offsetFileName(offset: number, suffix: string): string {
   return String(offset).padStart(20, '0') + suffix
 }
 
-/** Returns the offset in a file name that consists of twenty digits and `suffix`, or undefined for any other name. */
+/** Parses the offset from a name that consists of twenty digits and `suffix`. Returns undefined for other names. */
 export function parseOffsetFileName(name: string, suffix: string): number | undefined {
   if (name.length !== 20 + suffix.length || !name.endsWith(suffix)) return undefined
   const digits = name.slice(0, 20)

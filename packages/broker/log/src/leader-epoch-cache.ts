@@ -26,7 +26,7 @@ export class LeaderEpochCache {
     return this.#entries.at(-1)?.epoch ?? NO_EPOCH
   }
 
-  /** Records that `epoch` starts at `startOffset`, dropping conflicting entries. Returns true on any change. */
+  /** Records that `epoch` starts at `startOffset`, and drops conflicting entries. Returns whether anything changed. */
   assign(epoch: LeaderEpoch, startOffset: Offset): boolean {
     invariant(epoch >= 0 && startOffset >= 0, 'an epoch and its start offset must not be negative', {
       epoch,
@@ -69,7 +69,7 @@ export class LeaderEpochCache {
     return this.#entries.length !== before
   }
 
-  /** Drops epochs that end at or before `startOffset`. The oldest remaining epoch then starts no earlier than that. */
+  /** Drops epochs that end at or before `startOffset`. No remaining epoch starts before `startOffset`. */
   truncateFromStart(startOffset: Offset): boolean {
     let kept = 0
     while (kept + 1 < this.#entries.length && this.#entries[kept + 1]!.startOffset <= startOffset) kept++

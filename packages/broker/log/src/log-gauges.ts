@@ -18,7 +18,7 @@ export function registerGauges(
     /** The online log dirs. A dir is removed from the list when it fails. */
     readonly dirs: readonly LogDir[]
     readonly watch: LogDirWatch
-    /** Maximum number of logs that get their own series. The logs opened first are chosen. */
+    /** Maximum number of logs that get their own metric series. The series go to the logs that were opened first. */
     readonly seriesMax: number
   }
 ): void {

@@ -33,10 +33,10 @@ import type {
 /** How long `close` waits for disk space or descriptors. Acknowledged records are already durable. */
 const CLOSE_WAIT_MS = 5000
 
-/** Maximum number of logs per log dir that are opened or deleted concurrently. More would delay other logs' writes. */
+/** How many logs per log dir can be opened or deleted at once. A higher limit would delay writes to other logs. */
 const LOG_CONCURRENCY = 64
 
-/** Opens the log dirs: locks them, reads their checkpoints, and lists their logs without opening any. */
+/** Locks the log dirs, reads their checkpoints and lists their logs. It does not open any logs. */
 export async function openLogManager(options: LogManagerOptions): Promise<LogManager> {
   const settings = withDefaults(options)
   const files = layerLogDirFiles(settings)
@@ -151,7 +151,7 @@ class FileLogManager implements LogManager {
       for (const { dir, name } of this.#dirsOf(topicId, partition)) {
         await this.#deletions.of(dir).run(async () => {
           const log = await this.#abandon(dir, name, { topicId, partition })
-          // If the disk is low on space, free it immediately.
+          // If the disk is low on space, delete the files immediately.
           const delayMs = dir.diskSpace.isShort ? 0 : (log?.config['file.delete.delay.ms'] ?? 0)
           await dir.delete(name, delayMs)
         })
@@ -240,7 +240,7 @@ class FileLogManager implements LogManager {
     return log
   }
 
-  /** Starts a log empty if an operator has removed its directory. Logs an error, in case that was a mistake. */
+  /** Lets a log start out empty if an operator removed its directory. Reports an error in case that was a mistake. */
   async #forgetMissing(name: string, isNew: boolean): Promise<void> {
     for (const dir of this.#dirs.slice()) {
       const endOffset = await dir.forgetMissing(name)
@@ -275,7 +275,7 @@ class FileLogManager implements LogManager {
     return { dir, state, missedSome: this.#history.missed(dir.path) }
   }
 
-  /** Keeps one copy of a log and sets the others aside. There can be several after an offline log dir comes back. */
+  /** Keeps one copy of a log and sets the others aside. Several copies can exist after a log dir comes back online. */
   async #keepOne(places: readonly LogDir[], log: LogToOpen): Promise<Copy> {
     const { services, background } = this.#context
     const copies: Copy[] = []
@@ -357,7 +357,7 @@ class FileLogManager implements LogManager {
     return dir
   }
 
-  /** Runs `work` on a partition's log, making sure that the log is not being opened or moved at the same time. */
+  /** Runs `work` on a partition's log. The log is not opened or moved while `work` runs. */
   async #undisturbed(topicId: TopicId, partition: PartitionIndex, work: () => Promise<void>): Promise<void> {
     const key = keyOf(topicId, partition)
     await this.#opening.get(key)?.catch(() => undefined)
@@ -373,7 +373,7 @@ class FileLogManager implements LogManager {
     const closing = this.#allDirs.map((dir) => ({ dir, closed: this.#closeDir(dir, brokerEpoch) }))
     try {
       await Promise.allSettled(closing.map(({ closed }) => closed))
-      // The failure of a log dir was logged when it went offline.
+      // If a log dir failed, the error was already logged when the dir went offline.
       for (const { dir, closed } of closing) if (this.#dirs.includes(dir)) await closed
     } finally {
       await services.files.close()

@@ -23,7 +23,7 @@ export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   readonly directories: readonly string[]
   /** `metadata.log.dir`. The process must stop if this disk fails. Defaults to the first of `directories`. */
   readonly metadataDirectory?: string
-  /** Called when the metadata log's dir or the last remaining log dir fails. The process must then stop. */
+  /** Called when the metadata log's dir fails, or when the last online log dir fails. The process must then stop. */
   readonly onFailure?: (error: Error) => void
   readonly fileSystem: FileSystem
   readonly locks: DirectoryLocks
@@ -41,11 +41,11 @@ export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   /** Memory limits for the tail cache, per log and in total. */
   readonly cacheBytesMaxPerLog?: number
   readonly cacheBytesMax?: number
-  /** Memory for loaded indexes of all logs. */
+  /** Memory limit for the loaded indexes of all logs. */
   readonly indexBytesMax?: number
   /** Leaders reject appends when the unwritten bytes of all logs exceed this limit. */
   readonly unwrittenBytesMax?: number
-  /** Bytes between two recovery marks of a log. Crash recovery checks at most about this many bytes per log. */
+  /** Bytes between two recovery marks of a log. This is roughly the most that crash recovery checks per log. */
   readonly recoveryMarkBytes?: number
   /** Maximum number of bytes that crash recovery must check across all logs. */
   readonly recoveryBytesMax?: number
@@ -53,7 +53,7 @@ export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   readonly openCompactionPass?: OpenCompactionPass
   /** Prefetches log directories before the logs are opened. By default each file is read on demand. */
   readonly directorySurvey?: DirectorySurvey
-  /** Delay before the first scrub, and pause between scrubs. */
+  /** The delay before the first scrub. It is also the pause between scrubs. */
   readonly scrubDelayMs?: number
   readonly scrubPauseMs?: number
 }

@@ -19,7 +19,7 @@ test('log.cleaner.dedupe.buffer.size: if the keys do not fit, the log is compact
   expect(left.filter((entry) => entry.startsWith('key'))).toEqual(keys.map((key) => `${key}=2`))
 })
 
-/** Collects the files that compaction writes from now on. */
+/** Collects the files that compaction writes after this call. */
 function cleanedBy(disk: MemoryFileSystem): Set<string> {
   const files = new Set<string>()
   disk.intercept(({ kind, path }) => {

@@ -1,5 +1,5 @@
-// Runs random histories of a compacted log against a model. The model decides for each record whether compaction may
-// remove it, and knows nothing about segments.
+// Runs random operations on a compacted log and compares the result with a model. The model decides for each record
+// whether compaction may remove it. It knows nothing about segments.
 import { expect, test } from '@jest/globals'
 import { batchesOf, ControlRecordType, isControl, recordsOf } from '@gregor/protocol'
 import { type LogConfig, memoryFileSystem, type MemoryFileSystem, type PartitionLog } from '../src/index.ts'
@@ -69,7 +69,7 @@ class Life {
   }
 
   async #open(): Promise<void> {
-    // Often only some of the keys fit, so that passes stop before the end of the log.
+    // In many runs only some of the keys fit, so passes stop before the end of the log.
     const compactionKeyBytesMax = 128 + this.#random.int(12 * 16)
     this.#log = await openCompacted(this.#disk, this.#time, {
       config: this.#config,

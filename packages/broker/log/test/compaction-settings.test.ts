@@ -16,12 +16,12 @@ beforeEach(() => {
   time = new ManualTime()
 })
 
-/** Appends records with the current time. Each record is a batch that fills a segment. */
+/** Appends records that are stamped with the current time. Each record is a batch that fills a segment. */
 function fill(log: PartitionLog, entries: readonly string[]): void {
   for (const entry of entries) put(log, [`${entry}${'.'.repeat(300)}`], {}, time.nowMs)
 }
 
-/** Returns the key and the first letter of the value of each remaining record, in order. */
+/** Lists the remaining records in order. Each is shown as its key and the first letter of its value. */
 async function left(log: PartitionLog): Promise<string[]> {
   return (await entriesOf(log)).map((entry) => entry.replace(/^\d+:/, '').replace(/\.+$/, ''))
 }
@@ -91,7 +91,7 @@ describe('compaction', () => {
     fill(log, ['a=1', 'b=1', 'c=1', 'z=1'])
     await replicated(log)
     await maintain(disk, time)
-    // Two of five segments are dirty, which does not exceed the ratio.
+    // Two of five segments are dirty, so the dirty ratio does not exceed the threshold.
     fill(log, ['a=2', 'z=2'])
     await replicated(log)
     await maintain(disk, time)

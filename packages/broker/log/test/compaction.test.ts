@@ -278,7 +278,7 @@ async function runSeed(seed: number): Promise<void> {
   const written = new Map<number, string>()
   let disk = memoryFileSystem()
   for (let lives = 5; lives > 0; lives--) {
-    // Often only some of the keys fit into the offset map.
+    // In many runs only some of the keys fit into the offset map.
     const log = await openLog(disk, time, { 'log.cleaner.dedupe.buffer.size': 128 + random.int(20 * 16) })
     await checkCompacted(log, written)
     for (let round = random.int(3); round >= 0; round--) {

@@ -54,7 +54,7 @@ async function change(
 /** Checks that lookups of every offset and every timestamp agree with the batches. */
 async function expectTrueAnswers(log: PartitionLog, content: Buffer): Promise<void> {
   const stamped: { readonly offset: number; readonly timestamp: number }[] = []
-  // Results are compared in one assertion, because thousands of separate assertions dominated the run time.
+  // The results are compared in one assertion, because thousands of separate assertions would dominate the run time.
   const responses: { readonly asked: string; readonly found: number | undefined }[] = []
   const truth: typeof responses = []
   for (const { position } of batchesOf(content)) {

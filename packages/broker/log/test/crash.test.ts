@@ -15,7 +15,7 @@ interface Model {
   batches: Buffer[]
   startOffset: number
   epoch: number
-  /** Number of records per producer so far, which gives its next sequence. */
+  /** The number of records that each producer has written, which is also its next sequence number. */
   sequences: Map<number, number>
   /** The target offset of a truncation that the crash interrupted. */
   cuttingTo: number | undefined
@@ -69,9 +69,7 @@ function restart(disk: MemoryFileSystem, random: Random, tear: 'none' | 'tail' |
   return tear === 'none' ? disk.crash() : disk.crash({ random, tear })
 }
 
-/**
- * Resolves when `operations` more operations have started. The last of these never completes, nor does any later one.
- */
+/** Resolves when `operations` more operations have started. The last of them and all later ones hang forever. */
 function crashAfter(disk: MemoryFileSystem, operations: number): Promise<void> {
   let left = operations
   return new Promise((resolve) => {
@@ -200,8 +198,8 @@ async function reset(log: PartitionLog, model: Model, random: Random): Promise<v
 }
 
 /**
- * Checks that the disk holds a prefix of the model that includes everything flushed, and then truncates the model to
- * that prefix.
+ * Checks that the disk holds a prefix of the model, and that the prefix includes all flushed data. Then truncates the
+ * model to that prefix.
  */
 async function checkSurvivors(
   disk: MemoryFileSystem,

@@ -45,7 +45,7 @@ test.each<[string, LogConfig]>([
   expect(log.appendAsFollower(batchAt(4), 2)).toMatchObject({ error: { code: ErrorCode.OFFSET_OUT_OF_RANGE } })
 })
 
-/** Creates a never-compacted log with three batches, and changes its file while the broker is stopped. */
+/** Creates a log with three batches and no compaction. Then changes its file while the broker is stopped. */
 async function reopenedWith(change: (file: Buffer, batchBytes: number) => Buffer) {
   const disk = memoryFileSystem()
   const logs = await openLogs(disk)

@@ -20,7 +20,7 @@ interface Crowd {
   readonly crowd: readonly PartitionLog[]
 }
 
-/** Opens logs that each have one batch, in files whose directory entries are durable. */
+/** Opens logs that have one batch each. The directory entries of their files are durable. */
 async function openCrowd(
   fileSystem: FileSystem,
   options: Partial<LogManagerOptions> & { readonly time?: ManualTime } = {}

@@ -34,7 +34,7 @@ function mounts(inner: MemoryFileSystem = memoryFileSystem()) {
   })
   return {
     disk: inner,
-    /** Changes attempted on the mount since it failed. */
+    /** The changes that were attempted after the mount failed. */
     changes,
     fail: (dir: string, kinds: readonly string[] = ['sync'], code = 'EIO') => {
       failing = { dir, kinds, code }
@@ -56,7 +56,7 @@ function recording(lines: string[]): Logger {
   return { ...silentLogger, warn: keep('warn'), error: keep('error'), child: () => recording(lines) }
 }
 
-/** A log manager with three dirs, each holding one log with one record: partition 0 in /a, and so on. */
+/** A log manager with three dirs. Each dir holds one log with one record. Partition 0 is in /a, and so on. */
 async function threeLogs(disk: MemoryFileSystem, options: Partial<LogManagerOptions> & { time?: ManualTime } = {}) {
   const logs = await openLogs(disk, { directories, ...options })
   for (const index of [0, 1, 2]) {
@@ -400,7 +400,7 @@ describe('when a missing log dir comes back', () => {
       await expect(logs.open(partition(1), smallLog)).rejects.toThrow(LogDirOfflineError)
       expect(await valuesOf(await logs.open(partition(2), smallLog))).toEqual(['0:first'])
       await logs.close()
-      // The loss is still remembered after the new disk has data.
+      // The loss is still remembered after data is written to the new disk.
       const again = await openLogs(disk, { directories })
       await expect(again.open(partition(1), smallLog)).rejects.toThrow('the log of orders-1 may be in it')
       expect(await again.open(partition(1), smallLog, { isNew: true })).toMatchObject({ logEndOffset: 0 })

@@ -276,7 +276,7 @@ describe('a request to move a replica', () => {
     expect([await dirs.move(0, '/b'), await dirs.futures()]).toEqual([ErrorCode.NONE, ['0 to /b']])
     expect([await dirs.move(0, '/c'), await dirs.futures()]).toEqual([ErrorCode.NONE, ['0 to /c']])
     expect((await dirs.directories())['/b']).toEqual([])
-    // The log dir that is to be emptied is cordoned.
+    // Cordon the log dir that is being emptied.
     dirs.logs.configureDirs({ cordoned: ['/a'], moveBytesPerSecond: 1000 })
     expect([await dirs.move(0, '/a'), await dirs.futures()]).toEqual([ErrorCode.NONE, []])
     dirs.logs.configureDirs(unlimited)

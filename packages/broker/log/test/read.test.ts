@@ -4,7 +4,7 @@ import { batchesOf } from '@gregor/protocol'
 import { type LogManagerOptions, memoryFileSystem, OffsetOutOfRangeError, type PartitionLog } from '../src/index.ts'
 import { append, at, flushed, openLogs, orders, readAll, smallLog } from './support/logs.ts'
 
-/** Twenty batches of one to three records, over several segments, all in the files. */
+/** Twenty batches of one to three records each. They span several segments and are all written to the files. */
 async function filledLog(options: Partial<LogManagerOptions> = {}): Promise<PartitionLog> {
   const logs = await openLogs(memoryFileSystem(), options)
   const log = await logs.open(orders, { ...smallLog, 'segment.bytes': 700 })

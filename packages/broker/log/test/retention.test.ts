@@ -11,7 +11,7 @@ const ages: readonly SegmentAge[] = [10, 20, 30].map((endOffset) => ({
   largestTimestampMs: TimestampMs(endOffset)
 }))
 
-/** A config and state with which retention deletes nothing. */
+/** With this config and state, retention deletes nothing. */
 const keepAll = {
   ...smallLog,
   highWatermark: at(30),

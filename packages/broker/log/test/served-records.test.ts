@@ -1,4 +1,4 @@
-// Checks that no cache serves removed records, by comparing every read with the segment files.
+// Compares every read with the segment files to check that no cache serves removed records.
 import { expect, test } from '@jest/globals'
 import { type Offset, TopicId } from '@gregor/base'
 import { batchesOf, recordsOf } from '@gregor/protocol'
@@ -18,7 +18,7 @@ function entriesIn(records: Buffer, from: number): string[] {
     .map(({ offset, key, value }) => `${offset}:${String(key)}=${value?.toString() ?? ''}`)
 }
 
-/** A broker with two log dirs, default cache and journal settings, and one log. */
+/** A broker with two log dirs and one log. It uses the default cache and journal settings. */
 class Replica {
   readonly time = new ManualTime()
   disk = memoryFileSystem()

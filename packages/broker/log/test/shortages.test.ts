@@ -29,7 +29,7 @@ async function whileTimePasses<Value>(time: ManualTime, work: Promise<Value>): P
 
 const failure = (code: string): Error => Object.assign(new Error(code), { code })
 
-/** Appends like a client, which retries batches that were rejected for lack of disk space. */
+/** Appends like a client: if a batch is rejected for lack of disk space, it is retried. */
 async function send(
   log: PartitionLog,
   value: string,
@@ -145,7 +145,7 @@ describe('a temporary resource shortage', () => {
 })
 
 describe('a sync that fails on a full disk', () => {
-  /** The ways in which a log can have written but unsynced data. */
+  /** The ways in which a log can end up with data that is written but not synced. */
   const ways: readonly (readonly [string, Partial<LogManagerOptions>, Partial<LogConfig>])[] = [
     ['from memory', {}, {}],
     ['from its file once it is no longer in memory', { cacheBytesMaxPerLog: 0 }, { 'flush.before.ack': false }],
@@ -160,7 +160,7 @@ describe('a sync that fails on a full disk', () => {
     for (const value of ['a', 'b', 'c']) {
       append(log, [value])
       await whileTimePasses(time, flushed(log))
-      // The journal's contents go to the file after half a second.
+      // The journaled data is written to the log file after half a second.
       time.advance(1000)
       await new Promise(setImmediate)
     }

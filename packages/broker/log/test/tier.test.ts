@@ -9,8 +9,8 @@ const tiered: LogConfig = { ...smallLog, 'segment.bytes': 200, 'remote.storage.e
 const producer = { producerId: ProducerId(7), producerEpoch: ProducerEpoch(0) }
 
 /**
- * Six segments with one record each, and two segments per epoch. A transaction begins in the second segment and is
- * aborted after the last.
+ * Creates six segments, with one record per segment and two segments per epoch. A transaction begins in the second
+ * segment and is aborted after the last segment.
  */
 async function sixSegments(config: Partial<LogConfig> = {}, timestamp?: number) {
   const disk = memoryFileSystem()

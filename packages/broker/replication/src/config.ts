@@ -19,28 +19,28 @@ export function selectsByRack(config: Pick<BrokerConfigValues, 'replica.selector
 
 /** Replication limits and timeouts that are not configurable. */
 export interface ReplicationLimits {
-  /** Maximum unacknowledged bytes, shared evenly by all followers. Counts towards `gregor.memory.max.bytes`. */
+  /** The limit on unacknowledged bytes. All followers share it evenly. It counts towards `gregor.memory.max.bytes`. */
   readonly streamsWindowBytes: number
   /**
-   * Maximum number of unacknowledged pushes per partition. Records appended in the meantime are combined into the next
-   * push, so pushes get larger as the load increases. A limit of two used 10 % more CPU time under heavy writes. A
+   * Maximum number of unacknowledged pushes per partition. Records that are appended while the limit is reached go into
+   * the next push, so pushes grow with the load. A limit of two used 10 % more CPU time under a heavy write load. A
    * distant follower gets a higher limit; see `pushSpacingMs`.
    */
   readonly pushesAheadMax: number
-  /** A distant follower gets one extra in-flight push per this much round-trip time. Pushes are sent this far apart. */
+  /** The interval between pushes to a distant follower. Each such interval in a round trip allows one more push. */
   readonly pushSpacingMs: number
   /**
    * Pushes from one event-loop iteration are combined into messages of at most this size. Larger pushes are sent in
    * parts, so that the follower keeps hearing from its leader during the transfer.
    */
   readonly messageBytesMax: number
-  /** Followers of an earlier version do not support parts. They get a push as a single message of at most this size. */
+  /** Older followers cannot receive a push in parts. They get a single message of at most this size. */
   readonly wholePushBytesMax: number
-  /** Maximum number of concurrent file reads per stream for followers that are catching up. */
+  /** Maximum number of file reads that a stream can run concurrently while its follower is catching up. */
   readonly catchUpReadsMax: number
   /** A stream that has been idle for this long sends a heartbeat. */
   readonly heartbeatMs: number
-  /** A stream that receives nothing for this long is considered broken: the peer is frozen or unreachable. */
+  /** A stream is considered broken if it receives nothing for this long. The peer is then frozen or unreachable. */
   readonly streamTimeoutMs: number
   /**
    * How long a high watermark update waits to be piggybacked on a push. Updates do not wait if a consumer is waiting on
@@ -51,11 +51,11 @@ export interface ReplicationLimits {
   /** Initial and maximum backoff before a follower reopens a broken stream. */
   readonly reconnectMsMin: number
   readonly reconnectMsMax: number
-  /** Backoff before a failed partition is followed again, if the stream itself is still working. */
+  /** Backoff before a follower retries a failed partition on a stream that is still working. */
   readonly followRetryMs: number
-  /** An ISR member that has had no stream for this long no longer counts towards min.insync.replicas for new writes. */
+  /** If an ISR member has had no stream for this long, it stops counting towards min.insync.replicas for new writes. */
   readonly reachGraceMs: number
-  /** Backoff before retrying an ISR change that the controller rejected or did not respond to. */
+  /** Backoff before an ISR change is retried, if the controller rejected it or did not respond. */
   readonly isrRetryMs: number
 }
 

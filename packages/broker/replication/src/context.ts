@@ -9,7 +9,7 @@ import type { ControllerContact, OwnRegistration } from './ports.ts'
 import type { ColdRecordsOf, TierRemainsOf } from './requests/cold-records.ts'
 import type { ReplicationThrottles } from './throttle/replication-throttles.ts'
 
-/** A batch above this size needs a memory reservation before it is read from a file, to bound concurrent reads. */
+/** A larger batch needs a memory reservation before it is read from a file. This limits concurrent reads. */
 export const LARGE_BATCH_BYTES = 4 * 1024 * 1024
 
 export interface ReplicationContext {
@@ -27,11 +27,11 @@ export interface ReplicationContext {
   readonly detector: FailureDetector
   readonly image: MetadataImage
   readonly brokers: BrokerDirectory
-  /** Like `brokers`, but only followers in `contacts` are active, since no others could keep up in an ISR. */
+  /** Like `brokers`, but a follower is active only if it is in `contacts`. Others could not keep up in an ISR. */
   readonly connectedBrokers: BrokerDirectory
   readonly contacts: FollowerContacts
   readonly controller: ControllerContact
-  /** Allows only one large batch per log dir to be read for followers at a time. */
+  /** Limits reads for followers to one large batch at a time in each log dir. */
   readonly largeReads: KeyedSemaphore<string>
   readonly throttles: ReplicationThrottles
 }

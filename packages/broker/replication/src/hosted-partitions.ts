@@ -75,7 +75,7 @@ export class HostedPartitions {
     for (const partitions of this.#topics.values()) yield* partitions.values()
   }
 
-  /** Called at shutdown. From now on, no partition is found. */
+  /** Called at shutdown. All later partition lookups fail. */
   close(): void {
     this.#closed = true
   }
@@ -90,7 +90,7 @@ export class HostedPartitions {
     return { ok: true, partition, leader: role, log: partition.openLog }
   }
 
-  /** Like `findLed`, but for a consumer, which may also read from a follower if `fromFollowers` is set (KIP-392). */
+  /** Like `findLed`, but for consumers. If `fromFollowers` is set, they may also read from a follower (KIP-392). */
   findReadable(
     { topicId, partition: index, currentLeaderEpoch }: Pick<FetchEntry, 'topicId' | 'partition' | 'currentLeaderEpoch'>,
     fromFollowers: boolean
@@ -105,7 +105,7 @@ export class HostedPartitions {
     return this.refuse(partition, ErrorCode.NOT_LEADER_OR_FOLLOWER)
   }
 
-  /** Finds the log of a partition, whether this broker leads or follows. */
+  /** Finds the log of a partition. This broker may be the leader or a follower. */
   findLog(topicId: TopicId, index: PartitionIndex): { readonly ok: true; readonly log: PartitionLog } | NotLed {
     const partition = this.get(topicId, index)
     if (partition === undefined || this.#closed) return this.#notHosted(topicId, index)
@@ -114,7 +114,7 @@ export class HostedPartitions {
     return { ok: true, log: partition.log }
   }
 
-  /** Reserves the sequence of a rejected batch that the client will retry. A leader change loses the reservation. */
+  /** Reserves the sequence of a rejected batch for the client's retry. A leader change cancels the reservation. */
   postpone({ topicId, partition, records }: AppendEntry): void {
     this.get(topicId, partition)?.log?.postpone(records)
   }
@@ -133,7 +133,7 @@ export class HostedPartitions {
 
   /** Returns this broker's role, or an error code if the client's leader epoch is older or newer (KIP-320). */
   #roleIn(partition: Partition, currentLeaderEpoch: LeaderEpoch): Exclude<PartitionRole, { kind: 'offline' }> | number {
-    // Take the role immediately, because clients back off for a long time after an error from the expected leader.
+    // Take the role immediately, because clients back off for a long time if the expected leader returns an error.
     partition.takeRoleNow()
     const { role } = partition.state
     if (role.kind === 'offline') return ErrorCode.KAFKA_STORAGE_ERROR

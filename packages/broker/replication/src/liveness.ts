@@ -9,7 +9,7 @@ export interface LivenessOptions {
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly heartbeatMs: number
-  /** How long a peer may be silent, unless it is known to be slow. */
+  /** How long a peer may be silent. A peer that is known to be slow gets more time. */
   readonly timeoutMs: number
   readonly sendHeartbeat: () => void
   readonly onSilence: (silentMs: number) => void
@@ -54,7 +54,7 @@ export class Liveness {
   #tick(): void {
     const { clock, scheduler, heartbeatMs, sendHeartbeat } = this.#options
     const nowMs = clock.monotonicMs()
-    // This process could not read while it was stalled, so messages from that time may still be waiting.
+    // This process could not read during the stall, so messages from that period may still be queued.
     const stalledMs = nowMs - this.#tickedMs - 2 * heartbeatMs
     if (stalledMs > 0) this.#heardMs = Math.min(nowMs, this.#heardMs + stalledMs)
     this.#tickedMs = nowMs

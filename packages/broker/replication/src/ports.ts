@@ -12,19 +12,19 @@ import type {
 
 /** Decides ISR changes. In a broker, this is the controller client. */
 export interface IsrAuthority {
-  /** Resolves with one outcome per change. Rejects if there is no response, although the changes may have applied. */
+  /** Resolves with one outcome per change. Rejects if no response arrives; the changes may still have been applied. */
   alterPartition(changes: readonly IsrChange[]): Promise<readonly IsrChangeOutcome[]>
 }
 
 /** Tracks whether the active controller responds to this broker. */
 export interface ControllerContact {
-  /** The monotonic time since which a heartbeat or registration has been unanswered, or undefined if none is. */
+  /** The monotonic time since which the controller has owed a response to a heartbeat or registration, if any. */
   silentSinceMs(): number | undefined
   /** Sends a heartbeat now. */
   probe(): void
 }
 
-/** Runs `prepareBatch` of the protocol package off the event loop. Rejections are never the batch's fault. */
+/** Runs the protocol package's `prepareBatch` off the event loop. A rejected promise never means a bad batch. */
 export type PrepareBatch = (batch: Buffer, rules: BatchRules) => Promise<Result<Buffer, RecordsFault>>
 
 /** The follower's end of a Follow stream. */
@@ -32,7 +32,7 @@ export type FollowStream = PeerStream<FollowerMessageInput, LeaderMessage>
 /** The leader's end of a Follow stream. */
 export type LeadStream = PeerStream<LeaderMessageInput, FollowerMessage>
 
-/** Opens a Follow stream. Never throws: if the peer cannot be reached, the stream ends. */
+/** Opens a Follow stream. It never throws. If the peer cannot be reached, the stream ends. */
 export type OpenFollowStream = (leader: PeerAddress) => FollowStream
 
 /** The current registration of this broker. */

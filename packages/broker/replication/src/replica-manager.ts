@@ -54,7 +54,7 @@ import type {
 
 export interface ReplicaManagerOptions {
   readonly self: OwnRegistration
-  /** The metadata as applied on this broker. The object is updated in place. */
+  /** The metadata that this broker has applied so far. The object is updated in place. */
   readonly image: MetadataImage
   readonly logs: LogManager
   /** Returns a topic's settings from the current metadata. Called again when configs change. */
@@ -78,7 +78,7 @@ export interface ReplicaManagerOptions {
   readonly limits?: Partial<ReplicationLimits>
 }
 
-/** Manages all partitions of one broker: assigns their roles according to the metadata, and serves requests. */
+/** Manages all partitions of one broker. It assigns their roles according to the metadata and serves requests. */
 export class ReplicaManager implements Replicas {
   readonly #isolation: IsolationWatch
   readonly #partitions: HostedPartitions
@@ -167,7 +167,7 @@ export class ReplicaManager implements Replicas {
     this.#metadata.start()
   }
 
-  /** Whether this broker serves all partitions that it was assigned to lead, and no log is still being opened. */
+  /** True when this broker is serving every partition that it should lead and has finished opening all logs. */
   get settled(): boolean {
     return this.#lifecycle.settled
   }

@@ -12,7 +12,7 @@ async function withRecords(values: readonly string[], options = {}): Promise<Sim
   return cluster
 }
 
-/** Grants `bytes` of memory, or none until `grant` is called. */
+/** Grants `bytes` of memory, or makes the caller wait until `grant` is called. */
 class TestRoom implements FetchMemory {
   readonly asked: (readonly [atLeastBytes: number, wantedBytes: number])[] = []
   readonly read: number[] = []

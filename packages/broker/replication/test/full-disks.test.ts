@@ -20,7 +20,7 @@ async function shorten(cluster: SimCluster, ...ids: number[]): Promise<void> {
   await cluster.advance(1_000)
 }
 
-/** Sends a record like a client: to the current leader, with retries if it is rejected. */
+/** Sends a record to the current leader. Like a client, it retries if the record is rejected. */
 async function send(cluster: SimCluster, value: string): Promise<void> {
   for (let attempt = 0; attempt < 50; attempt++) {
     const sent = cluster.append(cluster.image.leader, [value])

@@ -224,7 +224,7 @@ test('a queued change is not lost when an older change is decided in the meantim
     controller.unfence(broker)
     await cluster.settle()
   }
-  // A second request is in flight, and a third is waiting for it.
+  // A second request is in flight, and a third is queued behind it.
   await comeAndGo(BrokerId(3))
   await comeAndGo(BrokerId(2))
   expect(cluster.calls).toHaveLength(1)

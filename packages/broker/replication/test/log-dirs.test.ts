@@ -11,7 +11,7 @@ function recordingLogger(lines: string[]): Logger {
   return { trace: quiet, debug: quiet, info: quiet, warn: keep, error: keep, child: () => recordingLogger(lines) }
 }
 
-/** Starts brokers with two log dirs that hold four partitions with one record each. */
+/** Starts brokers with two log dirs. The dirs hold four partitions, and each partition has one record. */
 async function filled(options: Parameters<typeof SimCluster.start>[0] = {}): Promise<SimCluster> {
   const cluster = await SimCluster.start({ minIsr: 2, partitions: 4, logDirs: ['/a', '/b'], ...options })
   for (const partition of partitions) cluster.append(1, [`first of ${partition}`], { partition })
@@ -116,7 +116,7 @@ describe('a broker that starts without one of its log dirs', () => {
     }
     expect(await partitionsIn(cluster, 1, '/a')).toEqual(partitions.filter((partition) => !inB.includes(partition)))
 
-    // The disk is repaired, with all its data intact.
+    // The disk is repaired, and all its data is intact.
     await cluster.kill(1)
     cluster.failDirs(1)
     for (const id of [1, 2, 3]) await cluster.boot(id)

@@ -46,7 +46,7 @@ const fromFollower = fc.record({
   servesConsumers: fc.boolean()
 })
 
-/** Batches that could follow the first record, each with one corrupted byte. Half of them have a matching checksum. */
+/** Batches that could follow the first record. Each has one corrupted byte. In half of them the checksum matches. */
 const records = fc
   .record({
     values: fc.array(fc.string({ maxLength: 20 }), { minLength: 1, maxLength: 3 }),

@@ -191,7 +191,7 @@ describe('a stream', () => {
     await cluster.advance(5000)
     const before = cluster.delivered
     await cluster.advance(60_000)
-    // Two streams, two directions.
+    // There are two streams, and each has two directions.
     const beats = 60_000 / defaultReplicationLimits.heartbeatMs
     expect(cluster.delivered - before).toBeLessThanOrEqual(4 * (beats + 1))
     expect(cluster.delivered - before).toBeGreaterThanOrEqual(4 * 0.9 * beats)

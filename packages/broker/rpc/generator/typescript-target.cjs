@@ -1,6 +1,6 @@
-// A target for protobufjs-cli's pbjs that generates typed TypeScript on top of src/wire instead of the default
-// JavaScript classes. The generated code uses plain readonly objects with a stable shape, numbers for 64-bit integers
-// and Buffer views for bytes. It computes sizes before writing, and is a third as large as the default output.
+// A target for protobufjs-cli's pbjs. Instead of the default JavaScript classes, it generates TypeScript that builds on
+// src/wire. The generated code uses plain readonly objects with a stable shape, numbers for 64-bit integers and Buffer
+// views for bytes. It computes sizes before writing. It is a third as large as the default output.
 'use strict'
 
 const scalars = {
@@ -23,8 +23,8 @@ const comment = (text, indent = '') => {
 const isEnum = (field) => field.resolvedType?.values !== undefined
 const isMessage = (field) => field.resolvedType !== null && !isEnum(field)
 /**
- * Whether a field has explicit presence: members of a oneof (including the synthetic oneof of an `optional`) and
- * singular messages.
+ * Whether a field has explicit presence. Singular messages have it, and so do members of a oneof (including the
+ * synthetic oneof of an `optional`).
  */
 const hasPresence = (field) => !field.repeated && (field.partOf !== null || isMessage(field))
 const scalarOf = (field) => {

@@ -1,10 +1,10 @@
 import type { BrokerEpoch, BrokerId } from '@gregor/base'
 
-/** Live peers send at least this often. Heartbeats are due every 200 ms, but may wait for the next timer batch. */
+/** Live peers send a message at least this often. Heartbeats are due every 200 ms but may wait for a timer batch. */
 const USUAL_GAP_MS = 300
 /** When timers fire this late on average, all timeouts are doubled. */
 const DOUBLING_DELAY_MS = 25
-/** Number of timers in the average delay. A single process pause drops out of the average within seconds. */
+/** The delay is averaged over this many timers. A single process pause drops out of the average within seconds. */
 const DELAYS_AVERAGED = 20
 /** Upper limit of the timeout multiplier. */
 const SLOWNESS_MAX = 10
@@ -12,21 +12,21 @@ const SLOWNESS_MAX = 10
 const MEMORY_MS = 30_000
 /** A longer silence means that the peer's process was stopped, so it is not a measure of the peer's speed. */
 const GAP_MS_MAX = 10_000
-/** A gap at least this long is treated as an outage, unless the previous gap ended less than this long ago. */
+/** A gap of this length or more counts as an outage, unless the time since the previous gap is shorter than this. */
 const OUTAGE_MS = 3_000
 
 /**
  * Estimates how slow each peer is, so that a slow peer is not mistaken for a dead one. Liveness timeouts are multiplied
- * by `slowness`. The estimate has two inputs. One is the gaps between heartbeats, including silences after which a peer
- * was wrongly declared dead. The other is the delay of this process's timers: late timers mean that this machine is
- * busy, and messages from peers may be waiting to be read. A single gap or late timer at most doubles the timeouts, so
- * that an outage does not slow down the next failover.
+ * by `slowness`. The estimate has two inputs. The first is the length of the gaps between heartbeats, including gaps in
+ * which a peer was wrongly declared dead. The second is the delay of this process's timers. Late timers mean that this
+ * machine is busy, so messages from peers may be waiting to be read. A single gap or late timer at most doubles the
+ * timeouts, so that an outage does not slow down the next failover.
  */
 export class FailureDetector {
   readonly #peers = new Map<BrokerId, Peer>()
   #delayMs = 0
 
-  /** Records a message from a peer that sends regularly, `gapMs` after its previous message on this channel. */
+  /** Records a message from a peer that sends regularly. `gapMs` is the time since its last message on this channel. */
   heard(
     peer: BrokerId,
     { gapMs, nowMs, channel = '' }: { readonly gapMs: number; readonly nowMs: number; readonly channel?: string }
@@ -39,7 +39,7 @@ export class FailureDetector {
     if (gap > USUAL_GAP_MS && gap < GAP_MS_MAX) known.gaps.note(gap, nowMs)
   }
 
-  /** Records that the peer responded to a message from this node, which shows that it is alive and reachable. */
+  /** Records that the peer responded to a message from this node. This shows that the peer is alive and reachable. */
   answered(peer: BrokerId, nowMs: number): void {
     this.#peer(peer).respondedMs = nowMs
   }
@@ -50,7 +50,7 @@ export class FailureDetector {
 
   /**
    * Records that the peer was declared dead because it was silent on a channel. Only a message on that channel ends the
-   * silence. Otherwise, with one channel cut and another working, each retry would count as another gap.
+   * silence. Otherwise, if one channel were cut and another still worked, each retry would count as a new gap.
    */
   gaveUp(peer: BrokerId, sinceMs: number, channel = ''): void {
     const { silentSinceMs } = this.#peer(peer)
@@ -74,7 +74,7 @@ export class FailureDetector {
     return Math.min(Math.max(1 + this.#delayMs / DOUBLING_DELAY_MS, gapMs / USUAL_GAP_MS), SLOWNESS_MAX)
   }
 
-  /** Whether there are other peers and all have been silent since `sinceMs`, which suggests a local problem. */
+  /** Whether other peers exist and all of them have been silent since `sinceMs`. That suggests a local problem. */
   othersAreSilent(peer: BrokerId, sinceMs: number): boolean {
     const others = [...this.#peers].filter(([id, { heardMs }]) => id !== peer && heardMs > sinceMs - GAP_MS_MAX)
     return others.length > 0 && others.every(([, { heardMs }]) => heardMs <= sinceMs)
@@ -113,7 +113,7 @@ class LongestGap {
   #sinceMs = -Infinity
   #now = 0
   #before = 0
-  /** The latest gap: when it ended, how long the peer was on time before it, and the longest gap until then. */
+  /** The end of the latest gap, how long the peer had been on time before that gap, and the longest earlier gap. */
   #latest = { endMs: -Infinity, punctualMs: Infinity, longestMs: 0 }
 
   note(gapMs: number, nowMs: number): void {

@@ -2,7 +2,7 @@ import { err, ok, type Result } from '@gregor/base'
 import type { PeerIdentity } from './peer-stream.ts'
 import type { LocalIdentity } from './peers.ts'
 
-/** Sent with each stream and call to identify the caller and the node that it wants to reach. */
+/** Identifies the caller and the node that it wants to reach. It is sent with each stream and call. */
 export interface Greeting {
   /** Empty if not known yet. */
   readonly clusterId: string
@@ -14,7 +14,7 @@ export interface Greeting {
   readonly directoryId?: string | undefined
 }
 
-/** Used as the node id of an address whose node is not known yet. */
+/** The placeholder node id for an address whose node is not known yet. */
 export const ANY_NODE = -1
 
 export const greetingHeaders = {

@@ -1,7 +1,7 @@
 export interface PeerLimits {
-  /** Maximum message size in both directions. It must be the same on all nodes: a larger message breaks the stream. */
+  /** Maximum message size in both directions. A larger message breaks the stream, so all nodes need the same value. */
   readonly messageBytesMax: number
-  /** Encoded bytes that may wait on one stream before `send` returns false. */
+  /** How many encoded bytes can be queued on one stream before `send` returns false. */
   readonly sendWindowBytes: number
   /** HTTP/2 flow control: bytes that a peer may have in flight to this node. */
   readonly receiveWindowBytes: number
@@ -10,14 +10,14 @@ export interface PeerLimits {
   /** A connection is probed after being idle for this long. */
   readonly keepaliveTimeMs: number
   /**
-   * A connection is dropped if the probe gets no response for this long, for example after a power failure or a cut
-   * cable. The timeout is longer than a busy machine needs to respond, because a broken connection is taken as a sign
-   * that the peer has died.
+   * A connection is dropped if the probe gets no response for this long, as happens when the power fails or a cable is
+   * cut. The timeout leaves a busy machine enough time to respond, because a broken connection is taken as a sign that
+   * the peer has died.
    */
   readonly keepaliveTimeoutMs: number
   /** How long a graceful close waits for the other side to close too. */
   readonly closeTimeoutMs: number
-  /** Maximum number of concurrent streams and calls per connection. Further ones are queued at the caller. */
+  /** Maximum number of concurrent streams and calls per connection. The caller queues any beyond this limit. */
   readonly streamsPerConnectionMax: number
 }
 

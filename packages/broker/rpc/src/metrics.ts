@@ -1,6 +1,6 @@
 import { defineMetrics } from '@gregor/base'
 
-/** Traffic between nodes, by method of `proto/`: exchange, session, follow, relay, call, ping. */
+/** Metrics for traffic between nodes, labeled by `proto/` method: exchange, session, follow, relay, call, ping. */
 export const rpcMetrics = defineMetrics({
   sentBytes: {
     name: 'gregor_rpc_sent_bytes_total',

@@ -1,6 +1,6 @@
 import type { PeerAddress, PeerConnection, Peers } from './peers.ts'
 
-/** One connection to each node. It is replaced when the node has moved to another address. */
+/** Keeps one connection to each node. A connection is replaced when its node moves to another address. */
 export class PeerPool {
   readonly #peers: Peers
   readonly #connections = new Map<number, PeerConnection>()

@@ -1,21 +1,21 @@
 import type { X509Certificate } from 'node:crypto'
 import { type Certificates, isForHost, type ListenerTls, printable } from '@gregor/tls'
 
-/** How nodes authenticate each other. Both sides present a certificate, whichever one connected. */
+/** How nodes authenticate each other. Both sides present a certificate, no matter which side connected. */
 export interface PeerSecurity {
   /** The certificates of the inter-node listener. */
   readonly tls: ListenerTls
-  /** The principals accepted as nodes, besides this node's own. If undefined, any trusted certificate is accepted. */
+  /** The other principals that are accepted as nodes. If undefined, any trusted certificate is accepted. */
   readonly nodes: ReadonlySet<string> | undefined
   /** Whether a node's certificate must match the host name that was used to reach the node. */
   readonly checksHost: boolean
-  /** Whether unauthenticated plaintext connections are accepted, for use while a cluster migrates to TLS. */
+  /** Whether unauthenticated plaintext connections are accepted. This is meant for a migration to TLS. */
   readonly allowsPlaintext: boolean
 }
 
 /**
- * Returns the reason why a user is not a node of this cluster, or undefined if it is one. The CA that signs node
- * certificates often signs client certificates too, so its signature alone is not enough.
+ * Explains why a user is not a node of this cluster. Returns undefined if the user is a node. A CA signature alone is
+ * not enough, because the CA that signs node certificates often signs client certificates too.
  */
 export function whyNotANode({ tls, nodes }: PeerSecurity, user: string): string | undefined {
   if (nodes === undefined || nodes.has(`User:${user}`)) return undefined
@@ -51,7 +51,7 @@ export function whyRefusedByNodes(
   { tls, nodes }: Pick<PeerSecurity, 'tls' | 'nodes'>
 ): string | undefined {
   const [certificate] = own!.chain
-  // Node's types omit undefined, which means that the usage is unrestricted.
+  // The value is undefined if the usage is unrestricted, but Node's types omit that case.
   const usages = certificate!.keyUsage as readonly string[] | undefined
   if (usages?.includes(clientAuth) === false) {
     return 'it is valid for server authentication only, but nodes also use it as a client certificate: issue one that also has the extended key usage clientAuth'

@@ -36,13 +36,13 @@ export type RaftBatch = readonly RaftWireMessage[]
 
 export interface LocalIdentity {
   readonly nodeId: number
-  /** A new UUID for each start of the process. */
+  /** A UUID that is generated each time the process starts. */
   readonly incarnationId: string
   /** Returns the cluster id, or '' while it is unknown. Nodes with different ids reject each other. */
   readonly clusterId: () => string
   /** The features that this version supports, as text. By default none are reported. */
   readonly features?: string
-  /** The `directory.id` with which this process is a member of the quorum. */
+  /** The `directory.id` that identifies this process as a member of the quorum. */
   readonly directoryId?: string
 }
 
@@ -53,8 +53,8 @@ export interface PeerAddress {
 }
 
 /**
- * A connection to one remote node. It connects on first use and, if the connection is lost, reconnects with the next
- * stream or call. There is no backoff here, so callers must space out their own attempts.
+ * A connection to one remote node. It connects on first use. If the connection is lost, the next stream or call
+ * reconnects. There is no backoff here, so callers must space out their own attempts.
  */
 export interface PeerConnection {
   readonly address: PeerAddress
@@ -66,7 +66,7 @@ export interface PeerConnection {
   follow(): PeerStream<FollowerMessageInput, LeaderMessage>
   /** Opens a stream for requests on behalf of an HTTP client. */
   relay(): PeerStream<RelayRequestInput, RelayResponse>
-  /** Rejects with a PeerError. After 'deadline' and 'broken', the request may still have taken effect. */
+  /** Rejects with a PeerError. If the error is 'deadline' or 'broken', the request may still have taken effect. */
   call(request: CallRequestInput, options: { readonly deadlineMs: number }): Promise<CallResponse>
   /** Checks that the peer is alive and returns its incarnation id. Uses a new connection, in case others are broken. */
   ping(options: { readonly deadlineMs: number }): Promise<PingResponse>
@@ -86,12 +86,12 @@ export interface PeerHandlers {
   readonly follow: (stream: PeerStream<LeaderMessageInput, FollowerMessage>, peer: PeerIdentity) => void
   /** This handler may call `listen` later, once its code is loaded. */
   readonly relay: (stream: PeerStream<RelayResponseInput, RelayRequest>, peer: PeerIdentity) => void
-  /** Return expected failures as a response. A rejection is logged and reaches the caller as a 'broken' PeerError. */
+  /** Report expected failures in the response. A thrown error is logged, and the caller gets a 'broken' PeerError. */
   readonly call: (request: CallRequest, peer: PeerIdentity) => Promise<CallResponseInput>
 }
 
 export interface PeerServer {
-  /** Registers handlers, each at most once. Until a handler is registered, peers that need it are rejected. */
+  /** Each handler can be registered only once. Until a handler is registered, peers that need it are rejected. */
   register(handlers: Partial<PeerHandlers>): void
   /** Starts listening, and resolves with the port. Rejects if the address is in use or does not belong to this host. */
   listen(): Promise<{ readonly host: string; readonly port: number }>

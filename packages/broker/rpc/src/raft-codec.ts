@@ -20,7 +20,7 @@ export function prepareRaftBatch(messages: Batch): PreparedMessage {
   return RaftBatch.prepare({ messages: messages.map(toWire) })
 }
 
-/** Decodes messages, whose `data` are views on `bytes`. Throws an Error when the bytes are malformed. */
+/** Decodes a batch of messages. Their `data` fields are views of `bytes`. Throws an Error if the input is malformed. */
 export function decodeRaftBatch(bytes: Uint8Array): Batch {
   return RaftBatch.decode(bytes).messages.map(fromWire)
 }

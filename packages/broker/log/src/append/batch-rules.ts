@@ -7,9 +7,9 @@ import type { AppendRefusal } from '../types.ts'
 const QUICK_BYTES_MAX = 256 * 1024
 
 /**
- * Returns the record-level work that the log config requires: checking keys in a compacted log, recompressing, or
- * checking timestamps that cannot be validated from the header. Returns undefined if no such work is needed. That is
- * true of most topics, so their records are never decoded.
+ * Returns the record-level work that the log config requires, if any. The work can be a key check in a compacted log,
+ * recompression, or a timestamp check when the header is not enough. Most topics need no such work, so their records
+ * are never decoded.
  */
 export function batchRules(header: BatchHeader, config: LogConfig, wallMs: number): BatchRules | undefined {
   const needsKeys = isCompacted(config)
@@ -24,7 +24,7 @@ export function batchRules(header: BatchHeader, config: LogConfig, wallMs: numbe
 
 /** Whether the header alone proves that all records satisfy message.timestamp.{before,after}.max.ms. */
 function isTimely({ baseTimestamp, maxTimestamp, count }: BatchHeader, config: LogConfig, wallMs: number): boolean {
-  // The header has the timestamp of the first record, which need not be the earliest.
+  // The header has the first record's timestamp, but another record may have an earlier one.
   const earliest = count === 1 ? baseTimestamp : 0
   return (
     wallMs - earliest <= config['message.timestamp.before.max.ms'] &&

@@ -16,7 +16,7 @@ import { batchRules, prepareQuickly } from './batch-rules.ts'
 import { checkWritable } from './check-writable.ts'
 
 export interface CheckedBatches {
-  /** The batches as sent, or after the preparation that the log config requires. */
+  /** The client's batches, modified only if the log config requires it. */
   readonly records: Buffer
   readonly headers: readonly BatchHeader[]
   /** Set if the client resent a batch that the log already has. */
@@ -87,7 +87,7 @@ function checkOwnBatch(
   { transactionGuard, transactionVersion }: LeaderAppendOptions
 ): AppendRefusal | undefined {
   const maxMessageBytes = state.config['max.message.bytes']
-  // Transaction markers are exempt, because an unwritable marker would block read_committed consumers forever.
+  // Transaction markers are exempt, because a rejected marker would block read_committed consumers forever.
   if (header.sizeBytes > maxMessageBytes && !isControl(header.attributes)) {
     const message = `the record batch has ${header.sizeBytes} bytes; max.message.bytes of the topic is ${maxMessageBytes}`
     return { code: ErrorCode.MESSAGE_TOO_LARGE, message }

@@ -2,7 +2,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { logName, type LogServices, type LogState } from '../log-state.ts'
 import type { AppendRefusal } from '../types.ts'
 
-/** Returns the reason if the log currently rejects appends. A nearly full disk still accepts internal records. */
+/** Returns the reason if the log currently rejects appends. Internal records are accepted on a nearly full disk. */
 export function checkWritable(
   state: LogState,
   services: LogServices,

@@ -18,7 +18,7 @@ import { readEndMarker } from '../producers/track-producer.ts'
 import type { OffsetMap } from './offset-map.ts'
 import type { TransactionsInPass } from './transactions-in-pass.ts'
 
-/** A batch that decompresses to more than this is left unchanged. */
+/** A batch is left unchanged if its decompressed size exceeds this limit. */
 const UNPACKED_BYTES_MAX = 64 * 1024 * 1024
 
 /** Offset of the newest record of each key, for the part of the log below `upTo`. */
@@ -31,17 +31,17 @@ export interface CleaningRules {
   readonly newest: NewestOffsets
   readonly transactions: TransactionsInPass
   readonly nowMs: number
-  /** `delete.retention.ms`: how long a tombstone or end marker is kept after the records it applies to are gone. */
+  /** `delete.retention.ms`: how long a tombstone or end marker is kept after its earlier records are removed. */
   readonly deleteRetentionMs: number
   /** The end offset of the pass. To preserve this offset, the header of the last batch below it is always kept. */
   readonly endOffset: Offset
-  /** Whether this is its producer's latest batch, whose sequence and epoch must stay in the log. */
+  /** Whether a batch is the latest from its producer. The log must keep the sequence and epoch of such a batch. */
   readonly isProducersNewest: (header: BatchHeader) => boolean
   /** Set if a batch could not be decoded. That batch may contain a value that a later tombstone deletes. */
   leftAlone: boolean
 }
 
-/** Returns undefined for batches that compaction skips: control batches and those that cannot be decoded. */
+/** Returns undefined for control batches and undecodable batches, because compaction skips them. */
 export function compactableRecords(batch: Buffer, header: BatchHeader): SkimmedRecords | undefined {
   if (isControl(header.attributes)) return undefined
   try {
@@ -51,7 +51,7 @@ export function compactableRecords(batch: Buffer, header: BatchHeader): SkimmedR
   }
 }
 
-/** Returns the same bytes, a smaller batch with the same offsets, or undefined. Call it for every batch, in order. */
+/** Returns the same bytes, a smaller batch with the same offsets, or undefined. Pass in every batch, in order. */
 export function cleanBatch(batch: Buffer, header: BatchHeader, rules: CleaningRules): Buffer | undefined {
   const { newest, transactions } = rules
   if (isControl(header.attributes)) return cleanMarker(batch, header, rules)
@@ -98,7 +98,7 @@ function isKept(bytes: Buffer, record: SkimmedRecord, header: BatchHeader, rules
   return record.valueBytes >= 0 || leftAlone || nowMs < (horizonIn(header) ?? Infinity)
 }
 
-/** Returns when the batch's tombstones may be deleted. It is set by the pass that removes older values (KIP-534). */
+/** Returns the time after which tombstones may be deleted. The pass that removes older values sets it (KIP-534). */
 function horizonOf(kept: readonly SkimmedRecord[], header: BatchHeader, rules: CleaningRules): number | undefined {
   const known = horizonIn(header)
   if (known !== undefined || rules.leftAlone || header.lastOffset >= rules.newest.upTo) return known

@@ -30,7 +30,7 @@ export interface CompactionResources {
 }
 
 export interface CompactionHost extends CompactionProgress, CompactionResources {
-  /** Also called before the first swap, so that recovery knows that the log may have offset gaps. */
+  /** Also called before the first swap, to tell recovery that the log may have offset gaps. */
   saveProgress(cleanedOffset: Offset): Promise<void>
   /** Runs `work` with exclusive access to the log's files. */
   exclusively(work: () => Promise<void>): Promise<void>

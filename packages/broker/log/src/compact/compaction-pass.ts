@@ -26,9 +26,9 @@ export interface PassOptions {
 
 export interface CleanedBatches {
   readonly left: Uint8Array
-  /** Whether anything was removed. */
+  /** Whether the pass removed anything. */
   readonly changed: boolean
-  /** The aborted transactions whose end markers are in these batches, encoded as transaction index entries. */
+  /** Transaction index entries for the aborted transactions that end in these batches. */
   readonly aborted: Uint8Array
 }
 
@@ -122,7 +122,7 @@ function newestOf(producers: Float64Array): CleaningRules['isProducersNewest'] {
     known.set(producers[at]!, { epoch: producers[at + 1]!, lastOffset: producers[at + 2]! })
   return (header) => {
     const producer = known.get(header.producerId)
-    // If a producer has no batches in its current epoch, the marker that started the epoch preserves its state.
+    // If a producer has no batches in its current epoch, its state is kept in the marker that started the epoch.
     if (isControl(header.attributes)) return producer?.lastOffset === -1 && producer.epoch === header.producerEpoch
     return producer?.lastOffset === header.lastOffset
   }

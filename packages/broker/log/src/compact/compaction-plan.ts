@@ -10,9 +10,9 @@ const RELATIVE_OFFSET_MAX = 2 ** 31 - 1
 export interface SegmentToCompact {
   readonly baseOffset: Offset
   readonly sizeBytes: number
-  /** Timestamp of the newest record. Only loaded if min.compaction.lag.ms is set. */
+  /** Timestamp of the newest record. It is loaded only if min.compaction.lag.ms is set. */
   readonly newestMs: number
-  /** Timestamp of the first batch, or -1. Only loaded if max.compaction.lag.ms is set. */
+  /** Timestamp of the first batch, or -1. It is loaded only if max.compaction.lag.ms is set. */
   readonly oldestMs: number
 }
 
@@ -35,7 +35,7 @@ export interface CompactionPlan {
   /** Ratio of cleanable dirty bytes to all bytes below `endOffset`. */
   readonly dirtyRatio: number
   readonly isDue: boolean
-  /** Time until the plan may change without an append or a segment roll. May be Infinity. */
+  /** How long the plan stays valid if there is no append or segment roll. May be Infinity. */
   readonly waitMs: number
 }
 
@@ -75,7 +75,7 @@ function oldestOf(segments: readonly SegmentToCompact[]): number {
   return segments.reduce((oldest, { oldestMs }) => (oldestMs > 0 ? Math.min(oldest, oldestMs) : oldest), Infinity)
 }
 
-/** Groups adjacent segments for merging. Each group fits one segment's limits on bytes, offsets and index entries. */
+/** Groups adjacent segments for merging. A group stays within the byte, offset and index limits of one segment. */
 export function groupSegments(segments: readonly Segment[], endOffset: Offset, config: LogConfig): Segment[][] {
   const groups: Segment[][] = []
   let [bytes, entries, times] = [0, 0, 0]

@@ -28,7 +28,7 @@ const BACKOFF_MS_MIN = 100
 /** Backoff after a failed compaction of a log. */
 const FAILURE_BACKOFF_MS = 300_000
 
-/** Compacts a log dir's logs one at a time, dirtiest first. Logs are only checked after a change or when due. */
+/** Compacts a log dir's logs one at a time, dirtiest first. A log is checked only when it changes or is due. */
 export class LogCleaner {
   readonly #options: LogCleanerOptions
   readonly #throttler: Throttler
@@ -50,7 +50,7 @@ export class LogCleaner {
     this.#recopied = metrics.gauge(logMetrics.cleanerRecopied)
   }
 
-  /** Time since the last check for work, or 0 if no log is waiting for a check. */
+  /** Time since the cleaner last looked for work, or 0 if no log is waiting to be checked. */
   get idleMs(): number {
     return this.#dueMs.size === 0 ? 0 : this.#options.clock.monotonicMs() - this.#checkedMs
   }
@@ -134,7 +134,7 @@ export class LogCleaner {
     const due = [...this.#dueMs].filter(([, dueMs]) => dueMs <= nowMs)
     for (const [log] of due) {
       if (this.#closed) return undefined
-      // Any change reported from now on schedules another check.
+      // If a change is reported after this point, it schedules another check.
       this.#dueMs.delete(log)
       const plan = await log.planCompaction()
       if (plan === undefined) continue

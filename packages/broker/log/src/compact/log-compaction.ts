@@ -77,7 +77,7 @@ export class LogCompaction implements CleanableLog {
     if (this.#cleanedOffset > offset) await this.#saveCleanedOffset(offset)
   }
 
-  /** Saves the offset even if it has not advanced, because the entry tells recovery that the log may have gaps. */
+  /** Saves the offset even if it has not advanced. The checkpoint entry tells recovery that the log may have gaps. */
   saveProgress(): Promise<void> {
     return this.#saveCleanedOffset(this.#cleanedOffset)
   }

@@ -10,7 +10,7 @@ const LOAD_MAX = 0.9
 /** Range of the offsets that a slot can hold. */
 const OFFSETS_MAX = 2 ** 32 - 1
 
-/** The newest offset of each key, in fixed memory. Keys are identified by hash, as in Kafka's SkimpyOffsetMap. */
+/** A fixed-size map from each key to its newest offset. It stores key hashes, like Kafka's SkimpyOffsetMap. */
 export class OffsetMap {
   size = 0
   readonly #slots: Int32Array

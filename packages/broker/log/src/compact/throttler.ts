@@ -22,14 +22,14 @@ export class Throttler {
     this.#rate = new ByteRate(bytesPerSecond, this.#sliceStartMs)
   }
 
-  /** Wakes any caller that is sleeping because of the old rate, since at a low rate the sleep could last days. */
+  /** Wakes any caller that is sleeping under the old rate. At a low rate, the sleep could otherwise last days. */
   set bytesPerSecond(bytes: number) {
     if (bytes === this.#rate.bytesPerSecond) return
     this.#rate.setRate(bytes, this.#clock.monotonicMs())
     this.#wake?.()
   }
 
-  /** Counts bytes that were read or written. Returns whether to call `rest` now. */
+  /** Counts bytes that were read or written. Returns true if the caller should call `rest` now. */
   spend(bytes: number): boolean {
     const nowMs = this.#clock.monotonicMs()
     this.#rate.spend(bytes, nowMs)

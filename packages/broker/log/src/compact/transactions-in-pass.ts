@@ -1,12 +1,12 @@
 import type { BatchHeader } from '@gregor/protocol'
 import type { AbortedTransaction } from '../types.ts'
 
-/** Tracks which batches of a compaction pass were aborted, and which transactions still have records. */
+/** Tracks which batches belong to aborted transactions, and which transactions still have records in this pass. */
 export class TransactionsInPass {
   /** Aborted transactions by producer id, in ascending order. */
   readonly #abortedOf = new Map<number, AbortedTransaction[]>()
   readonly #byMarker = new Map<number, AbortedTransaction>()
-  /** Producers for which this pass has seen records of the current transaction. */
+  /** Producers whose current transaction has had records in this pass. */
   readonly #withRecords = new Set<number>()
 
   constructor(aborted: readonly AbortedTransaction[]) {

@@ -10,7 +10,7 @@ import { indexMaxTimestamp, type Segment } from '../segment/segment.ts'
 import type { RunningPass } from './compaction-pass.ts'
 import type { Throttler } from './throttler.ts'
 
-/** Bytes written between two syncs. Other syncs on the same disk have to wait for these bytes. */
+/** The file is synced each time this many bytes are written. Other syncs on the disk must wait for these bytes. */
 const SYNC_BYTES = 4 * 1024 * 1024
 
 interface CleaningOptions {
@@ -49,7 +49,7 @@ export async function cleanGroup(
   }
 }
 
-/** Merges only if no segment is more than half of the group, so that no byte is copied more than a few times. */
+/** True if no segment makes up more than half of the group. This limits each byte to a few copies. */
 function isWorthMerging(group: readonly Segment[]): boolean {
   const sizes = group.map(({ sizeBytes }) => sizeBytes)
   return group.length > 1 && 2 * Math.max(...sizes) <= sizes.reduce((sum, size) => sum + size, 0)

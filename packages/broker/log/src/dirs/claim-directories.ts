@@ -16,9 +16,9 @@ export interface ClaimDirectoriesOptions {
 }
 
 export interface ClaimedDirectories {
-  /** Hands out the locks that are already held instead of acquiring them again. */
+  /** Returns the locks that are already held. It does not acquire them again. */
   readonly locks: DirectoryLocks
-  /** Call this once nothing writes to the directories any more. */
+  /** Call this after all writes to the directories have finished. */
   release(): Promise<void>
 }
 
@@ -72,7 +72,7 @@ async function claim(
   return lock
 }
 
-/** Earlier versions take only a pid lock, which other containers cannot see, so check their LevelDB lock instead. */
+/** Earlier versions take only a pid lock, which other containers cannot see. This checks their LevelDB lock. */
 async function rejectEarlierVersion({ metadataDirectory, locks, fileSystem }: ClaimDirectoriesOptions): Promise<void> {
   const path = join(metadataDirectory, METADATA_LOG_LOCK)
   if ((await fileSystem.stat(path)) === undefined || !(await locks.isHeld(path))) return
@@ -81,7 +81,7 @@ async function rejectEarlierVersion({ metadataDirectory, locks, fileSystem }: Cl
   )
 }
 
-/** Aborts a startup that cannot succeed, before anything is changed in the healthy directories. */
+/** Aborts a startup that cannot succeed. This happens before anything changes in the healthy directories. */
 function rejectFatalFailures(
   { directories, metadataDirectory }: ClaimDirectoriesOptions,
   failures: ReadonlyMap<string, Error>

@@ -12,10 +12,10 @@ type Mark =
   | 'lost'
 
 /**
- * Records which log dirs were used and which were offline, across restarts. A log that cannot be found may be in a
- * missing dir, and a dir that was offline may hold outdated copies. One log dir alone cannot reveal this, because the
- * newer copy may be in a dir that is missing now. The history is therefore stored next to the metadata log, without
- * which the broker cannot run. The file has one line per mark, such as `used /path`, and an operator may delete lines.
+ * Keeps a persistent record of which log dirs were used and which were offline. A log that cannot be found may be in a
+ * missing dir, and a dir that was offline may hold outdated copies. A single log dir cannot show that a copy is
+ * outdated, because the newer copy may be in a missing dir. The history is therefore stored next to the metadata log,
+ * which the broker always needs. The file has one line per mark, such as `used /path`. An operator may delete lines.
  */
 export class DirHistory {
   readonly #fileSystem: FileSystem
@@ -72,7 +72,7 @@ export class DirHistory {
     })
   }
 
-  /** Call this when all dirs are online and no log has two copies. Errors are only logged: stale marks are safe. */
+  /** Call this when all dirs are online and no log has two copies. Errors are just logged, as stale marks are safe. */
   forgetMissed(logger: Logger): Promise<void> {
     const changing = this.#change((marks) => {
       for (const dir of this.dirsWith('missed')) marks.delete(lineOf('missed', dir))

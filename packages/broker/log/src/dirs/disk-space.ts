@@ -2,7 +2,7 @@ import type { FileSystem, Logger } from '@gregor/base'
 import { errorCode } from '../errors.ts'
 import type { DiskSpaceState } from '../types.ts'
 
-/** Appends resume only when the free space exceeds the reserve by this factor, to avoid flapping. */
+/** To avoid flapping, appends resume only when the free space exceeds the reserve by this factor. */
 const RESUME_FACTOR = 1.1
 
 export interface DiskSpaceOptions {
@@ -17,12 +17,12 @@ export interface DiskSpaceOptions {
 
 /**
  * Tracks the free disk space of a log dir. When free space falls below a reserve, produce requests are rejected so that
- * deletes, retention, compaction, metadata changes and restarts still work. Internal writes by leaders and coordinators
- * may use half of the reserve, because they are small or have already been agreed on.
+ * deletes, retention, compaction, metadata changes and restarts still work. Leaders and coordinators may use half of
+ * the reserve for internal writes, because those writes are small or have already been agreed on.
  */
 export class DiskSpace {
   readonly #options: DiskSpaceOptions
-  /** The last measurement, minus the bytes appended since. */
+  /** The last measured value, minus the bytes that were appended after the measurement. */
   #freeBytes = Infinity
   #isLow = false
   #unwrittenBytes = 0
@@ -62,7 +62,7 @@ export class DiskSpace {
     this.#updateState()
   }
 
-  /** Bytes that were appended and are not in files yet. */
+  /** Bytes that were appended but have not been written to files yet. */
   get unwrittenBytes(): number {
     return this.#unwrittenBytes
   }

@@ -1,5 +1,5 @@
 export interface DirectoryLock {
-  /** Explains why the lock does not work across containers. Undefined if it does work. */
+  /** Explains why the lock does not work across containers. Undefined if the lock works across containers. */
   readonly weakness?: string
   release(): Promise<void>
 }

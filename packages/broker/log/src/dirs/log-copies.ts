@@ -8,16 +8,16 @@ export interface LogCopy {
 
 /**
  * Whether to keep `other` rather than `one`. A log has two copies if it was recreated while its log dir was offline,
- * and that dir has since come back.
+ * and that dir is now back online.
  *
- * If two logs contain the same leader epoch, the same leader wrote both, so they are identical up to the end of that
- * epoch in the shorter log. A copy with the same last epoch and at least the same end offset therefore contains all
- * records of the other copy, and is kept.
+ * If two logs contain the same leader epoch, the same leader wrote both. They are then identical up to the point where
+ * that epoch ends in the shorter log. So if one copy has the same last epoch and at least the same end offset, it
+ * contains all records of the other copy and is kept.
  *
  * If the copies diverge, the newer copy is correct. It was created after the controller removed the old replica from
  * the ISR, and it replicated from leaders that had every acknowledged record. The newer copy almost always has the
- * higher last epoch, but not if the old copy ends with an epoch in which it led without followers. The last epoch
- * therefore decides only if both log dirs have been offline, and the length breaks a tie.
+ * higher last epoch. The exception is an old copy that ends with an epoch in which it was a leader with no followers.
+ * The last epochs are therefore compared only if both log dirs have been offline. In a tie, the longer copy wins.
  */
 export function isBetterCopy(other: LogCopy, one: LogCopy): boolean {
   if (other.missedSome !== one.missedSome) {
@@ -36,7 +36,7 @@ function holdsAllOf({ state: old }: LogCopy, again: LogCopy): boolean {
   return known?.epoch === lastEpoch && known.endOffset >= logEndOffset
 }
 
-/** Whether two copies have the same records, because the same leader wrote both up to the same offset. */
+/** Whether the same leader wrote both copies up to the same offset. If so, they have the same records. */
 export function isSameLog(one: LogCopy['state'], other: LogCopy['state']): boolean {
   const isEqual = one.logStartOffset === other.logStartOffset && one.logEndOffset === other.logEndOffset
   return isEqual && lastEpochOf(one) === lastEpochOf(other)

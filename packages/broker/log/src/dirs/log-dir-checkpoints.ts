@@ -15,7 +15,7 @@ export interface SavedOffsets {
   cleanedOffset: Offset | undefined
 }
 
-/** Kafka's names of the checkpoint files. */
+/** The names that Kafka uses for the checkpoint files. */
 const FILES: Readonly<Record<keyof SavedOffsets, string>> = {
   recoveryPoint: RECOVERY_POINT_FILE,
   logStartOffset: LOG_START_FILE,
@@ -98,7 +98,7 @@ export class LogDirCheckpoints {
     return this.#cleanedOffsets.run()
   }
 
-  /** Saves the offsets of a log that is moving in from another log dir, before its directory is renamed into place. */
+  /** Saves the offsets of a log that is being moved here from another log dir. Call it before the final rename. */
   async put(name: string, offsets: SavedOffsets): Promise<void> {
     this.#options.saved.set(name, { ...offsets })
     await Promise.all([this.saveRecoveryPoints(), this.saveHighWatermarks()])

@@ -12,7 +12,7 @@ import type { DiskSpace } from './disk-space.ts'
 /** How often the free space is measured. Bytes appended between measurements are subtracted from the last value. */
 const DISK_SPACE_CHECK_MS = 1000
 
-/** How often retention runs while disk space is low, since an operator may have lowered retention to free space. */
+/** How often retention runs while disk space is low. An operator may have just shortened the retention period. */
 const LOW_SPACE_RETENTION_MS = 10_000
 
 const RETENTION_CONCURRENCY = 16
@@ -44,7 +44,7 @@ export class LogDirMaintenance {
     this.cleaner = new LogCleaner({ ...settings, dirs: settings.directories.length })
   }
 
-  /** `repeat` runs work at intervals while the dir is online. */
+  /** `repeat` runs a task periodically while the dir is online. */
   start(repeat: (everyMs: number, work: () => Promise<unknown>) => void): void {
     repeat(this.#context.settings['log.retention.check.interval.ms'], () => this.#applyRetention())
     repeat(DISK_SPACE_CHECK_MS, () => this.#checkDiskSpace())
@@ -66,7 +66,7 @@ export class LogDirMaintenance {
     for (const log of this.#dir.logs) this.noteCleanable(log)
   }
 
-  /** Applies retention as soon as disk space runs low, and frequently while it stays low. */
+  /** Applies retention as soon as disk space runs low, and repeats it frequently until space is available. */
   async #checkDiskSpace(): Promise<void> {
     const { diskSpace } = this.#dir
     await diskSpace.measure()

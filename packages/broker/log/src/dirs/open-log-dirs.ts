@@ -26,7 +26,7 @@ const METADATA_READS = 16
 export interface OpenedLogDirs {
   readonly dirs: LogDir[]
   readonly history: DirHistory
-  /** Errors for the log dirs that are missing or were found empty. */
+  /** One error for each log dir that is missing or unexpectedly empty. */
   readonly gone: readonly LogDirOfflineError[]
 }
 
@@ -146,7 +146,7 @@ async function listFutures(fileSystem: FileSystem, dir: string): Promise<Map<str
   return futures
 }
 
-/** Returns the log dirs that may have held needed logs, but are now empty or no longer listed in `log.dirs`. */
+/** Returns the log dirs that are now empty or missing from `log.dirs`, if they may have held required logs. */
 function goneDirs(history: DirHistory, { directories, logger }: LogSettings): LogDirOfflineError[] {
   const lost = history
     .dirsWith('lost')

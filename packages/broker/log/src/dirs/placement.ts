@@ -24,7 +24,7 @@ export class Placement {
     this.#wanted.delete(name)
   }
 
-  /** Returns the requested or least used dir. Cordoned dirs are a last resort, so that manual assignments work. */
+  /** Picks the requested or least used dir. Cordoned dirs remain a last resort so that manual assignments work. */
   choose(dirs: readonly LogDir[], name: string): LogDir | undefined {
     const wanted = this.#wanted.get(name)
     this.#wanted.delete(name)

@@ -15,16 +15,16 @@ export interface FilePoolOptions {
   /** Each log dir gets an equal share of the open-file limit, so that a hanging disk cannot use all of it. */
   readonly dirOf: (path: string) => string | undefined
   readonly dirs: number
-  /** A file is closed after this time without use. */
+  /** A file is closed after it has been idle for this long. */
   readonly idleMs: number
 }
 
-/** Open log files, shared by path. A file is opened on first use, and closed when idle or when the pool is full. */
+/** A pool of open log files, keyed by path. Files are opened on first use and closed when idle or evicted. */
 export class FilePool {
   readonly #options: FilePoolOptions
   /** Least recently used first. */
   readonly #files = new Map<string, PooledFile>()
-  /** Limits the number of concurrent file users per log dir. */
+  /** Limits how many callers can use the files of a log dir at the same time. */
   readonly #semaphores: KeyedSemaphore<string | undefined>
   #sweep: Timer | undefined
   #closed = false
@@ -71,7 +71,7 @@ export class FilePool {
     await Promise.all(inDirectory.map((path) => this.forget(path)))
   }
 
-  /** Closes all files. A file in use is closed by its last user. */
+  /** Closes all files. If a file is in use, its last user closes it. */
   async close(): Promise<void> {
     this.#closed = true
     this.#sweep?.cancel()

@@ -26,7 +26,7 @@ export interface LogDirFilesOptions {
 export interface LogDirFiles {
   readonly fileSystem: FileSystem
   readonly watch: LogDirWatch
-  /** Retries operations that fail for lack of disk space, memory or file descriptors, until its deadline. */
+  /** Retries an operation until a deadline if it fails for lack of disk space, memory or file descriptors. */
   readonly retry: ShortageRetry
   readonly dirOf: (path: string) => string | undefined
   /**
@@ -67,7 +67,7 @@ export function logDirFinder(dirs: readonly string[]): LogDirFiles['dirOf'] {
   return (path) => prefixes.find(({ dir, prefix }) => path === dir || path.startsWith(prefix))?.dir
 }
 
-/** Operations that make records durable. They get reserved slots, or thousands of other operations could delay them. */
+/** Operations that make records durable. Without reserved slots, they could wait behind thousands of others. */
 const RECORD_WRITES: ReadonlySet<FileOperation['kind']> = new Set(['write', 'sync', 'truncate'])
 
 /** Number of concurrent operations reserved for `RECORD_WRITES`, no matter how many other operations are waiting. */
@@ -88,12 +88,12 @@ export function boundedFiles(inner: FileSystem, dirOf: LogDirFiles['dirOf'], ope
   })
 }
 
-/** After these errors, a retried sync may succeed even though data was dropped, so the data must be rewritten. */
+/** After these errors, a retried sync may succeed even though data was dropped. The data must be written again. */
 const LOSSY_SYNC_CODES: ReadonlySet<TransientErrorCode> = new Set(['ENOSPC', 'EDQUOT', 'ENOMEM'])
 
 /**
- * Retries operations that fail because of a resource shortage, until they succeed. All operations are safe to retry
- * because positions are absolute. `mayWait` decides whether an operation on a path may wait for disk space.
+ * Keeps retrying operations that fail because of a resource shortage. All operations are safe to retry because
+ * positions are absolute. `mayWait` decides whether an operation on a path may wait for disk space.
  */
 function retriedFiles(
   inner: FileSystem,
@@ -104,7 +104,7 @@ function retriedFiles(
       if (isSync && LOSSY_SYNC_CODES.has(code)) return false
       return !NO_SPACE_CODES.includes(code) || mayWait(path)
     })
-  // Never retry a close: the descriptor is freed whatever the result, and may already belong to another file.
+  // Never retry a close. Even a failed close frees the descriptor, which may then be reused for another file.
   const files = wrapFileSystem(inner, ({ kind, path }, work) =>
     kind === 'close' ? work() : run(path, work, kind === 'sync')
   )

@@ -2,7 +2,7 @@ import { asError, type FileHandle, type FileSystem, transientErrorCode } from '@
 import { errorCode, DirectoryLockedError, LogDirOfflineError } from '../errors.ts'
 import { type FileOperation, type OperationWrapper, wrapFile, wrapFileSystem } from './wrap-files.ts'
 
-/** Errors that affect a single path. If a directory is removed manually, only its log fails, not the log dir. */
+/** Errors that affect a single path. Deleting a log's directory by hand fails that log, but not the log dir. */
 const NAME_CODES: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR', 'EISDIR', 'EEXIST', 'ENOTEMPTY', 'ENAMETOOLONG'])
 
 /** Read-only operations. An unreadable sector does not mean that the entire disk has failed. */
@@ -12,7 +12,7 @@ export function isDiskFailure(error: unknown): boolean {
   return isLastingError(error) && !NAME_CODES.has(errorCode(error)!)
 }
 
-/** Whether a startup error makes a log dir unusable. A temporary error, such as a full disk, aborts startup instead. */
+/** Whether a startup error makes a log dir unusable. Temporary errors, such as a full disk, abort startup instead. */
 export function isUnusable(error: unknown): boolean {
   if (error instanceof DirectoryLockedError) return false
   return error instanceof LogDirOfflineError || isLastingError(error)
@@ -29,9 +29,9 @@ export function fatalFailure(failure: LogDirOfflineError, why: 'metadata' | 'las
 }
 
 /**
- * Takes a log dir offline on the first write, sync, rename or other change that fails with a disk error. All later
- * changes in the dir are rejected, and changes in progress fail. Nothing is retried, because a disk may drop data after
- * a failed sync and still report success for the next sync. Reads are still allowed.
+ * Takes a log dir offline as soon as a change, such as a write, sync or rename, fails with a disk error. Changes that
+ * are in progress then fail, and later ones are rejected. Nothing is retried, because a disk may drop data after a
+ * failed sync and still report success for the next sync. Reads are still allowed.
  */
 export class LogDirWatch {
   readonly fileSystem: FileSystem

@@ -6,13 +6,13 @@ import { type FileOperation, syncAfterWrites } from './wrap-files.ts'
 const SECTOR_BYTES = 512
 
 export interface MemoryFileSystemOptions {
-  /** The durable contents of the disk, by path, with an entry for each directory, including "/". Default: empty. */
+  /** The durable contents of the disk, by path. Every directory needs an entry, including "/". Default: empty. */
   readonly content?: ReadonlyMap<string, Buffer | 'folder'>
   /** Called before each operation. If it throws (EIO, ENOSPC …), the operation fails with that error. */
   readonly before?: (operation: FileOperation) => void | Promise<void>
 }
 
-/** What a power cut does to unsynced data. Without `random`, all unsynced data is lost. */
+/** Controls what happens to unsynced data in a power failure. Without `random`, all of that data is lost. */
 export interface CrashOptions {
   readonly random?: Random
   /**
@@ -40,7 +40,7 @@ export interface MemoryFileSystem extends FileSystem {
 interface File {
   data: Buffer
   size: number
-  /** The contents after a power cut. */
+  /** The contents that would survive a power failure. */
   synced: Buffer
   /** The buffer that backs `synced`, with spare capacity. */
   syncedCapacity: Buffer
@@ -49,7 +49,7 @@ interface File {
    * treats all bytes as clean (Rebello et al., Can Applications Recover from fsync Failures?, ATC 2020).
    */
   dirty: Range[]
-  /** The file's smallest size since the last successful sync. Truncated data beyond this size does not reappear. */
+  /** The file's smallest size since the last successful sync. Data that was truncated does not reappear. */
   leastSize: number
 }
 
@@ -74,9 +74,9 @@ class SimulatedDisk implements MemoryFileSystem {
   #dead = false
   #before: MemoryFileSystemOptions['before']
   readonly #names: Names
-  /** The directory entries that survive a power cut. */
+  /** The directory entries that survive a power failure. */
   readonly #durable: Names
-  /** Pairs of names linked by an unsynced rename. A rename is atomic, so it survives for both names or neither. */
+  /** The old and new names of each unsynced rename. A rename is atomic, so either both changes survive or neither. */
   readonly #renamed = new Map<string, object>()
 
   constructor(names: Names, durable: Names, before?: MemoryFileSystemOptions['before']) {
@@ -347,7 +347,7 @@ function writeAt(file: File, chunk: Uint8Array, position: number): void {
   else file.dirty.push({ start: position, end })
 }
 
-/** Returns the file's state after a power cut. Data is lost at random, within what the options allow. */
+/** Returns the file's state after a power failure. Data is lost at random, as specified by the options. */
 function survivingFile(file: File, options: CrashOptions): File {
   const current = file.data.subarray(0, file.size)
   const data = options.random === undefined ? file.synced : tornData(file.synced, current, options.random, options.tear)

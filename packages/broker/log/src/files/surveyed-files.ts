@@ -5,7 +5,7 @@ import { Coalesced } from '../concurrency.ts'
 export interface SurveyedFile {
   readonly size: number
   readonly modifiedMs: number
-  /** The first bytes of the file. A small file is included in full. May be empty if the directory has many files. */
+  /** The first bytes of the file, or all of a small file. This may be empty if the directory has many files. */
   readonly head: Uint8Array
 }
 
@@ -26,9 +26,9 @@ interface Queue {
 }
 
 /**
- * Serves reads of a log's directory from prefetched data while the log is being opened. Opening a log takes about
- * twenty small reads, which cost ten times as much if they are issued individually. No other process can change the
- * directory, because the log dir is locked. Files that this process changes are read from disk again.
+ * Serves reads of a log's directory from prefetched data while the log is being opened. It takes about twenty small
+ * reads to open a log, and they cost ten times as much if they are issued individually. No other process can change the
+ * directory, because the log dir is locked. If this process changes a file, that file is read from disk again.
  */
 export class SurveyedFiles {
   readonly fileSystem: FileSystem
@@ -63,7 +63,7 @@ export class SurveyedFiles {
     }
   }
 
-  /** Runs a task that reads most of a directory. `logs` is the number of logs in its log dir. */
+  /** Runs a task that reads most of a directory. `logs` is the number of logs in the enclosing log dir. */
   async during<Value>(
     directory: string,
     { logs }: { readonly logs: number },
@@ -74,7 +74,7 @@ export class SurveyedFiles {
     try {
       const queue = this.#queueOf(dirname(directory), survey)
       queue.wanted.add(directory)
-      // If the prefetch fails, the directory is read file by file, which also surfaces the error.
+      // If the prefetch fails, the files are read one by one, and those reads report the error.
       await queue.reads.run().catch(() => undefined)
       return await work()
     } finally {

@@ -5,9 +5,9 @@ export interface Markable {
 }
 
 /**
- * Limits the total number of bytes that crash recovery must check across all logs. Without this limit, recovery would
- * read every log that is smaller than the recovery mark interval in full, and there may be many such logs. When the
- * limit is exceeded, the log with the most unchecked bytes gets a mark.
+ * Limits the total number of bytes that crash recovery must check across all logs. Recovery reads the whole of any log
+ * that is smaller than the recovery mark interval, and there may be many such logs. When the limit is exceeded, the log
+ * with the most unchecked bytes gets a mark.
  */
 export class RecoveryBudget {
   readonly #bytesMax: number

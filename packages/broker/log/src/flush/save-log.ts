@@ -7,7 +7,7 @@ import { LEADER_EPOCH_FILE, offsetFileName, PARTITION_METADATA_FILE, SNAPSHOT_SU
 import type { LogServices, LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
 
-/** Writes the topic id into the log's directory. Deferred until the first write, so that creating topics is cheap. */
+/** Writes the topic id into the log's directory. This is deferred until the first write to speed up topic creation. */
 export async function identifyDirectory(
   log: Pick<LogState, 'directory' | 'identity' | 'identified'>,
   services: LogServices
@@ -30,9 +30,9 @@ export async function persistIndexes(
 ): Promise<void> {
   const { offsetIndex, timeIndex, transactionIndex } = segment
   const persist = async (index: IndexFile): Promise<void> => {
-    // Lost transaction index entries would go undetected, so this index is only written if it is also synced.
+    // Recovery cannot detect lost transaction index entries, so this index is never written without a sync.
     if (index === transactionIndex && !options.sync) return
-    // Kafka's tools expect a complete segment to have an offset index and a time index, even if they are empty.
+    // Kafka's tools expect a complete segment to have an offset index and a time index, even if the indexes are empty.
     const mayBeMissing = index === transactionIndex || !options.sync || segment.sizeBytes === 0
     if (index.count === 0 && mayBeMissing) return
     await services.files.use(index.path, 'create', (file) =>
@@ -69,7 +69,7 @@ export async function replaceTransactionIndex(segment: Segment, services: LogSer
 
 async function replaceIndex(index: IndexFile, services: LogServices): Promise<void> {
   if (index.pendingCount < index.count) {
-    // Loading other indexes may have evicted this one in the meantime.
+    // In the meantime, this index may have been evicted while other indexes were loaded.
     while (index.loaded === undefined) await index.load(services.files)
     index.recall()
   }

@@ -46,7 +46,7 @@ export class IndexEntries {
     this.#count = Math.min(this.#count, count)
   }
 
-  /** Counts the entries before the first one that satisfies `isBeyond`, which must also be true for later entries. */
+  /** Counts the entries before the first one that satisfies `isBeyond`. All later entries must satisfy it too. */
   countUntil(isBeyond: (buffer: Buffer, at: number) => boolean): number {
     let low = 0
     let high = this.#count

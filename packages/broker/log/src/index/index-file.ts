@@ -25,7 +25,7 @@ export class IndexFile {
   /** All entries of the file, while they are in memory. */
   #loaded: IndexEntries | undefined
   #loading: Promise<void> | undefined
-  /** True if the file is invalid and `loaded` holds the rebuilt entries, which must then stay in memory. */
+  /** True if the file is invalid. `loaded` then holds the rebuilt entries, which must stay in memory. */
   #isRebuilt = false
 
   /** `persisted` is the number of entries in the file. */
@@ -74,7 +74,7 @@ export class IndexFile {
     this.#pending.push(fill)
   }
 
-  /** Frees the memory of the entries that are in the file. */
+  /** Drops the in-memory copy of the entries that are already in the file. */
   unload(): void {
     if (this.#persisted > 0 && !this.#isRebuilt) this.#loaded = undefined
   }
@@ -99,7 +99,7 @@ export class IndexFile {
     }
   }
 
-  /** Replaces the entries of an invalid file with those of `rebuilt`, stopping where `isPending` first returns true. */
+  /** Replaces the entries of an invalid file with those of `rebuilt`, up to the first that satisfies `isPending`. */
   replaceLoaded(rebuilt: IndexFile, isPending: (buffer: Buffer, at: number) => boolean): void {
     const entries = new IndexEntries(this.entryBytes)
     entries.append(rebuilt.pending)
@@ -108,7 +108,7 @@ export class IndexFile {
     this.#isRebuilt = true
   }
 
-  /** Appends the pending entries to the file using `write`. They stay pending until the write succeeds. */
+  /** Calls `write` to append the pending entries to the file. They stay pending until the write succeeds. */
   async persist(write: (entries: Buffer, position: number) => Promise<void>): Promise<void> {
     const written = this.#pending
     const { count } = written

@@ -1,6 +1,6 @@
 import type { IndexFile } from './index-file.ts'
 
-/** Limits the memory of loaded indexes. The least recently used one is unloaded first. */
+/** Limits the memory that loaded indexes use. The least recently used index is unloaded first. */
 export class IndexMemory {
   readonly #bytesMax: number
   /** The size of each index at its last use, least recently used first. */

@@ -5,7 +5,7 @@ import { emptiedSegment, indexBatch, scanSegment } from '../segment/scan-segment
 import { indexMaxTimestamp, type Segment } from '../segment/segment.ts'
 import { readTimeEntry } from './time-index.ts'
 
-/** Bytes between two entries: Kafka's default of index.interval.bytes. */
+/** Log bytes between two index entries. This is Kafka's default for index.interval.bytes. */
 const INTERVAL_BYTES = 4096
 
 /**

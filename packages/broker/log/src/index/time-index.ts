@@ -28,9 +28,7 @@ export function readTimeEntry(buffer: Buffer, at: number, baseOffset: Offset): T
   }
 }
 
-/**
- * Returns the last entry before `timestampMs`. All batches up to that entry are older too. The index must be loaded.
- */
+/** Returns the last entry older than `timestampMs`. All batches up to it are also older. The index must be loaded. */
 export function entryBefore(index: IndexFile, timestampMs: TimestampMs, baseOffset: Offset): TimeEntry | undefined {
   return before(index.pending, timestampMs, baseOffset) ?? before(index.loaded, timestampMs, baseOffset)
 }

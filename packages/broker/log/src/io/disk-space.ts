@@ -1,7 +1,7 @@
 import { statfs } from 'node:fs/promises'
 
 interface BlockCounts {
-  /** On Linux, only the preferred transfer size. On Docker Desktop's shared mounts it is 256 times the block size. */
+  /** On Linux, this is only the preferred transfer size. Docker Desktop mounts report 256 times the block size. */
   readonly bsize: number
   /** The unit of the block counts. Older versions of Node do not report it (nodejs/node#62277). */
   readonly frsize?: number

@@ -8,7 +8,7 @@ export type FileLock =
   | { readonly type: 'taken'; release(): Promise<void> }
   /** Another process, possibly in another container, holds the lock. */
   | { readonly type: 'held' }
-  /** The file system does not support locks (some network mounts do not), or has neither symbolic nor hard links. */
+  /** The file system supports no locks (like some network mounts), or it supports neither symbolic nor hard links. */
   | { readonly type: 'unsupported'; readonly reason: string }
 
 const NO_LOCKS = /No locks available|not supported|not implemented/i
@@ -24,10 +24,10 @@ export function isLinkRefused(error: unknown): boolean {
 
 /**
  * Takes an fcntl lock on a file. The kernel tracks the lock by inode, so it works across PID, mount and network
- * namespaces, and lasts until the process exits. Node has no API for this, but LevelDB takes such a lock on its LOCK
- * file. This function therefore opens a database whose LOCK is a link to the file, and immediately removes the database
- * directory, leaving only the lock. Symbolic and hard links resolve to the same inode, so processes exclude each other
- * no matter which kind of link they use.
+ * namespaces. The lock lasts until the process exits. Node has no API for this, but LevelDB takes such a lock on its
+ * LOCK file. This function therefore opens a database whose LOCK is a link to the file. It then removes the database
+ * directory, so that only the lock remains. Symbolic and hard links resolve to the same inode, so processes exclude
+ * each other no matter which kind of link they use.
  *
  * While a process holds the lock, it must not open and close the file in any other way, because that would release the
  * lock.
@@ -61,7 +61,7 @@ interface Attempt {
   readonly link: (target: string, path: string) => Promise<void>
 }
 
-/** Tries a memory-backed directory first, where syncs are free. On Windows, symbolic links require privileges. */
+/** Tries a memory-backed directory first, because syncs cost nothing there. Symlinks need privileges on Windows. */
 function attemptsFor(path: string): Attempt[] {
   const byHardLink = { parent: dirname(path), link: fs.link }
   if (process.platform === 'win32') return [byHardLink]
@@ -69,7 +69,7 @@ function attemptsFor(path: string): Attempt[] {
   return [...parents.map((parent) => ({ parent, link: fs.symlink })), byHardLink]
 }
 
-/** Loaded lazily, because command-line tools also import this package and need no native code. */
+/** The module is loaded lazily, because command-line tools also import this package and need no native code. */
 async function loadLevel() {
   try {
     return (await import('level')).Level

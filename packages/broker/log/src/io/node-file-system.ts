@@ -100,7 +100,7 @@ async function syncDirectory(path: string): Promise<void> {
   }
 }
 
-/** Windows cannot open a directory, and does not need to sync one. */
+/** On Windows, a directory cannot be opened and does not need to be synced. */
 async function syncDirectoryNow(path: string): Promise<void> {
   if (process.platform === 'win32') return
   const descriptor = await opened(path, 'r')
@@ -115,7 +115,7 @@ function opened(path: string, flags: string | number): Promise<number> {
   return settled((done) => fs.open(path, flags, 0o644, done))
 }
 
-/** Whether the file has another hard link. Returns true if unsure; the link count is checked again before a write. */
+/** Whether the file has another hard link. Returns true if unsure, since links are counted again before a write. */
 function isShared(descriptor: number): Promise<boolean> {
   return new Promise((resolve) => {
     fs.fstat(descriptor, (error, found) => resolve(error !== null || found.nlink > 1))
@@ -172,7 +172,7 @@ function writeSome(descriptor: number, chunks: readonly Uint8Array[], position: 
   })
 }
 
-/** Returns what remains of `chunks` after `written` bytes, since a write may be short. */
+/** Returns the part of `chunks` that follows the first `written` bytes. This is needed after a partial write. */
 function dropWritten(chunks: readonly Uint8Array[], written: number): Uint8Array[] {
   let left = written
   let index = 0

@@ -3,8 +3,8 @@ import { dirname } from 'node:path'
 import type { FileHandle } from '@gregor/base'
 
 /**
- * Replaces a hard-linked file with a private copy. The file may be shared with Apache Kafka after `gregor migrate`, or
- * with a backup. `sizeBytes` truncates the copy. After a crash, the path refers to either the original or the copy.
+ * Replaces a hard-linked file with a private copy, truncated to `sizeBytes` if given. The file may be shared with a
+ * backup, or with Apache Kafka after `gregor migrate`. A crash leaves either the original or the copy in place.
  */
 export async function makeOwnCopy(path: string, sizeBytes?: number): Promise<void> {
   const temporary = `${path}.tmp`

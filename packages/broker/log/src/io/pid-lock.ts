@@ -4,7 +4,7 @@ import { isLinkRefused } from './file-lock.ts'
 
 const ATTEMPTS = 5
 
-/** Creates a pid file to keep out earlier versions in the same PID namespace. A dead process's lock is taken over. */
+/** Creates a pid file to lock out earlier versions in the same PID namespace. Takes over the lock of a dead process. */
 export async function takePidLock(directory: string, path: string): Promise<void> {
   const own = `${path}.${process.pid}`
   await fs.writeFile(own, await describeProcess(process.pid))
@@ -22,7 +22,7 @@ export async function takePidLock(directory: string, path: string): Promise<void
   }
 }
 
-/** Tries to create the lock file. A hard link is atomic; a plain copy is the fallback where links are unsupported. */
+/** Tries to create the lock file atomically with a hard link. Falls back to a copy if links are unsupported. */
 async function linkNew(own: string, path: string): Promise<boolean> {
   try {
     await fs.link(own, path).catch((error: unknown) => {
@@ -36,7 +36,7 @@ async function linkNew(own: string, path: string): Promise<boolean> {
   }
 }
 
-/** Removes a dead process's lock file. If another process has taken the lock in the meantime, restores its file. */
+/** Removes a dead process's lock file. If another process has just taken the lock, its file is restored. */
 async function removeStale(path: string, holder: string): Promise<void> {
   const aside = `${path}.stale.${process.pid}`
   try {
@@ -49,7 +49,7 @@ async function removeStale(path: string, holder: string): Promise<void> {
   await fs.rm(aside, { force: true })
 }
 
-/** Returns the pid and, if the OS reports it, the process start time, because pids are reused. */
+/** Returns the pid. Because pids are reused, the process start time is added if the OS reports it. */
 async function describeProcess(pid: number): Promise<string> {
   return `${pid}\n${await startTime(pid)}\n`
 }

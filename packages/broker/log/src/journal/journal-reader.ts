@@ -1,10 +1,10 @@
 import type { FileHandle } from '@gregor/base'
 import { BLOCK_HEADER_BYTES, BLOCK_MAGIC, blockSizes, type ReadBlock, readBlock } from './journal-block.ts'
 
-/** Bytes read at a time, unless a block is larger. */
+/** The number of bytes per read, unless a block is larger. */
 const PIECE_BYTES = 4 * 1024 * 1024
 
-/** Reads the blocks of a journal file, using little memory however large the file is. */
+/** Reads the blocks of a journal file. Memory use stays low even if the file is large. */
 export class JournalReader {
   readonly #file: FileHandle
   readonly #sizeBytes: number
@@ -21,12 +21,12 @@ export class JournalReader {
     return this.#read(position, ({ tableEnd, payloadBytes }) => tableEnd + payloadBytes)
   }
 
-  /** Reads the block without the contents of its entries. */
+  /** Reads a block but skips the contents of its entries. */
   tableAt(position: number): Promise<ReadBlock | undefined> {
     return this.#read(position, ({ tableEnd }) => tableEnd)
   }
 
-  /** Whether a valid block table with a sequence of at least `sequence` exists anywhere after `from`. */
+  /** Whether the file has a valid block table after `from` whose sequence number is at least `sequence`. */
   async hasBlockAfter(from: number, sequence: number): Promise<boolean> {
     // A block may span two chunks of the file.
     const buffer = Buffer.allocUnsafeSlow(PIECE_BYTES + BLOCK_MAGIC.length - 1)

@@ -22,9 +22,9 @@ type DataEntry = Exclude<ReadEntry, { kind: 'void' }>
 
 /** Describes what to replay. It is built without reading the entry payloads. */
 interface JournalSurvey {
-  /** Names of the files with valid blocks. */
+  /** Names of the files that contain valid blocks. */
   readonly files: readonly string[]
-  /** Sequence of the last block, the only one that a crash can tear. A torn block was never acknowledged. */
+  /** Sequence number of the last block. Only this block can be torn, and a torn block was never acknowledged. */
   readonly tornSequence: number | undefined
   /** For each log name, the index of the last entry that voided earlier entries. */
   readonly voids: ReadonlyMap<string, number>
@@ -32,7 +32,7 @@ interface JournalSurvey {
   readonly damagedAt: string | undefined
 }
 
-/** The journal is replayed in parts of this size, to bound memory. A part may exceed the size by one block. */
+/** To limit memory use, the journal is replayed in parts of this size. A part may be larger by one block. */
 const PART_BYTES = 64 * 1024 * 1024
 const CONCURRENT_LOGS = 4
 
@@ -44,8 +44,8 @@ export async function removeJournal(fileSystem: FileSystem, directory: string): 
 }
 
 /**
- * Replays the journal into the log files before any log is opened, and removes it once everything is durable. A crash
- * during replay is harmless. If the journal itself is damaged, logs that may be missing records are marked as damaged.
+ * Replays the journal into the log files before any log is opened. Removes the journal once everything is durable. A
+ * crash during replay is harmless. If the journal is damaged, every log that may have lost records is marked damaged.
  */
 export async function replayJournal(services: ReplayServices, directory: ReplayDirectory): Promise<void> {
   const survey = await surveyJournal(services.fileSystem, directory.path)

@@ -9,13 +9,13 @@ import { checkCrcs } from '../read/read-files.ts'
 import { batchPieces } from '../segment/batch-pieces.ts'
 import { type Segment, segmentFiles } from '../segment/segment.ts'
 
-/** Suffixes of files that are not, or no longer, part of the log. */
+/** Suffixes of files that are not currently part of the log. */
 const EXCLUDED_SUFFIXES = [DELETED_SUFFIX, CLEANED_SUFFIX, '.tmp']
 
 /**
- * Copies the files of a log to a directory in another log dir while the log is in use. Closed segments are copied once.
- * If a segment is truncated, compacted or deleted in the meantime, its copy is redone or dropped. `complete` copies the
- * remainder with exclusive access to the files.
+ * Copies the files of a live log to a directory in another log dir. Closed segments are copied once. If a segment is
+ * truncated, compacted or deleted in the meantime, its copy is redone or dropped. `complete` copies the remainder while
+ * it has exclusive access to the files.
  */
 export class LogCopy {
   readonly directory: string
@@ -40,7 +40,7 @@ export class LogCopy {
     return this.#state.segments.reduce((bytes, { copiedBytes }) => bytes + copiedBytes, 0)
   }
 
-  /** Bytes in the files of the log that are not copied yet. */
+  /** Number of bytes in the log's files that have not been copied yet. */
   get missingBytes(): number {
     return this.#state.segments.reduce((bytes, segment) => bytes + segment.writtenBytes - segment.copiedBytes, 0)
   }

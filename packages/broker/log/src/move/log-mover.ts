@@ -23,13 +23,13 @@ export interface LogMoverOptions {
   readonly logger: Logger
   /** Log directories in which operations fail instead of waiting for disk space. */
   readonly impatient: Set<string>
-  /** Called when a log dir fails after it may already have received the copy of a log. */
+  /** Called when a log dir fails and may already contain the copy of a log. */
   readonly onDoubt: (dir: LogDir) => Promise<void>
 }
 
-/** The final switch, which blocks flushes, starts when at most this many bytes remain to be copied. */
+/** The final switch starts when at most this many bytes remain to be copied. The switch blocks flushes. */
 const LAST_BYTES_MAX = 1024 * 1024
-/** Backoff while all moves are waiting for disk space. */
+/** How long to back off when all moves are waiting for disk space. */
 const WAIT_MS = 1000
 
 interface Move {
@@ -47,7 +47,7 @@ interface Move {
 /** Moves logs between log dirs (KIP-113), one at a time. A move that waits for space does not block the others. */
 export class LogMover {
   readonly #options: LogMoverOptions
-  /** Moves by partition directory name, in processing order. */
+  /** The pending moves in processing order, keyed by partition directory name. */
   readonly #moves = new Map<string, Move>()
   #bytesPerSecond = NO_LIMIT
   #working = false
@@ -79,7 +79,7 @@ export class LogMover {
       }))
   }
 
-  /** Resolves once the move would survive a restart. `directory` is set if an earlier run had started the copy. */
+  /** Resolves once the move is recorded durably. `directory` is set if the copy was started before a restart. */
   async begin(log: FilePartitionLog, { from, to, directory }: MoveOrder): Promise<void> {
     const name = basename(log.directory)
     const path = directory ?? (await to.createFuture({ name, topicId: log.identity.topicId }))
@@ -147,7 +147,7 @@ export class LogMover {
       this.#waiting = this.#options.scheduler.after(WAIT_MS, () => this.#start())
   }
 
-  /** Resolves with whether the move has ended. */
+  /** Resolves with true if the move has ended. */
   async #continueMove(name: string, move: Move): Promise<boolean> {
     const { log, to, copy, throttler } = move
     try {

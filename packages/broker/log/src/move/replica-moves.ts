@@ -21,7 +21,7 @@ export interface ReplicaMovesOptions extends Omit<LogMoverOptions, 'onDoubt'> {
 export class ReplicaMoves {
   readonly mover: LogMover
   readonly #options: ReplicaMovesOptions
-  /** The most recently queued task for each partition, used to serialize its moves. */
+  /** The most recently queued task for each partition. It is used to serialize the partition's moves. */
   readonly #works = new Map<string, Promise<unknown>>()
 
   constructor(options: ReplicaMovesOptions) {
@@ -35,7 +35,7 @@ export class ReplicaMoves {
       try {
         return await this.#ask(name, path)
       } catch (error) {
-        // The failure of a log dir is logged when it goes offline.
+        // If a log dir failed, the error is logged when the dir goes offline.
         this.#options.logger.warn(
           { log: name, to: path, error: asError(error) },
           'a log cannot be moved to another log dir'
@@ -45,7 +45,7 @@ export class ReplicaMoves {
     })
   }
 
-  /** Called when a log was opened. Resumes a move that the previous run had started. */
+  /** Called after a log is opened. Resumes any move that was started before the restart. */
   resume(name: string, log: FilePartitionLog): void {
     const targets = this.#options.dirs.filter(({ futures }) => futures.has(name))
     if (targets.length === 0) return
@@ -54,7 +54,7 @@ export class ReplicaMoves {
     })
   }
 
-  /** Removes the leftovers of moves whose logs no longer exist. Call this only when no log dir is missing. */
+  /** Cleans up unfinished moves of logs that no longer exist. Call this only when no log dir is missing. */
   async removeOrphans(): Promise<void> {
     const { dirs } = this.#options
     for (const dir of dirs)

@@ -13,8 +13,8 @@ export interface DirSwitch {
 }
 
 /**
- * Switches a log to its copy in another log dir. Appends continue during the switch, and are written to the new files
- * afterwards.
+ * Switches a log to its copy in another log dir. Appends continue during the switch, and their records are written to
+ * the new files afterwards.
  *
  * After a crash, the log is found in the old dir, the new dir or both. Each copy has all durable records, because
  * nothing is flushed until the old directory has been durably renamed.
@@ -89,7 +89,7 @@ function offsetsOf(state: LogState, from: LogDir, name: string): SavedOffsets {
   }
 }
 
-/** Points the log to its files in the new log dir, where all of their data is durable. */
+/** Points the log at its files in the new log dir. All data in those files is durable. */
 function changeFiles(
   state: LogState,
   { from, to, directory }: { readonly from: LogDir; readonly to: LogDir; readonly directory: string }

@@ -31,14 +31,14 @@ export async function abortedBetween(
   const found: AbortedTransaction[] = []
   for (const segment of state.segments.slice(segmentIndexOf(state, from))) {
     const { transactionIndex } = segment
-    // Loading other indexes may have evicted this one.
+    // This index may have been evicted while other indexes were loaded.
     while (transactionIndex.loaded === undefined) await loadTransactionIndex(state, services, segment)
     if (transactionIndex.count > 0 && collect(transactionIndex, { from, to, found })) break
   }
   return found
 }
 
-/** Like `abortedBetween`, but returns raw index entries, which is faster. Some may be outside the range. */
+/** Like `abortedBetween`, but faster because it returns raw index entries. Some entries may be outside the range. */
 export async function abortedEntries(
   state: LogState,
   services: LogServices,

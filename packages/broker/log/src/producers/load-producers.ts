@@ -14,9 +14,9 @@ import { ProducerStateManager } from './producer-state-manager.ts'
 import { trackProducer } from './track-producer.ts'
 
 /**
- * Loads the producer state at the end of a log from the newest valid snapshot and the batches after it. `snapshots`
- * lists the end offsets of the snapshots on disk, in ascending order. The entire log must have been written to its
- * files.
+ * Loads the producer state as of the log end offset. It reads the newest valid snapshot and the batches after it.
+ * `snapshots` lists the end offsets of the snapshots on disk, in ascending order. The entire log must have been written
+ * to its files.
  */
 export async function loadProducers(
   state: LogState,
@@ -29,9 +29,9 @@ export async function loadProducers(
 }
 
 /**
- * Like `loadProducers`, but for startup, where it also completes the transaction indexes. The indexes are durable up to
- * each snapshot. Later entries are rebuilt from the batches, which are read for the producer state anyway. If an entire
- * index is lost, reading starts from before that index's segment.
+ * Like `loadProducers`, but also completes the transaction indexes. It is used at startup. The indexes are durable up
+ * to each snapshot. Later entries are rebuilt from the batches, which have to be read for the producer state anyway. If
+ * an entire index is lost, the scan starts before that index's segment.
  */
 export async function loadProducersAndAborted(
   state: LogState,
@@ -75,7 +75,7 @@ async function dropAbortedFrom(services: LogServices, segment: Segment, from: Of
   return true
 }
 
-/** Returns the producer state at an offset that has been written to the files. */
+/** Returns the producer state as of an offset. The log must be written to its files up to that offset. */
 export async function producersAt(
   state: LogState,
   services: LogServices,

@@ -1,7 +1,7 @@
 import type { Offset, ProducerEpoch, ProducerId, TimestampMs } from '@gregor/base'
 import type { ControlRecordType } from '@gregor/protocol'
 
-/** Batches kept per producer to detect duplicates. A client has at most this many batches in flight (KIP-98). */
+/** How many batches are kept per producer to detect duplicates. It is also a client's in-flight limit (KIP-98). */
 export const REMEMBERED_BATCHES = 5
 /** Sequence numbers wrap around at this value. */
 export const SEQUENCE_MODULUS = 2 ** 31
@@ -27,7 +27,7 @@ export interface ProducerEntry {
   lastMarkerOffset?: Offset | undefined
   /** The last batches of the current epoch, oldest first. There are at most REMEMBERED_BATCHES. */
   batches: ProducerBatch[]
-  /** Monotonic time at which `expire` first found the producer idle. Undefined if the producer has appended since. */
+  /** Monotonic time at which `expire` first saw that the producer was idle. The next append resets it to undefined. */
   silentSinceMs?: number | undefined
 }
 

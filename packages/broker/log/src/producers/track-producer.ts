@@ -15,7 +15,7 @@ import type { ProducerStateManager } from './producer-state-manager.ts'
 /** Control records are tiny and never compressed. */
 const CONTROL_BYTES_MAX = 4096
 
-/** Updates the producer state on leaders, followers and in recovery. Returns the aborted transaction, if any. */
+/** Updates the producer state on leaders and followers and during recovery. Returns any aborted transaction. */
 export function trackProducer(
   producers: ProducerStateManager,
   source: Buffer,
@@ -41,7 +41,7 @@ export function producedBatch(header: BatchHeader): ProducedBatch {
   }
 }
 
-/** Reads an end marker. Returns undefined for other control batches, and for a marker that compaction has emptied. */
+/** Reads an end marker. Returns undefined for other control batches, or if compaction has emptied the marker. */
 export function readEndMarker(source: Buffer, header: BatchHeader): EndMarker | undefined {
   const record = controlRecord(source, header)
   const type = controlRecordTypeOf(record?.key ?? null)
@@ -55,7 +55,7 @@ export function readEndMarker(source: Buffer, header: BatchHeader): EndMarker | 
   }
 }
 
-/** Returns the first record of a control batch, or undefined if it is unreadable and its type is therefore unknown. */
+/** Returns the first record of a control batch, or undefined if the record is unreadable and has no known type. */
 function controlRecord(source: Buffer, header: BatchHeader): KafkaRecord | undefined {
   if (header.count === 0) return undefined
   const bytes = source.subarray(header.position, header.position + batchBytesOf(source, header.position))

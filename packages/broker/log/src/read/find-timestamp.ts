@@ -20,10 +20,10 @@ import type { Segment } from '../segment/segment.ts'
 import type { TimestampedOffset } from '../types.ts'
 import { positionOf } from './locate-batch.ts'
 
-/** To bound memory, a larger batch is not decompressed. The lookup returns its base offset instead. */
+/** To limit memory use, a batch above this size is not decompressed. The lookup returns its base offset instead. */
 const UNPACKED_BYTES_MAX = 64 * 1024 * 1024
 
-/** Number of segments whose max timestamps are loaded concurrently after startup. A log may have thousands. */
+/** How many segments load their max timestamps concurrently after startup. A log may have thousands of segments. */
 const SEGMENT_CONCURRENCY = 16
 
 /** Finds the first record at or after the timestamp and below `upTo`. The log must be fully written to its files. */
@@ -76,7 +76,7 @@ async function searchSegment(
   return found
 }
 
-/** Whether the batch that a time index entry refers to exists and has the entry's timestamp. */
+/** Whether a time index entry points to an existing batch with the same timestamp. */
 async function fits(state: LogState, services: LogServices, segment: Segment, entry: TimeEntry): Promise<boolean> {
   if (entry.offset < segment.baseOffset || entry.offset >= segment.nextOffset) return false
   const position = await positionOf(state, services, segment, entry.offset)
@@ -114,7 +114,7 @@ function segmentsBelow(state: LogState, upTo: Offset): Segment[] {
   )
 }
 
-/** Finds the max timestamp by reading batches, for segments that are partly outside the offset range. */
+/** Finds the max timestamp by reading batches. This is needed if a segment is partly outside the offset range. */
 async function findMaxWithin(
   state: LogState,
   services: LogServices,
@@ -157,7 +157,7 @@ async function scanFrom(
     throw new CorruptLogError(`${segment.path} has no record batch at position ${end.position}`)
 }
 
-/** Returns the first record in a batch that matches a predicate. */
+/** Returns the first record of a batch for which a predicate is true. */
 export function firstRecord(
   buffer: Buffer,
   at: number,

@@ -38,13 +38,13 @@ export interface LoadOptions {
 
 const START = Offset(0)
 const NOTHING: DirectoryContent = { segments: [], snapshots: [] }
-/** Opening a log is logged at info level if it takes longer than this. */
+/** If a log takes longer than this to open, an info message is written. */
 const SLOW_MS = 1_000
 
 /**
- * Loads the log in a directory. After a clean shutdown, little more than file names and sizes is read. After a crash,
- * the batches from the recovery point onward are checked, a torn tail is truncated, and indexes, epochs and producer
- * state are rebuilt. A crash during recovery is harmless.
+ * Loads the log in a directory. After a clean shutdown, this reads little more than file names and sizes. After a
+ * crash, it checks the batches from the recovery point onward and truncates any torn tail. It then rebuilds the
+ * indexes, epochs and producer state. A crash during recovery is harmless.
  */
 export async function loadLog(services: LogServices, options: LoadOptions): Promise<LogState> {
   const startedMs = services.clock.monotonicMs()
@@ -188,7 +188,7 @@ async function rebuildEpochs(
   for (const segment of segments) await scanEpochs(services, segment, options.epochs)
 }
 
-/** Records before the first segment are tiered. If the checkpoint is lost, the oldest epoch gives the log start. */
+/** Records before the first segment are tiered. Without a checkpoint, the log starts at its oldest epoch. */
 function tieredStart(options: LoadOptions & { readonly epochs: LeaderEpochCache }, localStartOffset: Offset): Offset {
   return Offset(
     Math.min(options.logStartOffset ?? options.epochs.entries[0]?.startOffset ?? Infinity, localStartOffset)

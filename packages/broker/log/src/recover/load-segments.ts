@@ -33,8 +33,8 @@ export interface DirectoryContent {
 }
 
 /**
- * Lists the files in a log's directory. Removes files left behind by interrupted work, segments that are entirely below
- * the log start offset, and indexes without a segment.
+ * Lists the files in a log's directory. Removes orphaned indexes, leftovers of interrupted work, and segments that are
+ * entirely below the log start offset.
  */
 export async function loadSegments(
   services: LogServices,
@@ -68,9 +68,8 @@ export async function loadSegments(
 }
 
 /**
- * Finishes any swaps of compacted segments that were interrupted by a crash. A `.swap` file is always complete. It
- * replaces the segment with the same name, and all segments that start within its offset range. Resolves with whether
- * any swap was found.
+ * Finishes any compaction swaps that a crash interrupted. A `.swap` file is always complete. It replaces the segment
+ * with the same name, and all segments that start within its offset range. Resolves with true if a swap was found.
  */
 async function finishSwaps(services: LogServices, directory: string, names: readonly string[]): Promise<boolean> {
   const { fileSystem } = services
@@ -131,7 +130,7 @@ async function statSegment(
   directory: string,
   { baseOffset, names }: { readonly baseOffset: Offset; readonly names: ReadonlySet<string> }
 ): Promise<Segment> {
-  // Calling stat on a missing file costs more than calling it on an existing file.
+  // A stat call costs more for a missing file than for an existing one.
   const stat = async (suffix: string): ReturnType<FileSystem['stat']> => {
     const name = offsetFileName(baseOffset, suffix)
     return names.has(name) ? services.fileSystem.stat(join(directory, name)) : undefined

@@ -24,7 +24,7 @@ export interface Recovery {
   readonly recoveryPoint: Offset
   /** End offsets of the producer snapshots. Snapshots within the active segment serve as recovery marks. */
   readonly marks: readonly number[]
-  /** No offset below this one is needed. */
+  /** Records below this offset are not needed. */
   readonly logStartOffset: Offset
 }
 
@@ -57,7 +57,7 @@ export async function recoverSegments(
   return recovered
 }
 
-/** Returns where to start checking the segment: at its last recovery mark below the recovery point. */
+/** Returns where the check of the segment starts, which is its last recovery mark below the recovery point. */
 async function resume(
   services: LogServices,
   segment: Segment,
@@ -89,7 +89,7 @@ async function checkAndIndex(
       ...(resumed === undefined ? {} : { from: resumed }),
       onBatch: (_, header) => {
         indexBatch(checked, header, recovery.indexIntervalBytes)
-        // After a recovery mark, aborted transactions are found when the producer state is loaded.
+        // Aborted transactions that follow a recovery mark are found later, when the producer state is loaded.
         if (resumed === undefined && isControl(header.attributes)) checked.transactionsLost = true
         if (header.leaderEpoch >= 0) recovery.epochs.assign(LeaderEpoch(header.leaderEpoch), Offset(header.baseOffset))
       }
@@ -148,8 +148,8 @@ function checkNothingDurableIsMissing(recovered: readonly Segment[], recovery: R
 /**
  * Syncs recovered segments, since the previous process may have left them only in the page cache. Their indexes are
  * synced too, because the next startup may need them. If the active segment's index files are empty, its indexes stay
- * in memory. Otherwise a startup with thousands of logs would spend most of its time writing empty files. `isDurable`
- * means that the log ends at its recovery point, so the batches and directory entries are already durable.
+ * in memory. Writing those empty files would take most of the startup time with thousands of logs. `isDurable` means
+ * that the log ends at its recovery point, so the batches and directory entries are already durable.
  */
 async function makeDurable(
   services: LogServices,
@@ -160,7 +160,7 @@ async function makeDurable(
     const isLast = index === segments.length - 1
     if (!isDurable) await services.repeat(directory, () => syncFound(services, segment))
     if (!isLast) indexMaxTimestamp(segment)
-    // While the aborted transactions are unknown, leave the indexes unwritten so that the next startup rebuilds them.
+    // If the aborted transactions are unknown, do not write the indexes. The next startup then rebuilds them.
     if (segment.transactionsLost || (isLast && (await areIndexesUnwritten(services, segment)))) continue
     await replaceIndexes(segment, services)
   }

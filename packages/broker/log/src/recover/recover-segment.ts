@@ -21,7 +21,7 @@ const RELATIVE_OFFSET_MAX = 2 ** 31 - 1
 const ONE_BIT_BYTES_MAX = 8 * 1024 * 1024
 
 export interface SegmentCheck {
-  /** Position of the end of the valid batches. */
+  /** The position at which the valid batches end. */
   readonly position: number
   /** Offset after the last valid batch. */
   readonly nextOffset: number
@@ -33,9 +33,9 @@ export interface SegmentCheck {
  * Checks the length, magic, offset order and CRC of each batch in a segment file. `onBatch` is called for each valid
  * batch.
  *
- * A crash loses unsynced data: either the end of the file or, since a disk may reorder writes, some sectors of the last
- * writes. Lost sectors read as zeros, because a segment only grows. The bytes after the valid batches are therefore a
- * torn tail if they contain no valid batch, or if they contain a lost sector.
+ * A crash loses unsynced data. It can lose the end of the file. Because a disk may reorder writes, it can also lose
+ * some sectors of the last writes. Lost sectors read as zeros, because a segment only grows. The bytes after the valid
+ * batches are therefore a torn tail if they contain no valid batch, or if they contain a lost sector.
  *
  * If invalid bytes contain no lost sector and are followed by a valid batch, they were damaged after being written.
  * Truncating them would lose records that may have been acknowledged. A complete batch with a single flipped bit also

@@ -19,14 +19,14 @@ import { emptiedSegment } from '../segment/scan-segment.ts'
 import { indexesOf, type Segment } from '../segment/segment.ts'
 import type { AbortedTransaction } from '../types.ts'
 
-/** A segment that was restored up to an index entry below its recovery mark. The check continues at that entry. */
+/** A segment that was restored up to an index entry below its recovery mark. Recovery continues from that entry. */
 export interface ResumedSegment {
   readonly segment: Segment
   readonly position: number
   readonly nextOffset: Offset
 }
 
-/** Restores a segment up to its recovery mark from its indexes. Returns undefined if they do not match the batches. */
+/** Restores a segment up to its recovery mark. Returns undefined if its indexes do not match its batches. */
 export async function resumeAtMark(
   services: LogServices,
   segment: Segment,

@@ -31,8 +31,8 @@ export interface RetentionRules {
 }
 
 /**
- * Returns how many of the oldest segments to delete: those below the log start offset, those whose newest record is
- * older than retention.ms, and those beyond retention.bytes. Segments that reach the high watermark are kept.
+ * Returns how many of the oldest segments to delete. A segment is deleted if it is below the log start offset or
+ * exceeds retention.bytes, or if its newest record exceeds retention.ms. Segments that reach the high watermark stay.
  */
 export function countDeletable(segments: readonly SegmentAge[], rules: RetentionRules): number {
   const deletes = rules.config['cleanup.policy'].includes('delete')
@@ -53,13 +53,13 @@ export function countDeletable(segments: readonly SegmentAge[], rules: Retention
   return count
 }
 
-/** Expired segments are removed from the log immediately. Their files are renamed and deleted later. */
+/** Expired segments are removed from the log immediately. Their files are renamed first and deleted later. */
 export async function deleteOldSegments(
   state: LogState,
   services: LogServices,
   options: {
     readonly saveCheckpoints: () => Promise<void>
-    /** Schedules the checkpoints to be saved once there is disk space. */
+    /** Schedules a checkpoint write for when disk space is available. */
     readonly saveLater: () => void
     readonly onProgress: () => void
     readonly removeLater: (paths: readonly string[], delayMs: number) => void
@@ -94,8 +94,8 @@ export async function deleteOldSegments(
 }
 
 /**
- * Whether the active segment has a record older than max.compaction.lag.ms. An idle segment would otherwise never roll,
- * so a value deleted by a tombstone would be retained forever.
+ * Whether the active segment has a record older than max.compaction.lag.ms. Without this check, an idle segment would
+ * never roll, and a tombstone in it would never remove the old value.
  */
 async function awaitsCompaction(state: LogState, services: LogServices, nowMs: TimestampMs): Promise<boolean> {
   const lagMs = state.config['max.compaction.lag.ms']
@@ -118,7 +118,7 @@ function plan(state: LogState, ages: readonly SegmentAge[], nowMs: TimestampMs):
     age.largestTimestampMs > nowMs ? { ...age, largestTimestampMs: segments[index]!.createdMs } : age
   )
   const retention = localRetention(config)
-  // Roll the active segment of an idle log once it has expired, or it would never be uploaded to tiered storage.
+  // Roll an idle log's active segment when it expires. Otherwise it would never be uploaded to tiered storage.
   const isActiveDue = countDeletable(local, { ...rules, config: retention }) === segments.length
   const count = countDeletable(local, {
     ...rules,
@@ -138,8 +138,8 @@ async function createFileOf(segment: Segment, services: LogServices): Promise<vo
 }
 
 /**
- * Deletes up to `count` segments on a full disk, where the checkpoints cannot be saved first. Segments are deleted one
- * by one, oldest first, so that a crash leaves no gap. The disk space is freed immediately.
+ * Deletes up to `count` segments when the disk is too full to save the checkpoints first. Segments are deleted one by
+ * one, oldest first, so that a crash leaves no gap. The disk space is freed immediately.
  */
 async function deleteImmediately(
   state: LogState,

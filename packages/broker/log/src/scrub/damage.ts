@@ -3,13 +3,13 @@ import type { FileSystem, Logger } from '@gregor/base'
 import { CorruptLogError } from '../errors.ts'
 import { DAMAGE_FILE } from '../layout.ts'
 
-/** What happens to a damaged log, and what an operator can do. */
+/** Explains what happens to a damaged log and what an operator can do about it. */
 export const DAMAGE_ADVICE =
   'The log stays closed so that no acknowledged records are dropped silently. Once another broker leads the partition, the directory is set aside and the records are copied from the leader. If no other replica can become leader, restore the directory from a backup, or stop the broker and move the directory away to start with an empty log.'
 
 /**
- * Marks a log as damaged by writing a file to its directory. Startup may check only the tail of the log, and would
- * otherwise miss the damage. Never rejects: if the file cannot be written, a warning is logged.
+ * Marks a log as damaged by writing a file to its directory. Without this file, a startup that checks only the tail of
+ * the log would miss the damage. If the file cannot be written, the function logs a warning and does not reject.
  */
 export async function markDamaged(
   services: { readonly fileSystem: FileSystem; readonly logger: Logger },

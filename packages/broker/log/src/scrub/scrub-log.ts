@@ -21,7 +21,7 @@ import { DAMAGE_ADVICE } from './damage.ts'
 const INCOMPLETE_BATCH = 'no complete record batch'
 const WRONG_CHECKSUM = 'a record batch with a wrong checksum'
 
-/** Bytes read at a time after an error. */
+/** The number of bytes per read when a log is verified after an error. */
 const VERIFY_BYTES = 1024 * 1024
 
 /** A segment that is being checked. Bytes appended after the check began are not included. */
@@ -32,7 +32,7 @@ interface ScrubCursor {
   readonly swaps: number
   position: number
   nextOffset: number
-  /** The part of the next batch read so far, if the batch is larger than one read. */
+  /** If the next batch needs several reads, this is the part that has been read so far. */
   partial: PartialBatch | undefined
 }
 
@@ -55,7 +55,7 @@ export class LogScrub {
   #segments: number
   #cursor: ScrubCursor | undefined
 
-  /** Checks all segments by default. If `segments` is given, checks only that many, starting at offset `from`. */
+  /** Checks all segments by default. If `segments` is given, only that many are checked, starting at offset `from`. */
   constructor(
     state: LogState,
     services: LogServices,
@@ -125,9 +125,9 @@ export class LogScrub {
 }
 
 /**
- * Checks up to `segments` segments, starting with the one that contains `from`, and resolves with any damage found.
- * Called after an unexpected file error, since such an error may come from an invalid index or a truncation rather than
- * from damage.
+ * Checks up to `segments` segments, starting with the one that contains `from`. Resolves with any damage that it finds.
+ * It is called after an unexpected file error, because the cause may be an invalid index or a truncation rather than
+ * damage.
  */
 export async function findDamage(
   state: LogState,
@@ -150,7 +150,7 @@ function readPiece(file: FileHandle, { position, endBytes, partial }: ScrubCurso
   return readExactly(file, from, Math.min(Math.max(bytes, BATCH_HEADER_BYTES), end - from))
 }
 
-/** Checks the batches in a chunk and advances `cursor`. Returns the problem with the first invalid batch, if any. */
+/** Checks the batches in a chunk and advances `cursor`. If a batch is invalid, returns a description of the problem. */
 function checkPiece(cursor: ScrubCursor, piece: Buffer): string | undefined {
   if (cursor.partial !== undefined) return continueBatch(cursor, cursor.partial, piece)
   const start = cursor.position
@@ -181,7 +181,7 @@ function faultInOffsets(cursor: ScrubCursor, piece: Buffer, at: number): string 
   return undefined
 }
 
-/** Starts an incremental check of a batch larger than the chunk. Checking it in one step would block other work. */
+/** Starts an incremental check of a batch that is larger than the chunk. A one-step check would block other work. */
 function begin(cursor: ScrubCursor, piece: Buffer): string | undefined {
   cursor.partial = {
     sizeBytes: batchBytesOf(piece),

@@ -15,7 +15,7 @@ export interface ScrubberOptions {
   readonly logger: Logger
   /** `log.scrub.bytes.per.second` */
   readonly bytesPerSecond: number
-  /** `delayMs` is the wait before the first round, repeated while no log is open. `pauseMs` separates rounds. */
+  /** The first round starts after `delayMs`, which is repeated until a log is open. `pauseMs` separates the rounds. */
   readonly delayMs: number
   readonly pauseMs: number
   readonly scrubbedBytes: Counter
@@ -24,11 +24,11 @@ export interface ScrubberOptions {
 /** Maximum read size, small enough not to delay other disk I/O. */
 const PIECE_BYTES_MAX = 256 * 1024
 
-/** Reads all logs of a log dir at a limited rate, to find damage while other replicas are still intact. */
+/** Reads all logs of a log dir at a limited rate. The aim is to find damage while other replicas are still intact. */
 export class Scrubber {
   readonly #options: ScrubberOptions
   #timer: Timer | undefined
-  /** Logs that are left in this round. */
+  /** The logs that remain to be checked in this round. */
   #rest: Iterator<ScrubbedLog> = [].values()
   #current: { readonly log: ScrubbedLog; readonly scrub: LogScrub } | undefined
   #working: Promise<void> | undefined
@@ -39,7 +39,7 @@ export class Scrubber {
     if (options.bytesPerSecond > 0) this.#after(options.delayMs, () => this.#beginRound())
   }
 
-  /** Stops scrubbing. Resolves when no file is being read any more. */
+  /** Stops scrubbing. Resolves when all file reads have finished. */
   async close(): Promise<void> {
     this.#closed = true
     this.#timer?.cancel()

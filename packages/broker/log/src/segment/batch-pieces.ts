@@ -5,7 +5,7 @@ import type { LogServices } from '../log-state.ts'
 import { readExactly } from './batch-scan.ts'
 import type { Segment } from './segment.ts'
 
-/** Bytes read at a time, unless a single batch is larger. One read may contain thousands of batches. */
+/** The number of bytes per read, unless a single batch is larger. One read may contain thousands of batches. */
 const PIECE_BYTES = 256 * 1024
 
 /** Complete, contiguous batches in a dedicated buffer. */

@@ -6,7 +6,7 @@ const SCAN_BYTES = 256 * 1024
 export interface ScanOptions {
   readonly from: number
   readonly to: number
-  /** Receives each batch with its position in `buffer` (`at`) and in the file. Return false to stop before it. */
+  /** Receives each batch and its positions in `buffer` (`at`) and the file. Return false to stop before the batch. */
   readonly visit: (buffer: Buffer, at: number, position: number) => boolean
   readonly chunkBytes?: number
 }
@@ -38,7 +38,7 @@ export async function scanBatches(file: FileHandle, options: ScanOptions): Promi
   return { position, reason: 'end' }
 }
 
-/** Returns how many bytes to buffer next: first a header, then the entire batch. Returns 0 if no batch follows. */
+/** Returns how many bytes are needed next (first a header, then the entire batch), or 0 if no batch follows. */
 function bytesNeeded(buffer: Buffer, at: number, left: number): number {
   if (left < BATCH_HEADER_BYTES) return 0
   if (buffer.length - at < BATCH_HEADER_BYTES) return BATCH_HEADER_BYTES
@@ -46,7 +46,7 @@ function bytesNeeded(buffer: Buffer, at: number, left: number): number {
   return bytes < BATCH_HEADER_BYTES || bytes > left || magicOf(buffer, at) !== MAGIC_V2 ? 0 : bytes
 }
 
-/** Reads `length` bytes from `position`, fewer only at the end of the file. */
+/** Reads `length` bytes from `position`. It returns fewer bytes only at the end of the file. */
 export async function readExactly(file: FileHandle, position: number, length: number): Promise<Buffer> {
   const buffer = Buffer.allocUnsafeSlow(length)
   const filled = await file.read(buffer, position)

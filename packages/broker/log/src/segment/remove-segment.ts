@@ -17,7 +17,7 @@ export function forgetIndexes(services: LogServices, segment: Segment): void {
   for (const index of indexesOf(segment)) services.indexMemory.forget(index)
 }
 
-/** Removes the index files of a segment before they are rebuilt, so that no old entry survives. */
+/** Removes a segment's index files before a rebuild, so that no old entry survives. */
 export async function removeIndexFiles(services: LogServices, segment: Segment): Promise<void> {
   const remove = async (index: IndexFile): Promise<void> => {
     services.indexMemory.forget(index)

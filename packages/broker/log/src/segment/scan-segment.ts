@@ -7,7 +7,7 @@ import { scanBatches } from './batch-scan.ts'
 import { removeIndexFiles } from './remove-segment.ts'
 import { placeBatch, Segment } from './segment.ts'
 
-/** Returns an empty copy of the segment, whose indexes are then rebuilt from the batches. */
+/** Returns an empty copy of the segment. The caller rebuilds the copy's indexes from the batches. */
 export function emptiedSegment(segment: Segment): Segment {
   const { directory, baseOffset, createdMs } = segment
   const emptied = new Segment({ directory, baseOffset, createdMs })

@@ -12,7 +12,7 @@ import type { LogPrefix } from './types.ts'
 
 /**
  * Empties a log and restarts it at the end of a prefix that is in tiered storage. A single rename is the commit point.
- * After a crash before the rename, recovery finds an empty log and drops the epochs and the snapshot that lie beyond
+ * If the broker crashes before the rename, recovery finds an empty log. It then drops any epochs and snapshot beyond
  * the log end.
  */
 export async function restartAfter(

@@ -15,7 +15,7 @@ export interface LocalSegment {
   readonly isClosed: boolean
 }
 
-/** The state that a log needs in order to continue at an offset when it does not have the earlier records. */
+/** The state that a log needs in order to resume at an offset without the earlier records. */
 export interface LogPrefix {
   readonly endOffset: Offset
   /** The leader epochs that start below the offset. */
@@ -32,7 +32,7 @@ export interface SegmentContent extends LogPrefix {
 
 /**
  * The interface that tiered storage needs from a log (KIP-405). With `remote.storage.enable`, a log only deletes
- * segments that are in tiered storage or below its start offset, and never advances its start offset on its own.
+ * segments that are in tiered storage or below its start offset. Such a log never advances its start offset on its own.
  */
 export interface TieredLog {
   /** Called when all records up to `offset` are in tiered storage. Followers learn this offset from their leader. */

@@ -38,7 +38,7 @@ describe('the compaction plan', () => {
       { cleanedOffset: at(20), ratio: 0.49 },
       { endOffset: at(40), isDue: true }
     ],
-    // A segment in which the last pass stopped counts as both clean and dirty.
+    // If the last pass stopped inside a segment, that segment counts as both clean and dirty.
     [
       'includes the rest of a partially compacted segment',
       { cleanedOffset: at(25) },

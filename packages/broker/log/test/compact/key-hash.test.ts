@@ -2,8 +2,8 @@ import { expect, test } from '@jest/globals'
 import { KeyHash } from '../../src/compact/key-hash.ts'
 
 /**
- * Test vectors from the reference implementation (vectors_sip128). The key is 00 … 0f, and the data is 00, 01 … up to
- * the given length.
+ * Test vectors from the reference implementation (vectors_sip128). The key is 00 … 0f. The data is the sequence 00, 01
+ * … with the given length.
  */
 const known: readonly (readonly [number, string])[] = [
   [0, 'a3817f04ba25a8e66df67214c7550293'],

@@ -18,7 +18,7 @@ async function onDisk(
   return { disk, time, logs, log: await logs.open(orders, { ...smallLog, ...config }) }
 }
 
-/** Triggers the next disk space check and waits for its effects, which take a few event-loop iterations. */
+/** Triggers the next disk space check and waits a few event-loop iterations for it to take effect. */
 async function nextLook(time: ManualTime): Promise<void> {
   time.advance(1000)
   for (let turns = 0; turns < 50; turns++) await new Promise(setImmediate)

@@ -11,14 +11,14 @@ const config = { ...smallLog, 'segment.bytes': 600, 'file.delete.delay.ms': 0 }
 
 const turn = (): Promise<void> => new Promise(setImmediate)
 
-/** The state that must be found after a power cut at or after a given operation. */
+/** The expected state if the power is cut at or after a given operation. */
 interface Moment {
   readonly after: number
   readonly acknowledged: number
   readonly startOffset: number
 }
 
-/** Moves a log from one dir to the other and back while records are appended, deleted and truncated. */
+/** Moves a log to the other dir and back. Appends, deletions and truncations continue during the moves. */
 async function recordMoves(options: Partial<LogManagerOptions>) {
   const time = new ManualTime()
   const disk = recordingDisk()
@@ -58,8 +58,8 @@ async function recordMoves(options: Partial<LogManagerOptions>) {
 }
 
 /**
- * Starts from the given disk contents and checks the log. With `isWhole`, also checks that moves leave nothing behind,
- * and then restarts.
+ * Starts from the given disk contents and checks the log. With `isWhole`, it also checks that moves leave nothing
+ * behind. It then restarts.
  */
 async function check(
   content: DiskContent,

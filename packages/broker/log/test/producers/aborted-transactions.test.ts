@@ -34,7 +34,7 @@ function end(log: PartitionLog, producerId: number, type: ControlRecordType): nu
   return appended.value.baseOffset
 }
 
-/** The aborted transactions that a read lists: producer, first and last offset. */
+/** The aborted transactions that a read returns. Each has a producer, a first offset and a last offset. */
 async function abortedFrom(
   log: PartitionLog,
   from: number,
@@ -66,7 +66,7 @@ async function filledLog(disk: MemoryFileSystem): Promise<{ logs: LogManager; lo
 const indexesOf = async (disk: MemoryFileSystem): Promise<string[]> =>
   (await disk.list(directory)).filter((name) => name.endsWith('.txnindex'))
 
-/** Returns the aborted transactions listed when each batch is read separately. */
+/** Reads each batch separately, and returns the aborted transactions from each read. */
 async function everyResponse(log: PartitionLog): Promise<string[][]> {
   const responses: string[][] = []
   for (let from = log.logStartOffset; from < log.logEndOffset; from++) {
@@ -198,7 +198,8 @@ describe('a log with transactions', () => {
     expect(await everyResponse(await (await openLogs(disk)).open(orders, config))).toEqual(before)
   })
 
-  // Found by the consistency suite, seed 2222: after its second restart, a leader served aborted records as committed.
+  // The consistency suite found this with seed 2222. After its second restart, a leader served aborted records as
+  // committed.
   test('keeps existing index entries when crash recovery appends to the index', async () => {
     const oneSegment = { ...smallLog, 'index.interval.bytes': 100 }
     const disk = memoryFileSystem()
@@ -208,7 +209,7 @@ describe('a log with transactions', () => {
       write(stopped, 1)
       end(stopped, 1, ABORT)
     }
-    // The producer snapshot written on close implies that the index has all of these entries.
+    // Closing writes a producer snapshot, which implies that the index has all of these entries.
     await logs.close()
     const killed = await (await openLogs(disk)).open(orders, oneSegment)
     write(killed, 2)
@@ -279,7 +280,7 @@ describe('a batch that opens a transaction', () => {
     const options = { leaderEpoch: epoch(0), origin: 'client' } as const
     const { guard } = log.transactionOf(producer)
     expect(log.appendAsLeader(batch(0), { ...options, transactionGuard: guard }).ok).toBe(true)
-    // A batch of the open transaction needs no valid guard.
+    // A batch does not need a valid guard if its transaction is already open.
     expect(log.appendAsLeader(batch(1), { ...options, transactionGuard: at(77) }).ok).toBe(true)
     end(log, 1, ABORT)
     const late = log.appendAsLeader(batch(2), { ...options, transactionGuard: guard })

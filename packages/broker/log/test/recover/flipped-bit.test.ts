@@ -31,7 +31,7 @@ test('a flipped bit in the base offset is detected if the expected offset is kno
     expect({ bit, off: hasFlippedBit(bytes, at) }).toEqual({ bit, off: true })
     expect({ bit, off: hasFlippedBit(bytes) }).toEqual({ bit, off: false })
   }
-  // An older batch in a reused file.
+  // This is an older batch in a reused file.
   expect(
     hasFlippedBit(
       changed((copy) => copy.writeBigInt64BE(78n, 0)),

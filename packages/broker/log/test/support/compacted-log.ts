@@ -73,14 +73,14 @@ export async function openCompacted(
   return manager.open(orders, config)
 }
 
-/** Makes everything so far compactable: durable, below the high watermark, and not in the last segment. */
+/** Makes all records compactable. They become durable, below the high watermark, and outside the last segment. */
 export async function seal(log: PartitionLog): Promise<void> {
   for (let fill = 0; fill < 2; fill++) put(log, [`fill${fill}=${'x'.repeat(300)}`])
   await flushed(log)
   log.setHighWatermark(log.logEndOffset)
 }
 
-/** Advances the time to the next log maintenance, and waits for it to finish. */
+/** Advances the time to the next log maintenance run, and waits for that run to finish. */
 export async function maintain(disk: MemoryFileSystem, time: ManualTime): Promise<void> {
   time.advance(CHECK_MS)
   for (let before = -1; before !== disk.operations;) {

@@ -38,14 +38,12 @@ export const EXTREMES = [
 const FATES = Number(process.env['CRASH_FATES'] ?? 1)
 
 export interface CutOptions {
-  /**
-   * Number of random outcomes to try for each power cut, in addition to the extremes. Defaults to `CRASH_FATES`, or 1.
-   */
+  /** How many random outcomes to try per power cut, besides the extremes. The default is `CRASH_FATES` if set, or 1. */
   readonly fates?: number
   /** How many nested power cuts to apply during recovery. 0 applies none. */
   readonly depth?: number
   readonly seed?: number
-  /** Cut the power only after these operation counts. By default it is cut after every operation. */
+  /** Cuts the power only when the operation count reaches one of these values. Default: after every operation. */
   readonly after?: readonly number[]
 }
 
@@ -116,8 +114,8 @@ interface Again {
 }
 
 /**
- * Starts from the disk contents, checks the log and appends to it. For every third cut, also shuts down cleanly and
- * restarts. Resolves with the records found.
+ * Starts from the disk contents, checks the log and appends to it. On every third cut, it also shuts down cleanly and
+ * restarts. Resolves with the records that it found.
  */
 async function checkStart(
   content: DiskContent,
@@ -172,8 +170,8 @@ async function checkCutRecovery(
 }
 
 /**
- * Like `checkStart`, but cached. Depth and seed identify the power cut. The cut determines the expected state, except
- * that a completed recovery makes more records durable.
+ * Like `checkStart`, but caches the result. The depth and the seed identify the power cut. The cut determines the
+ * expected state, except that a completed recovery makes more records durable.
  */
 async function checkOnce(
   content: DiskContent,
@@ -188,9 +186,7 @@ async function checkOnce(
   return found
 }
 
-/**
- * Cuts the power at every operation of the recovery that follows a recording. Resolves with the number of operations.
- */
+/** Cuts the power at every operation while a recording is being recovered. Resolves with the number of operations. */
 export async function tryEveryRecoveryCut(recording: Recording): Promise<number> {
   const model = new DiskModel()
   for (const operation of recording.operations) model.apply(operation)
@@ -266,7 +262,7 @@ function checkOffsets(log: PartitionLog, expected: Expected): void {
   inOrder([logStartOffset, highWatermark, logEndOffset], 'start, high watermark, end')
 }
 
-/** Checks that the log holds exactly a byte-for-byte prefix of what was appended. */
+/** Checks that the log is a byte-for-byte prefix of the appended data. */
 function checkBeginning(log: PartitionLog, batches: readonly Buffer[], expected: Expected): void {
   if (batches.length === 0 && log.logEndOffset === expected.resettingTo) return
   const wanted = expected.batches.filter((batch) => lastOffsetOf(batch) >= log.logStartOffset).slice(0, batches.length)
@@ -341,8 +337,8 @@ function checkEpochs(log: PartitionLog, batches: readonly Buffer[]): void {
 }
 
 /**
- * Checks that every producer with a record can continue its sequence, and that duplicates of its last batches are
- * detected.
+ * Checks that every producer with a record in the log can continue its sequence. Also checks that duplicates of the
+ * producer's last batches are detected.
  */
 function checkProducers(log: PartitionLog, batches: readonly Buffer[]): void {
   const active = new Map(log.activeProducers().map((producer) => [Number(producer.producerId), producer.lastSequence]))
@@ -442,7 +438,7 @@ function describeFailure(
   ].join('\n')
 }
 
-/** Returns `count` random operation counts after which to cut the power, in ascending order. */
+/** Picks `count` random points at which to cut the power. Returns them as operation counts in ascending order. */
 export function randomCuts(random: Random, operations: number, count: number): number[] {
   return Array.from({ length: count }, () => 1 + random.int(operations)).sort((a, b) => a - b)
 }

@@ -23,7 +23,7 @@ export interface Expected {
   readonly cuttingTo: number | undefined
   /** Set during a reset. The log may be empty and start at this offset. */
   readonly resettingTo: number | undefined
-  /** True if the logs were closed after the last append, so that they may report a clean shutdown. */
+  /** True if the logs were closed after the last append. They may then report a clean shutdown. */
   readonly maySayClean: boolean
 }
 
@@ -189,7 +189,7 @@ export class RecordedLog {
     this.log.setHighWatermark(this.log.flushedOffset)
   }
 
-  /** Advances the time, and waits for the work that this triggers: checkpoints, removals and compaction. */
+  /** Advances the time, and waits for any resulting checkpoints, removals and compaction. */
   async pass(ms: number): Promise<void> {
     this.time.advance(ms)
     for (let before = -1; before !== this.#disk.operations.length;) {

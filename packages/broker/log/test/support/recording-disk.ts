@@ -28,9 +28,9 @@ export type DiskOperation =
 type Kind = 'file' | 'folder'
 
 /**
- * Which unsynced changes survive a power cut. For data: none, all, only the new file size (filled with zeros), or any
- * subset of sectors with the last one torn. For directory entries: none, all, or any subset of the creations, renames
- * and removals.
+ * Specifies which unsynced changes survive a power cut. Data can survive fully, not at all, or as any subset of sectors
+ * with the last one torn. A file can also keep just its new size, with zeros as the new data. Any subset of the
+ * directory changes (creations, renames and removals) can survive, including all or none.
  */
 export interface Fate {
   readonly bytes: 'lost' | 'kept' | 'zeros' | Random
@@ -99,14 +99,14 @@ export class DiskModel {
   }
 }
 
-/** A simulated disk that records every operation, so that a power cut after each one can be tested later. */
+/** A simulated disk that records every operation. A test can later simulate a power cut after each one. */
 export interface RecordingDisk extends FileSystem {
   readonly operations: readonly DiskOperation[]
 }
 
 /**
- * Creates a disk that is empty or durably holds `content`. The recording starts with the operations that wrote
- * `content`, if any. With `random`, concurrent operations are reordered.
+ * Creates a disk that is empty or durably holds `content`. If `content` is given, the recording starts with the
+ * operations that wrote it. With `random`, concurrent operations are reordered.
  */
 export function recordingDisk(
   options: { readonly content?: DiskContent; readonly random?: Random } = {}

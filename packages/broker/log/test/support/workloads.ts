@@ -12,7 +12,7 @@ async function fill(recorded: RecordedLog, batches: number): Promise<void> {
   }
 }
 
-/** Transactions of several producers, across segments: some committed, some aborted, the last ones open. */
+/** Writes transactions from several producers across segments. Some commit, some abort, and the last ones stay open. */
 async function fillWithTransactions(recorded: RecordedLog, rounds: number): Promise<void> {
   const { ABORT, COMMIT } = ControlRecordType
   for (let round = 0; round < rounds; round++) {

@@ -25,8 +25,8 @@ export class CatchUpPace {
 
   /** Call this once a second with the bytes sent in that second. */
   adjust(isSlow: boolean, sentBytes: number): void {
-    // Start from the rate actually used. If the limit was not reached, there is no reason to raise it, and halving it
-    // might have no effect.
+    // Start from the actual rate. If that rate is below the limit, there is no reason to raise the limit, and halving
+    // the limit might have no effect.
     const used = Math.min(this.bytesPerSecond, Math.max(sentBytes, RATE_MIN))
     if (isSlow) this.#wanted = Math.max(RATE_MIN, used / 2)
     else if (sentBytes > this.bytesPerSecond / 2) this.#wanted = Math.max(this.#wanted, this.bytesPerSecond * 1.1)

@@ -2,15 +2,15 @@
 const TICK_MS = 10
 
 /**
- * Tracks the deadlines of many waits, most of which finish early. Adding and removing are O(1), and a single timer
- * serves all waits. Waits with the same tick share a bucket, and a heap orders the few buckets.
+ * Tracks the deadlines of many waiters, most of which finish early. A waiter is added or removed in O(1), and a single
+ * timer serves all of them. Waiters with the same tick share a bucket. The few buckets are ordered by a heap.
  */
 export class DeadlineWheel<Wait> {
   readonly #buckets = new Map<number, Set<Wait>>()
   /** Min-heap of the ticks that have, or had, a bucket. */
   readonly #ticks: number[] = []
 
-  /** Returns the ticket for `remove`. */
+  /** Returns a ticket that can be passed to `remove`. */
   add(wait: Wait, deadlineMs: number): number {
     const tick = Math.ceil(deadlineMs / TICK_MS)
     const bucket = this.#buckets.get(tick)

@@ -21,9 +21,9 @@ export type FollowVerdict =
   | { readonly kind: 'reset'; readonly startOffset: Offset }
 
 /**
- * Compares a follower's log with the leader's by leader epoch, without using the high watermark. Take the largest epoch
- * that both logs contain: the logs agree up to the smaller of their two end offsets for that epoch (KIP-101, KIP-279).
- * (P11, B12-B16)
+ * Compares a follower's log with the leader's log by leader epoch. The high watermark is not used. Each log has an end
+ * offset for the largest epoch that both logs contain. The logs agree up to the smaller of these offsets (KIP-101,
+ * KIP-279). (P11, B12-B16)
  */
 export function compareLogs(leader: EpochHistory, follower: FollowerEnd): FollowVerdict {
   const { logStartOffset, logEndOffset } = leader
@@ -58,8 +58,9 @@ export type Truncation =
   | { readonly kind: 'reset'; readonly offset: Offset }
 
 /**
- * Returns where a follower truncates its log. This is the smaller of two offsets: the leader's end offset for the
- * epoch, and the follower's end offset for its own largest epoch that does not exceed that epoch. (KIP-279, P11)
+ * Returns the offset to which a follower truncates its log. This is the smaller of two offsets. One is the leader's end
+ * offset for the given epoch. The other is the follower's end offset for its last epoch at or below the given one.
+ * (KIP-279, P11)
  */
 export function truncationPoint(
   own: EpochHistory,

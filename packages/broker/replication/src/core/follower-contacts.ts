@@ -1,12 +1,12 @@
 import type { BrokerId } from '@gregor/base'
 
-/** A follower is lost once its last confirmation is this old and `RECONNECT_MS` has also passed. */
+/** A follower counts as lost when its last confirmation is this old and `RECONNECT_MS` has also passed. */
 const LOST_MS = 2000
-/** Time that a follower gets to open a new stream. The leader itself may only just have resumed from a pause. */
+/** How long a follower has to open a new stream. This is needed because the leader itself may have been paused. */
 const RECONNECT_MS = 500
 
 export interface ContactEnd {
-  /** When the follower last confirmed on this stream that it receives the leader's messages, if it ever has. */
+  /** When the follower last confirmed on this stream that it is receiving messages. Undefined if it never has. */
   readonly confirmedMs: number | undefined
   /** 'reset': the connection broke, as when a process dies. 'silence': it timed out. 'closed': one side ended it. */
   readonly cause: 'reset' | 'silence' | 'closed'
@@ -19,7 +19,7 @@ interface Loss {
   readonly isCut: boolean
 }
 
-/** Scales the timeouts that start when a stream ends. They already tolerate a peer at half its usual speed. */
+/** Scales the timeouts that start when a stream ends. The unscaled timeouts already tolerate a peer at half speed. */
 export function graceFactor(slowness: number): number {
   return Math.max(1, slowness / 2)
 }
@@ -36,7 +36,7 @@ export class FollowerContacts {
     return this.#connected.has(follower)
   }
 
-  /** Records that the follower has confirmed receiving this broker's messages. */
+  /** Records the follower's confirmation that it receives this broker's messages. */
   confirm(follower: BrokerId): void {
     this.#connected.add(follower)
     this.#losses.delete(follower)
@@ -52,7 +52,7 @@ export class FollowerContacts {
     this.#losses.set(follower, { confirmedMs: earlierMs, endedMs, isCut: cause !== 'reset' })
   }
 
-  /** Whether a follower has been out of contact for too long. It has been expected to connect since `expectedMs`. */
+  /** Whether a follower has been out of contact for too long. `expectedMs` is when it was first expected to connect. */
   isLost(
     follower: BrokerId,
     { expectedMs, nowMs, slowness }: { readonly expectedMs: number; readonly nowMs: number; readonly slowness: number }
@@ -63,7 +63,7 @@ export class FollowerContacts {
     return nowMs - Math.max(confirmedMs, expectedMs) >= LOST_MS * factor && nowMs - endedMs >= RECONNECT_MS * factor
   }
 
-  /** Whether messages to or from the follower were dropped. A connection reset suggests a dead process instead. */
+  /** Whether messages to or from the follower were dropped. A reset does not count: it suggests a dead process. */
   isCut(follower: BrokerId): boolean {
     return this.#losses.get(follower)?.isCut === true
   }

@@ -8,7 +8,7 @@ interface EndMark {
 
 /** The follower has not reported an offset in this leader epoch. */
 const UNKNOWN_OFFSET = Offset(-1)
-/** The follower's version does not report its log start offset, so DeleteRecords does not wait for this follower. */
+/** The follower runs a version that does not report the log start offset, so DeleteRecords does not wait for it. */
 const NEVER_REPORTED = Offset(Number.MAX_SAFE_INTEGER)
 
 /**
@@ -28,7 +28,7 @@ export class FollowerProgress {
   servesConsumers = false
   /** Whether a session is currently pushing to the follower. */
   attached = false
-  /** When the last session ended. Meaningless while a session is attached. */
+  /** When the last session ended. The value has no meaning while a session is attached. */
   detachedMs: number
   /** When the broker became a follower of this leader. */
   readonly expectedMs: number
@@ -93,7 +93,7 @@ export class FollowerProgress {
     return true
   }
 
-  /** Called before an append. A follower with all records is caught up now, however old its last report is. */
+  /** Called before an append. A follower that has all records counts as caught up, even if its last report is old. */
   beforeAppend(logEndOffset: Offset, nowMs: number): void {
     if (this.flushedOffset >= logEndOffset) this.#caughtUpMs = nowMs
   }
@@ -112,7 +112,7 @@ export class FollowerProgress {
     return this.#joinWait?.isActive === true
   }
 
-  /** Whether the follower has all records, or was caught up within the last `lagTimeMaxMs` and can catch up again. */
+  /** True if the follower has all records, or if it was caught up within `lagTimeMaxMs` and can catch up again. */
   isCaughtUp(logEndOffset: Offset, nowMs: number, lagTimeMaxMs: number): boolean {
     return this.flushedOffset >= logEndOffset || (!this.lacksRoom && nowMs - this.#caughtUpMs <= lagTimeMaxMs)
   }

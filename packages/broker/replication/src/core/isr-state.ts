@@ -11,8 +11,8 @@ export interface IsrProposal {
 }
 
 /**
- * 'applied': the new ISR is in effect. 'refused': the old ISR stays. 'undecided': the metadata will show the result.
- * 'stale': the metadata has already shown the result.
+ * 'applied': the new ISR is in effect. 'refused': the old ISR remains in effect. 'undecided': the metadata will show
+ * the result. 'stale': the metadata has already shown the result.
  */
 export type IsrResult = 'applied' | 'refused' | 'undecided' | 'stale'
 
@@ -54,14 +54,14 @@ export class IsrState {
     return this.#proposal
   }
 
-  /** All brokers that are in the ISR, or that a pending proposal may have added. */
+  /** The ISR plus any brokers that a pending proposal may have added to it. */
   get maximal(): readonly BrokerId[] {
     const proposed = this.#proposal?.isr ?? []
     const more = proposed.filter((broker) => !this.#current.includes(broker))
     return more.length === 0 ? this.#current : [...this.#current, ...more]
   }
 
-  /** Whether a broker is in the ISR, or a pending proposal may have added it. */
+  /** Whether a broker is in the ISR or may have been added by a pending proposal. */
   includes(broker: BrokerId): boolean {
     return this.#current.includes(broker) || this.#proposal?.isr.includes(broker) === true
   }
@@ -94,7 +94,7 @@ export class IsrState {
       this.#settle({ isr: outcome.isr, replicas: this.#everyone(), partitionEpoch: outcome.partitionEpoch }, nowMs)
       return 'applied'
     }
-    // The rejection was based on a different partition epoch, so either this broker or that controller is behind.
+    // The rejection was based on a different partition epoch, so either this broker or the controller is out of date.
     if (outcome.partitionEpoch !== this.#partitionEpoch) return 'undecided'
     this.#proposal = undefined
     return 'refused'

@@ -1,15 +1,15 @@
-/** A follower is close if it lags by at most this long. */
+/** A follower counts as close if its lag is at most this long. */
 const CLOSE_MS = 1000
-/** How long a close follower may keep catching up on its own before writes start waiting for it. */
+/** How long a close follower gets to catch up on its own. After that, writes start to wait for it. */
 const UNAIDED_MS = 3000
-/** Allows for the time that records wait before they are pushed. */
+/** Extra time to account for the delay before records are pushed. */
 const SLACK_MS = 20
-/** Backoff before writes wait again for a follower that failed to catch up during the last wait. */
+/** If a follower fails to catch up during a wait, writes do not wait for it again until this backoff has passed. */
 const RETRY_MS = 5000
 
 export interface FollowerLag {
   readonly lagMs: number
-  /** How long it takes from a push to its acknowledgement. */
+  /** The time between a push and its acknowledgement. */
   readonly pushMs: number
   /** Maximum time that writes may wait for a joining follower. */
   readonly waitMsMax: number
@@ -33,7 +33,7 @@ export class JoinWait {
   begin({ lagMs, pushMs, waitMsMax, nowMs }: FollowerLag): boolean {
     if (this.isActive) return false
     this.#closeSinceMs = lagMs <= CLOSE_MS ? (this.#closeSinceMs ?? nowMs) : undefined
-    // Even without a backlog, a record takes two pushes to arrive: the one already in flight, and its own.
+    // Even without a backlog, a record arrives only after two pushes: the push already in flight and its own push.
     const hasNoBacklog = lagMs <= 2 * pushMs + SLACK_MS
     const staysClose = nowMs - (this.#closeSinceMs ?? nowMs) >= UNAIDED_MS
     if (nowMs < this.#notBeforeMs || lagMs > waitMsMax || !(hasNoBacklog || staysClose)) return false

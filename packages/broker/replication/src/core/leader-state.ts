@@ -11,7 +11,7 @@ export interface Leadership {
   readonly partitionEpoch: PartitionEpoch
   readonly replicas: readonly BrokerId[]
   readonly isr: readonly BrokerId[]
-  /** The replication factor that caps `min.insync.replicas`. It is below `replicas.length` during a reassignment. */
+  /** The replication factor, which caps `min.insync.replicas`. During a reassignment it is below `replicas.length`. */
   readonly requiredReplicas?: number
 }
 
@@ -22,7 +22,7 @@ export interface LogPosition {
 
 /** The offset range that a replica must have before it joins the ISR. */
 export interface CommittedRange {
-  /** The replica must have deleted everything below this offset, or the records would reappear if it became leader. */
+  /** The replica must have deleted all records below this offset. Otherwise they would reappear if it became leader. */
   readonly logStartOffset: Offset
   readonly highWatermark: Offset
 }
@@ -47,8 +47,8 @@ export class LeaderState {
   readonly leaderEpoch: LeaderEpoch
   /**
    * The log end offset when the leadership started. All records that earlier leaders acknowledged are below this
-   * offset. Until the high watermark gets there, the leader does not know the full committed range. Likewise, a
-   * follower is only guaranteed to have all committed records once it reaches this offset. (P12, KIP-207)
+   * offset. The leader does not know the full committed range until the high watermark reaches this offset. Likewise, a
+   * follower is not guaranteed to have all committed records until it reaches this offset. (P12, KIP-207)
    */
   readonly epochStartOffset: Offset
 
@@ -79,7 +79,7 @@ export class LeaderState {
     return this.#followers.get(broker)
   }
 
-  /** Applies a change of the replicas or the ISR within this epoch. Older metadata is ignored. */
+  /** Applies a change to the replicas or the ISR within this epoch. Older metadata is ignored. */
   applyMetadata(leadership: Leadership, position: LogPosition): boolean {
     invariant(leadership.leaderEpoch === this.leaderEpoch, 'the metadata must be for the current leader epoch', {
       ...leadership
@@ -91,7 +91,7 @@ export class LeaderState {
     return true
   }
 
-  /** Whether all committed records are below the high watermark. Until then the latest offset is unknown. (P12, B20) */
+  /** Whether all committed records are below the high watermark. If not, the latest offset is unknown. (P12, B20) */
   knowsCommitted(highWatermark: Offset): boolean {
     return highWatermark >= this.epochStartOffset
   }
@@ -103,7 +103,7 @@ export class LeaderState {
   /**
    * Returns the offset up to which every member of the maximal ISR has flushed, including this broker. Returns
    * undefined if the high watermark must not advance, because a member has not reported yet or too few replicas are in
-   * sync. The second rule is what makes eligible leader replicas outside the ISR safe to elect (KIP-966).
+   * sync. The second rule makes it safe to elect an eligible leader replica from outside the ISR (KIP-966).
    */
   committedEnd(ownFlushedOffset: Offset, minInsyncReplicas: number): Offset | undefined {
     if (this.isUnderMinIsr(minInsyncReplicas)) return undefined
@@ -128,8 +128,8 @@ export class LeaderState {
 
   /**
    * Whether fewer than min.insync.replicas ISR members have been connected within the last `graceMs`. If so, a write
-   * with acks=all could only time out. The ISR may still list the disconnected members, because the controller has not
-   * removed them yet or is down itself.
+   * with acks=all is certain to time out. The ISR may still list the disconnected members, because the controller may
+   * be down or may not have removed them yet.
    */
   isOutOfReach(minInsyncReplicas: number, nowMs: number, graceMs: number): boolean {
     let reached = 0
@@ -142,8 +142,8 @@ export class LeaderState {
 
   /**
    * Returns false if the controller may have fenced this leader and elected another replica. The new leader could then
-   * have records that this broker has not seen. It could be a disconnected in-sync follower, or a former ISR member if
-   * the ISR is below min.insync.replicas (KIP-966).
+   * have records that this broker has not seen. The controller could have elected a disconnected in-sync follower. If
+   * the ISR is below min.insync.replicas, it could also have elected a former ISR member (KIP-966).
    */
   isInContact(minInsyncReplicas: number): boolean {
     if (this.isUnderMinIsr(minInsyncReplicas)) return false
@@ -163,7 +163,7 @@ export class LeaderState {
     return this.#gating.some((follower) => follower.flushedOffset < logEndOffset)
   }
 
-  /** Proposes removing followers that have lagged for too long from the ISR. */
+  /** Proposes an ISR without the followers that have lagged for too long. */
   proposeShrink(
     position: LogPosition,
     lagTimeMaxMs: number,
@@ -180,7 +180,7 @@ export class LeaderState {
     return this.#propose('shrink', staying, this.#membersOf(staying, brokers, self))
   }
 
-  /** Proposes removing unreachable followers from the ISR, if enough replicas remain for writes. */
+  /** Proposes an ISR without the unreachable followers, provided that enough replicas remain for writes. */
   proposeRemoval(
     lost: readonly BrokerId[],
     minInsyncReplicas: number,
@@ -195,13 +195,13 @@ export class LeaderState {
     return this.#propose('shrink', staying, this.#membersOf(staying, brokers, self))
   }
 
-  /** Whether the leader has lost contact with all in-sync followers, and there are enough of them to accept writes. */
+  /** Whether the leader has lost contact with all in-sync followers, and they could accept writes on their own. */
   isOutnumbered(lost: readonly BrokerId[], minInsyncReplicas: number): boolean {
     const needed = this.neededInSync(minInsyncReplicas)
     return needed > 1 && lost.length >= needed && lost.length === this.isr.current.length - 1
   }
 
-  /** Makes the high watermark wait for an out-of-sync follower that is close enough. Returns whether it started. */
+  /** Makes the high watermark wait for an out-of-sync follower that is close enough. Returns whether a wait started. */
   awaitJoin(broker: BrokerId, lag: Omit<FollowerLag, 'lagMs'>, brokers: BrokerDirectory): boolean {
     const follower = this.#followers.get(broker)
     if (follower === undefined || this.isr.includes(broker) || !follower.attached || follower.lacksRoom) return false
@@ -228,8 +228,8 @@ export class LeaderState {
   }
 
   /**
-   * Proposes adding followers to the ISR. A follower qualifies if it has every record that is or may be committed, and
-   * no deleted records. The broker epoch that it reported must also match the metadata.
+   * Proposes adding followers to the ISR. A follower qualifies if it has every record that is or may be committed. It
+   * must not have any deleted records, and the broker epoch that it reported must match the metadata.
    */
   proposeExpand(committed: CommittedRange, brokers: BrokerDirectory, self: IsrMember): IsrProposal | undefined {
     if (this.isr.proposal !== undefined || !this.isUnderReplicated()) return undefined
@@ -241,7 +241,8 @@ export class LeaderState {
 
   /**
    * Returns the ISR to request when this broker hands over leadership because of low disk space. This is normally the
-   * current ISR. This broker is left out if its disk is too full even to follow and enough other replicas are in sync.
+   * current ISR. If the disk is too full even for a follower, this broker is left out, provided that enough other
+   * replicas are in sync.
    */
   successors(
     room: DiskSpaceState,
@@ -254,7 +255,7 @@ export class LeaderState {
     return this.#membersOf(leaves ? others : this.isr.current, brokers, self)
   }
 
-  /** A cheap precheck for `proposeExpand`, run on every acknowledgement. */
+  /** A cheap precheck for `proposeExpand`. It runs on every acknowledgement. */
   mayWantToJoin(broker: BrokerId): boolean {
     return this.isr.proposal === undefined && !this.isr.current.includes(broker)
   }
@@ -297,7 +298,7 @@ export class LeaderState {
     for (const broker of this.#followers.keys()) if (!this.#replicas.includes(broker)) this.#followers.delete(broker)
     for (const broker of this.#replicas) {
       if (broker === this.#self || this.#followers.has(broker)) continue
-      // An ISR member gets time to report. Other followers have to catch up first.
+      // An ISR member gets a grace period for its first report. Other followers have to catch up first.
       const caughtUpMs = this.isr.current.includes(broker) ? nowMs : Number.NEGATIVE_INFINITY
       this.#followers.set(broker, new FollowerProgress({ caughtUpMs, logEndOffset, nowMs }))
     }

@@ -1,12 +1,12 @@
 import type { Offset } from '@gregor/base'
 
-/** A wait for a log position to reach an offset. It also ends if the leadership is lost. */
+/** A waiter for a log position to reach an offset. The wait also ends if this broker loses leadership. */
 export interface OffsetWait {
   /** True if the wait has ended for another reason, such as a timeout. */
   readonly over: boolean
   reached(): void
   lost(): void
-  /** Called when the position stalls indefinitely. The wait may end if its request is better served elsewhere. */
+  /** Called when the position stalls indefinitely. The wait may end if another broker can serve the request better. */
   stalled?(): void
 }
 
@@ -15,10 +15,10 @@ interface Item {
   readonly wait: OffsetWait
 }
 
-/** Waits that ended early are purged once they reach this count and make up more than half of the queue. */
+/** Waiters that finished early are purged once they reach this count and make up more than half of the queue. */
 const SWEEP_MIN = 64
 
-/** The waits of one partition. They are ordered by offset, so that `advance` only touches the waits that complete. */
+/** The waiters of one partition. They are ordered by offset, so `advance` touches only those that it completes. */
 export class OffsetWaits {
   #items: Item[] = []
   #head = 0
@@ -36,7 +36,7 @@ export class OffsetWaits {
     else this.#items.splice(at, 0, { offset, wait })
   }
 
-  /** Completes the waits up to this position. */
+  /** Completes all waiters up to this position. */
   advance(position: Offset): void {
     while (this.#head < this.#items.length && this.#items[this.#head]!.offset <= position) {
       const { wait } = this.#items[this.#head++]!
@@ -53,12 +53,12 @@ export class OffsetWaits {
     for (const { wait } of lost) if (!wait.over) wait.lost()
   }
 
-  /** Gives each wait the chance to end early, because the position has stalled indefinitely. */
+  /** Called when the position has stalled indefinitely. Gives each waiter the chance to finish early. */
   stall(): void {
     for (const { wait } of this.#items.slice(this.#head)) if (!wait.over) wait.stalled?.()
   }
 
-  /** Called when a wait has ended early. Keeps the queue size proportional to the number of active waits. */
+  /** Called when a waiter has finished early. Keeps the queue size proportional to the number of active waiters. */
   noteOver(): void {
     this.#over++
     if (this.#over < SWEEP_MIN || this.#over * 2 < this.size) return

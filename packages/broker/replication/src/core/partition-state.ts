@@ -13,7 +13,7 @@ export interface FollowerState {
   readonly leaderEpoch: LeaderEpoch
 }
 
-/** This broker cannot use its replica: the disk failed, or the replica must not lead in this epoch. */
+/** This broker cannot use its replica. Either the disk failed, or the replica must not be the leader in this epoch. */
 interface OfflineState {
   readonly kind: 'offline'
   readonly leaderEpoch: LeaderEpoch
@@ -59,7 +59,7 @@ export class PartitionState {
     return this.#role.kind === 'follower' ? this.#role.leader : NO_BROKER
   }
 
-  /** Compares the metadata with the role, without changing it. */
+  /** Compares the metadata with the current role. It does not change the role. */
   classify(metadata: PartitionMetadata): RoleChange {
     const role = this.#role
     if (metadata.leaderEpoch < role.leaderEpoch) return 'unchanged'

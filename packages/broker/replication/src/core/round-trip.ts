@@ -1,4 +1,4 @@
-/** The estimate is the shortest round trip seen in the current and the previous period of this length. */
+/** The length of a measurement period. The estimate is the shortest round trip in the current or previous period. */
 const PERIOD_MS = 1500
 /** Queueing under load can delay all messages in a period by this much. */
 const QUEUEING_MS = 20
@@ -20,7 +20,7 @@ export class RoundTrip {
     this.#shortestMs = Math.min(this.#shortestMs, this.#currentMs)
   }
 
-  /** The shortest sample seen, or 0 if unknown. The value only rises if the route has become clearly slower. */
+  /** The shortest sample so far, or 0 if there is none. The value rises only if the route has clearly become slower. */
   get ms(): number {
     if (this.#shortestMs === Infinity) return 0
     const recentMs = Math.min(this.#currentMs, this.#previousMs)

@@ -9,7 +9,7 @@ const WEIGHT_MAX = 20_000
 const WEIGHT_MIN = 100
 /** The fraction of requests that may be slower than usual. */
 const SLOW_SHARE = 0.01
-/** Number of checks over which the unused allowance for slow requests accumulates, to tolerate normal spikes. */
+/** The unused allowance for slow requests accumulates over this many checks, so that normal spikes are tolerated. */
 const SPARE_VERDICTS = 10
 
 /** Detects when the 99th percentile of produce latency is more than twice its baseline. */
@@ -45,7 +45,7 @@ export class UsualLatency {
     return isSlow
   }
 
-  /** Replaces the baseline with the requests since the last check. Returns false if there are too few of them. */
+  /** Builds a new baseline from the requests since the last check. Returns false if there are too few requests. */
   renew(): boolean {
     if (this.#recentCount < WEIGHT_MIN) return false
     this.#usual.fill(0)

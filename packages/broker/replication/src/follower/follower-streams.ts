@@ -29,7 +29,7 @@ export class FollowerStreams implements ReplicaFetcher {
     if (stream === undefined) return
     this.#leaders.delete(partition)
     stream.unfollow(partition)
-    // Defer the close, because the same metadata change may add other partitions with this leader.
+    // Close the stream later, because the same metadata change may add other partitions with this leader.
     if (stream.isIdle) this.#host.context.scheduler.defer(() => this.#closeIdle(stream))
   }
 
@@ -41,7 +41,7 @@ export class FollowerStreams implements ReplicaFetcher {
     return this.#leaders.get(partition)?.isFollowing(partition) === true
   }
 
-  /** Called when a broker's registration has changed, since the broker may have moved or come back. */
+  /** Called when a broker's registration has changed. The broker may have a new address or may be back online. */
   brokerChanged(broker: BrokerId): void {
     const stream = this.#streams.get(broker)
     if (stream === undefined) return

@@ -14,7 +14,7 @@ export class Following {
   readonly partition: Partition
   readonly leaderEpoch: LeaderEpoch
   phase: 'wanted' | 'following' | 'truncating' | 'failed' = 'wanted'
-  /** True if the leader has verified, since the last follow request, that this replica's log matches the leader's. */
+  /** True if the leader has verified that this replica's log matches its own. Each follow request resets the flag. */
   isEqual = false
   /** True if the log has rejected records because its disk is full. */
   refused = false
@@ -24,7 +24,7 @@ export class Following {
   committedEnd = 0
   /** Incremented with each follow request. Responses to earlier requests are ignored. */
   session = 0
-  /** The parts received so far of a push that is sent in parts. */
+  /** The parts of a multi-part push that have arrived so far. */
   #gathered: GatheredParts | undefined
 
   constructor(handle: number, partition: Partition, leaderEpoch: LeaderEpoch) {

@@ -2,7 +2,7 @@ import { err, ok, type Result, tryAllocate } from '@gregor/base'
 import type { RecordsPart } from '@gregor/rpc'
 
 export interface GatheredParts {
-  /** Sized for all parts, and filled up to `filledBytes`. */
+  /** A buffer that is large enough for all parts. It is filled up to `filledBytes`. */
   readonly records: Buffer
   readonly filledBytes: number
   readonly whole: boolean

@@ -3,8 +3,8 @@ import { isThrottled } from '../throttle/replication-throttles.ts'
 import type { Following } from './following.ts'
 
 /**
- * Limits the rate at which this broker replicates throttled partitions (KIP-73). The throttle works by delaying
- * acknowledgements, since a leader only sends more records of a partition once earlier ones are acknowledged.
+ * Limits the rate at which this broker replicates throttled partitions (KIP-73) by delaying acknowledgements. This
+ * works because a leader sends more records for a partition only after the earlier ones are acknowledged.
  */
 export class Intake {
   readonly #context: ReplicationContext

@@ -10,14 +10,14 @@ export interface AfterTier {
   readonly prefix: NonNullable<Push['afterTier']>
 }
 
-/** Truncates a follower's log with exclusive access. Afterwards, the partition can be followed again. */
+/** Truncates a follower's log while holding exclusive access. The follower can then resume replication. */
 export function truncate(partition: Partition, truncation: Truncation | AfterTier, logger: Logger): Promise<void> {
   if (truncation.kind === 'after-tier') return restartAfterTier(partition, truncation, logger)
   const { kind, offset } = truncation
   const { name, openLog: log, state } = partition
   const { logEndOffset, highWatermark } = log
   const fields = { partition: name, leaderEpoch: state.leaderEpoch, to: offset, logEndOffset, highWatermark }
-  // Consumers may already have read these records, which were lost in an unclean leader election.
+  // These records were lost in an unclean leader election. Consumers may already have read them.
   if (offset < highWatermark) logger.warn(fields, 'Truncating below the high watermark')
   else logger.info(fields, 'Truncating to the offset where the log diverges from the leader')
   return partition.exclusively(() => (kind === 'reset' ? log.resetTo(offset) : log.truncateTo(offset)))

@@ -6,29 +6,29 @@ import { DeferredTask } from '../scheduling/deferred-task.ts'
 import { Timeouts } from '../scheduling/timeouts.ts'
 
 export interface AlterPartitionItem {
-  /** Returns the change that is currently needed, if any. It includes its epochs, so it is safe to send twice. */
+  /** Returns the change that is currently needed, if any. The change includes its epochs, so it is safe to resend. */
   change(): IsrChange | undefined
   /**
-   * Handles the controller's response. Returns the retry delay in milliseconds, or undefined for no retry. The outcome
-   * must be logged at `level`, which is 'debug' if the response is so large that it is summarized in a single line.
+   * Handles the controller's response. Returns the retry delay in milliseconds, or undefined if no retry is needed. The
+   * outcome must be logged at `level`. The level is 'debug' for a large response, which is summarized in a single line.
    */
   answered(outcome: IsrChangeOutcome, level: 'debug' | 'info'): number | undefined
 }
 
-/** More changes per call would block the event loops of the controller and this broker for too long. */
+/** A larger call would block the event loop for too long, both on the controller and on this broker. */
 const CHANGES_PER_CALL_MAX = 200
 /** A response with more changes than this is summarized in a single log line. */
 const LINES_MAX = 20
 
 /**
- * Sends partition changes to the controller. Concurrent changes are batched into one call, only one call is in flight
- * at a time, and a change that gets no response is retried after a backoff.
+ * Sends partition changes to the controller. Concurrent changes are batched into one call. Only one call is in flight
+ * at a time. If a change gets no response, it is retried after a backoff.
  */
 export class AlterPartitionManager {
   readonly #context: ReplicationContext
   readonly #authority: IsrAuthority
   readonly #queue = new Set<AlterPartitionItem>()
-  /** Items that are waiting for a retry, each with a function that cancels the backoff. */
+  /** Maps each item that is waiting for a retry to a function that cancels its backoff. */
   readonly #paused = new Map<AlterPartitionItem, () => void>()
   /** Items that have an unanswered earlier attempt. That attempt may still reach the controller. */
   readonly #unanswered = new WeakSet<AlterPartitionItem>()

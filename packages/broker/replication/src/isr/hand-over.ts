@@ -27,7 +27,7 @@ export class HandOver implements AlterPartitionItem {
   readonly #partition: ShortPartition
   readonly #leader: LeaderState
   #refusals = 0
-  /** True once no more retries will be made. */
+  /** True once the request will no longer be retried. */
   isOver = false
 
   constructor(context: ReplicationContext, partition: ShortPartition, leader: LeaderState) {
@@ -51,7 +51,7 @@ export class HandOver implements AlterPartitionItem {
   answered({ errorCode, leader }: IsrChangeOutcome): number | undefined {
     const { self, logger, limits } = this.#context
     const { name: partition } = this.#partition
-    // A controller of an earlier version accepts the request but does not change the leader.
+    // A controller that runs an earlier version accepts the request but does not change the leader.
     if (errorCode === ErrorCode.NONE && leader !== self.brokerId) {
       logger.info({ partition, leader }, 'Transferred leadership to another broker because the local disk is full')
       this.isOver = true

@@ -5,7 +5,7 @@ import { hasLostController, isolationOf } from './lost-followers.ts'
 
 /** How long the result of scanning all partitions is cached. */
 const SEARCH_AGE_MS_MAX = 100
-/** How long a report that a leader is cut off stays valid. The leader repeats the report with every heartbeat. */
+/** How long a leader's report that it is cut off stays valid. The leader repeats the report with every heartbeat. */
 const REPORT_AGE_MS_MAX = 1000
 
 /** Detects whether this broker is on the wrong side of a network partition. */
@@ -20,14 +20,14 @@ export class IsolationWatch {
     this.#partitions = partitions
   }
 
-  /** Set if this broker has lost the controller, and is either an isolated leader or follows a cut-off leader. */
+  /** Set if this broker has lost contact with the controller, and it is an isolated leader or follows a cut-off one. */
   get current(): Isolation | undefined {
     if (!hasLostController(this.#context)) return undefined
     const isReported = this.#context.clock.monotonicMs() - this.#reportedMs <= REPORT_AGE_MS_MAX
     return isReported ? 'cut-off' : this.asLeader
   }
 
-  /** The most severe isolation among the partitions that this broker leads. */
+  /** The most severe isolation state of any partition that this broker leads. */
   get asLeader(): Isolation | undefined {
     if (!hasLostController(this.#context)) return undefined
     const atMs = this.#context.clock.monotonicMs()
@@ -37,7 +37,7 @@ export class IsolationWatch {
     return this.#search.found
   }
 
-  /** Called when a leader that this broker follows has reported that it is cut off. */
+  /** Called when one of this broker's leaders reports that it is cut off. */
   leaderIsCutOff(): void {
     this.#reportedMs = this.#context.clock.monotonicMs()
   }

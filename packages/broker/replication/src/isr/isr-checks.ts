@@ -8,7 +8,7 @@ export interface CheckedIsr {
   reviewIsr(): void
 }
 
-/** Runs the timed ISR checks of this broker's leaders, with one timer for lag checks and one for reviews. */
+/** Runs the timed ISR checks for the partitions that this broker leads. Lag checks and reviews have one timer each. */
 export class IsrChecks {
   readonly #context: ReplicationContext
   readonly #lagging = new Set<CheckedIsr>()

@@ -4,7 +4,7 @@ import { graceFactor } from '../core/follower-contacts.ts'
 import type { LeaderState } from '../core/leader-state.ts'
 import type { Isolation } from '../types.ts'
 
-/** The controller counts as lost if it has not responded for this long, which is longer than a controller election. */
+/** The controller counts as lost after this long without a response. A controller election takes less time. */
 const CONTROLLER_LOST_MS = 1500
 
 interface MaybeLed {
@@ -13,7 +13,7 @@ interface MaybeLed {
   readonly leader: LeaderState | undefined
 }
 
-/** Returns the replicas with which the leader has had no contact for too long. */
+/** Returns the replicas that have been out of contact with the leader for too long. */
 export function lostAmong(context: ReplicationContext, leader: LeaderState, replicas: readonly BrokerId[]): BrokerId[] {
   const { contacts, detector, clock } = context
   const nowMs = clock.monotonicMs()
@@ -25,8 +25,8 @@ export function lostAmong(context: ReplicationContext, leader: LeaderState, repl
 }
 
 /**
- * Returns how this leader is isolated, or undefined if it is not. A leader that has lost contact with both the
- * controller and an electable replica may have been replaced without knowing it.
+ * Returns this leader's isolation state, or undefined if it is not isolated. A leader that has lost contact with both
+ * the controller and an electable replica may have been replaced without knowing it.
  */
 export function isolationOf(context: ReplicationContext, { topicId, index, leader }: MaybeLed): Isolation | undefined {
   const silenceMs = controllerSilenceMs(context)

@@ -4,7 +4,7 @@ import { isThrottled } from '../throttle/replication-throttles.ts'
 import type { Throttle } from '../throttle/throttle.ts'
 import type { PushSession } from './push-session.ts'
 
-/** Chunks are sized to take this long at the current rate, so that other partitions can be sent in between. */
+/** Each chunk takes this long to send at the current rate. Other partitions can send data between the chunks. */
 const PIECE_MS = 10
 const PIECE_BYTES_MIN = 65_536
 
@@ -44,12 +44,12 @@ export class CatchUpLimiter {
       this.#hold(throttle, session)
       return 0
     }
-    // Add the newly produced bytes. Small chunks alone would deliver less per round trip than producers write.
+    // Add the newly produced bytes. Without them, each round trip would carry less data than producers write.
     const freshBytes = throttles.includes(this.#context.throttles.leader) ? 0 : session.freshBytes
     return Math.min(most, freshBytes + Math.max(PIECE_BYTES_MIN, Math.ceil((rate * PIECE_MS) / 1000)))
   }
 
-  /** Reserves bytes that are about to be read. Returns a callback to report the bytes actually sent. */
+  /** Reserves bytes that are about to be read. Returns a callback for reporting how many bytes were actually sent. */
   reserve(session: PushSession, bytes: number): (sentBytes: number) => void {
     const throttles = this.#throttlesOf(session)
     for (const throttle of throttles) throttle.spend(bytes)
@@ -77,13 +77,13 @@ export class CatchUpLimiter {
     }
   }
 
-  /** Returns `none` for a follower that is in sync (KIP-73) or about to be. */
+  /** Returns `none` for a follower that is in sync (KIP-73) or almost in sync. */
   #throttlesOf({ partition }: PushSession): readonly Throttle[] {
     const { throttles, self } = this.#context
     const { leader, settings, index } = partition
     if (leader === undefined || leader.waitsFor(this.#follower)) return none
     const limits: Throttle[] = []
-    // Skip the catch-up throttle if the partition rejects writes, since producers then wait for the follower.
+    // Skip the catch-up throttle if the partition is rejecting writes, because producers are waiting for the follower.
     if (!leader.isUnderMinIsr(settings['min.insync.replicas'])) limits.push(throttles.catchUp)
     if (isThrottled(settings['leader.replication.throttled.replicas'], index, self.brokerId))
       limits.push(throttles.leader)

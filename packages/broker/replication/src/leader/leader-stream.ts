@@ -24,13 +24,13 @@ export interface LeaderStreamHost {
   readonly onEnd: (stream: LeaderStream, end: StreamEnd) => void
 }
 
-/** The leader's end of a follower's stream. It admits partitions and handles acks, while a `Pusher` sends records. */
+/** The leader's end of a follower's stream. It admits partitions and handles acks. A `Pusher` sends the records. */
 export class LeaderStream {
   readonly follower: BrokerId
   readonly #host: LeaderStreamHost
   readonly #stream: LeadStream
   readonly #sessions = new Map<number, PushSession>()
-  /** Requests whose metadata is newer than this broker's, by partition. `#parkedAt` maps handles to partitions. */
+  /** Requests that carry newer metadata than this broker has, by partition. `#parkedAt` maps handles to partitions. */
   readonly #parked = new Map<string, FollowPartition>()
   readonly #parkedAt = new Map<number, string>()
   readonly #pusher: Pusher
@@ -129,7 +129,7 @@ export class LeaderStream {
     for (const acknowledge of message.acknowledge) if (!this.#ended) this.#acknowledge(acknowledge)
   }
 
-  /** Followers of an earlier version cannot confirm receipt, so any message from them counts as contact. */
+  /** Followers that run an earlier version cannot confirm receipt, so any message from them counts as contact. */
   #noteContact({ echoes, echoMicros }: FollowerMessage): void {
     if (echoes && !this.#echoes) {
       this.#echoes = true
@@ -249,7 +249,7 @@ export class LeaderStream {
     this.#parkedAt.set(request.handle, key)
   }
 
-  /** Updates a parked request, because the follower will not report its new flushed or start offset again. */
+  /** Updates a parked request, because the follower reports each new flushed offset or start offset only once. */
   #acknowledgeParked({ handle, session, flushedOffset, logStartOffset }: Acknowledge): void {
     const key = this.#parkedAt.get(handle)
     const request = key === undefined ? undefined : this.#parked.get(key)

@@ -15,7 +15,7 @@ export interface LeaderStreamsPorts {
   readonly reportPeerDown: (broker: BrokerId) => void
 }
 
-/** The streams of all followers of this broker. Each follower has one stream, from its latest incarnation. */
+/** The streams from this broker's followers. Only the latest incarnation of each follower has a stream. */
 export class LeaderStreams {
   readonly #ports: LeaderStreamsPorts
   readonly #streams = new Set<LeaderStream>()
@@ -61,7 +61,7 @@ export class LeaderStreams {
     for (const stream of this.#streams) stream.close()
   }
 
-  /** Each window shrinks as followers are added. This bounds the memory held for followers that stop reading. */
+  /** Each window shrinks as followers are added. This limits the memory that stalled followers can tie up. */
   #windowBytes(): number {
     const { config, limits } = this.#ports.context
     const shareBytes = limits.streamsWindowBytes / Math.max(1, this.#streams.size)

@@ -11,7 +11,7 @@ export interface SessionOwner {
   dropped(session: PushSession): void
 }
 
-/** Pushes one partition to one follower, and tracks what was last sent and what is still unacknowledged. */
+/** Pushes one partition to one follower. Tracks what was sent last and what is still unacknowledged. */
 export class PushSession implements FollowerSession {
   readonly handle: number
   readonly session: number
@@ -20,7 +20,7 @@ export class PushSession implements FollowerSession {
   readonly leaderEpoch: LeaderEpoch
   readonly window = new PushWindow()
   readonly #owner: SessionOwner
-  /** The partition's `appendedBytes` up to which all bytes were either sent or counted as backlog. */
+  /** A position in the partition's `appendedBytes`. All earlier bytes were either sent or counted as backlog. */
   #countedBytes: number
   /** The next offset to send. The follower cannot acknowledge a higher offset. */
   nextOffset: Offset
@@ -29,7 +29,7 @@ export class PushSession implements FollowerSession {
   sentHighWatermark = Offset(-1)
   sentLogStartOffset = Offset(-1)
   sentTierEndOffset = Offset(-1)
-  /** The rest of the last push, if it is sent in parts. */
+  /** The remaining parts of the last push, if it is a multi-part push. */
   parts: PushParts | undefined
   /** True while records for this session are being read from a file. */
   reading = false
@@ -73,7 +73,7 @@ export class PushSession implements FollowerSession {
     if (!this.ended) this.#owner.dropped(this)
   }
 
-  /** Whether there is something that the follower has not been sent yet. */
+  /** Whether anything remains to be sent to the follower. */
   get behind(): boolean {
     const log = this.partition.openLog
     return (
@@ -94,7 +94,7 @@ export class PushSession implements FollowerSession {
     this.#lastPushMs = pushMs
   }
 
-  /** Unsent bytes produced since the follower was last in sync. They bypass the throttle so that it can catch up. */
+  /** Unsent bytes produced since the follower fell out of sync. They bypass the throttle so that it can catch up. */
   get freshBytes(): number {
     return this.partition.appendedBytes - this.#countedBytes
   }
@@ -110,7 +110,7 @@ export class PushSession implements FollowerSession {
     return sentBytes - fresh
   }
 
-  /** Creates a push, adding the current high watermark and log start offset. */
+  /** Creates a push that includes the current high watermark and log start offset. */
   push(what: Pick<PushInput, 'records' | 'part' | 'errorCode'>): PushInput {
     const { highWatermark, logStartOffset, tierEndOffset, mayHaveGaps } = this.partition.openLog
     this.sentHighWatermark = highWatermark

@@ -18,20 +18,20 @@ export interface DamagedReplicasPorts {
 interface Damaged {
   readonly damage: Error
   readonly withdrawal: AlterPartitionItem
-  /** The leader epoch that the withdrawal started, or undefined if the replica has not been withdrawn yet. */
+  /** The leader epoch that began with the withdrawal, or undefined if the replica has not been withdrawn yet. */
   withdrawnIn: LeaderEpoch | undefined
   refusals: number
 }
 
-/** The backoff after a rejected withdrawal doubles up to this limit. */
+/** The maximum backoff after a withdrawal is rejected. The backoff doubles until it reaches this limit. */
 const RETRY_MS_MAX = 10_000
 
 /**
- * Handles replicas on this broker whose logs are damaged or in an offline log dir. Each one is withdrawn: the
- * controller removes it from the ISR and the eligible leader replicas, which starts a new leader epoch. Once another
- * broker leads, the log is set aside (or left in its offline dir), and the replica restarts as an empty follower. If no
- * other replica can lead, the controller rejects the withdrawal and the log is kept. Invariant: a log is only set aside
- * if its replica cannot be elected, except in an unclean election.
+ * Handles local replicas whose logs are damaged or in an offline log dir. Each such replica is withdrawn. This means
+ * that the controller removes it from the ISR and the eligible leader replicas, and starts a new leader epoch. Once
+ * another broker is the leader, the log is set aside (or left in its offline dir). The replica then restarts as an
+ * empty follower. If no other replica can lead, the controller rejects the withdrawal and the log is kept. Invariant: a
+ * log is set aside only if its replica cannot win a clean election.
  */
 export class DamagedReplicas {
   readonly #ports: DamagedReplicasPorts
@@ -57,7 +57,7 @@ export class DamagedReplicas {
     this.#ports.alterPartition.submit(withdrawal)
   }
 
-  /** Whether the replica may restart empty: it was withdrawn, and another broker leads in that epoch or later. */
+  /** True if the replica was withdrawn and another broker leads in that epoch or later. It may then restart empty. */
   mayStartEmpty(partition: Partition): boolean {
     const damaged = this.#damaged.get(partition)
     const { leader, leaderEpoch } = partition.metadata
@@ -65,7 +65,7 @@ export class DamagedReplicas {
     return leader !== NO_BROKER && leader !== this.#ports.context.self.brokerId && this.#ports.logs.usable
   }
 
-  /** Called on a metadata change for a replica that cannot restart yet. An unclean election may have elected it. */
+  /** Called when the metadata changes before a replica can restart. The replica may have won an unclean election. */
   recheck(partition: Partition): void {
     const damaged = this.#damaged.get(partition)
     const leads = partition.metadata.leader === this.#ports.context.self.brokerId

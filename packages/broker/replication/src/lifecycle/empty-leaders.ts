@@ -19,9 +19,9 @@ interface Lookup {
 }
 
 /**
- * An empty replica of a tiered partition may be elected after all other replicas were lost. Before leading, the replica
- * looks up the records in the bucket and continues its log after them. Otherwise it would hide those records and reuse
- * their offsets.
+ * An empty replica of a tiered partition may be elected after all other replicas were lost. Before it becomes leader,
+ * the replica looks up the records in the bucket and starts its log where they end. Otherwise it would hide those
+ * records and reuse their offsets.
  */
 export class EmptyLeaders {
   readonly #ports: EmptyLeadersPorts
@@ -46,7 +46,7 @@ export class EmptyLeaders {
     else if (isr.length > 1 || leaderEpoch === firstEpoch) this.#complete.add(partition)
   }
 
-  /** Whether a replica that is about to lead can do so now, must wait for `onResponse`, or must prepare its log. */
+  /** Decides whether an elected replica can lead now, must wait for `onResponse`, or must prepare its log first. */
   nextStep(partition: Partition, log: PartitionLog): 'lead' | 'wait' | (() => Promise<void>) {
     const lookup = this.#lookups.get(partition)
     if (lookup === undefined) {

@@ -21,7 +21,7 @@ export interface MetadataApplierPorts {
   readonly followerStreams: FollowerStreams
 }
 
-/** Applies metadata changes to the partitions, touching only the partitions listed in a delta. */
+/** Applies metadata changes to the partitions. It touches only the partitions that a delta lists. */
 export class MetadataApplier {
   readonly #ports: MetadataApplierPorts
   #phase: 'new' | 'waiting' | 'running' | 'stopped' = 'new'
@@ -54,7 +54,7 @@ export class MetadataApplier {
     for (const broker of delta.brokers) this.#applyBroker(broker)
   }
 
-  /** A change to this broker's epoch or registration may allow it to lead and follow. */
+  /** When this broker's epoch or registration changes, it may become able to act as a leader or follower. */
   registrationChanged(): void {
     if (this.#phase !== 'running') return this.#maybeBegin()
     const { partitions, lifecycle, followerStreams } = this.#ports
@@ -63,9 +63,9 @@ export class MetadataApplier {
   }
 
   /**
-   * Starts once the metadata contains the registration of this process. Earlier metadata is outdated. Acting on it
-   * could delete a replica that was moved away and has since been moved back, or resume the leadership of an earlier
-   * process. (B1, B8)
+   * Starts once the metadata contains this process's registration. Earlier metadata is outdated. By acting on it, the
+   * broker could resume an earlier process's leadership, or delete a replica that was moved away and then moved back.
+   * (B1, B8)
    */
   #maybeBegin(): void {
     const { context, lifecycle } = this.#ports
@@ -142,8 +142,8 @@ export class MetadataApplier {
   }
 
   /**
-   * Removes the logs of partitions that moved to other brokers while this broker was down. A log that belongs to no
-   * known partition is kept with a warning, so that an operator can decide what to do. (B8, B9)
+   * Removes the logs of partitions that moved to other brokers while this broker was down. If a log belongs to no known
+   * partition, it is kept and a warning is logged, so that an operator can decide what to do. (B8, B9)
    */
   #handleStrays(): void {
     const { context, partitions, logs, lifecycle } = this.#ports

@@ -22,14 +22,14 @@ export interface PartitionLifecyclePorts extends Omit<PartitionPorts, 'host'> {
   readonly logs: LogManager
   readonly topicSettings: (topic: string) => LogConfig
   readonly leaderStreams: LeaderStreams
-  /** Called when every log is open and every partition has the role assigned by the metadata. */
+  /** Called when every log is open and every partition has taken its assigned role. */
   readonly onSettled: () => void
 }
 
 /**
- * Opens and deletes partition logs, and gives each partition the role assigned by the metadata. A partition leaves its
- * old role immediately, so that a fenced leader stops in the same event-loop iteration (P14). It takes the next role
- * once its log is no longer busy.
+ * Opens and deletes partition logs, and gives each partition the role that the metadata assigns to it. A partition
+ * leaves its old role immediately, so that a fenced leader stops in the same event-loop iteration (P14). The partition
+ * takes its next role once its log is no longer busy.
  */
 export class PartitionLifecycle implements PartitionHost {
   readonly #ports: PartitionLifecyclePorts
@@ -37,7 +37,7 @@ export class PartitionLifecycle implements PartitionHost {
   readonly #partitionPorts: PartitionPorts
   readonly #damaged: DamagedReplicas
   readonly #emptyLeaders: EmptyLeaders
-  /** Partitions that have left their role and wait for the next one. */
+  /** Partitions that have left their old role and are waiting for the next one. */
   readonly #next: TimeSlicedQueue<Partition>
   /** Deletions in progress, by name. A new partition with that name uses the same directory, so it must wait. */
   readonly #deleting = new Map<string, Promise<void>>()
@@ -59,12 +59,12 @@ export class PartitionLifecycle implements PartitionHost {
     this.#emptyLeaders = new EmptyLeaders({ context, logs, onResponse: (partition) => this.settle(partition) })
   }
 
-  /** Whether every log is open and every partition has the role assigned by the metadata. */
+  /** Whether every log is open and every partition has taken its assigned role. */
   get settled(): boolean {
     return this.#openings.size === 0 && this.#next.idle
   }
 
-  /** Applies the metadata of a partition that has a replica here. `isNew` is only used if a `Partition` is created. */
+  /** Applies the metadata of a locally hosted partition. `isNew` matters only when a `Partition` is created. */
   host(metadata: PartitionImage, options: { readonly isNew: boolean }): void {
     const present = this.#ports.partitions.get(metadata.topicId, metadata.partition)
     if (present !== undefined) present.metadata = metadata
@@ -90,20 +90,20 @@ export class PartitionLifecycle implements PartitionHost {
     if (!partitions.hasTopic(topicId)) meters.removeTopic(identity.topic)
   }
 
-  /** Removes the log of a partition that has moved to other brokers while this one was down. */
+  /** Removes the log of a partition that moved to other brokers while this broker was down. */
   removeMoved({ topic, partition, topicId }: LogIdentity): void {
     const name = `${topic}-${partition}`
     this.#context.logger.info({ partition: name }, 'Removing a replica that has moved to another broker')
     this.#noteDeletion(name, this.#deleteLog({ name, topicId, partition }))
   }
 
-  /** Sets aside a log that is no longer assigned to this broker after a quorum recovery. */
+  /** Sets a log aside because it is no longer assigned to this broker after a quorum recovery. */
   setAsideForgotten({ topic, partition, topicId }: LogIdentity): void {
     const name = `${topic}-${partition}`
     this.#noteDeletion(name, this.#setAsideForgotten({ name, topicId, partition }))
   }
 
-  /** Removes the empty directory of a partition that left this broker while it was down. */
+  /** Removes the empty directory of a partition that was moved away while this broker was down. */
   removeUnwritten(name: string): void {
     const removal = this.#ports.logs.removeUnwritten(name).catch((error: unknown) => {
       this.#context.logger.warn({ partition: name, error }, 'Cannot remove the empty directory of a partition')
@@ -115,7 +115,7 @@ export class PartitionLifecycle implements PartitionHost {
     partition.reconfigure(this.#ports.topicSettings(partition.identity.topic))
   }
 
-  /** Starts giving a partition the role and ISR assigned by the metadata. */
+  /** Starts to apply the role and ISR from the metadata to a partition. */
   settle(partition: Partition): void {
     if (partition.removed || this.#closed) return
     const change = partition.state.classify(partition.metadata)
@@ -134,7 +134,7 @@ export class PartitionLifecycle implements PartitionHost {
     return leader?.leaderEpoch === metadata.leaderEpoch - 1 && busy === undefined && log?.failure === undefined
   }
 
-  /** Handles an unusable replica by asking the controller to remove it from the ISR and to elect another leader. */
+  /** Asks the controller to remove an unusable replica from the ISR and to elect another leader. */
   logFailed(partition: Partition, failure: Error): void {
     if (partition.removed || this.#closed) return
     const { state, metadata, leader } = partition
@@ -156,7 +156,7 @@ export class PartitionLifecycle implements PartitionHost {
     this.#next.runNow(partition)
   }
 
-  /** Leaves all roles. Resolves when no log operation is in progress. */
+  /** Makes every partition leave its role. Resolves when no log operation is in progress. */
   async close(): Promise<void> {
     this.#closed = true
     const { partitions } = this.#ports
@@ -199,7 +199,7 @@ export class PartitionLifecycle implements PartitionHost {
   }
 
   #lead(partition: Partition, log: PartitionLog): void {
-    // Until this process has registered, the leaderships in the metadata are those of an earlier process. (B1)
+    // Until this process has registered, any leadership in the metadata belongs to an earlier process. (B1)
     if (!isRegistered(this.#context)) return
     const step = this.#emptyLeaders.nextStep(partition, log)
     if (step === 'wait') return
@@ -305,7 +305,7 @@ interface DeletedLog extends Pick<LogIdentity, 'topicId' | 'partition'> {
   readonly name: string
 }
 
-/** A failed log dir logs one error itself, so its partitions only log warnings. */
+/** A log dir failure is already logged once as an error, so the affected partitions use the warning level. */
 function levelOf(failure: Error): 'warn' | 'error' {
   return failure instanceof LogDirOfflineError ? 'warn' : 'error'
 }

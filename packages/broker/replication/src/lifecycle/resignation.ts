@@ -7,9 +7,9 @@ import type { AlterPartitionItem } from '../isr/alter-partition-manager.ts'
 import type { Partition } from '../partition.ts'
 
 /**
- * Asks the controller to remove this broker from the ISR when it leads a partition and its replica is unusable. Another
- * broker then becomes leader. If no other replica is in sync, no request is sent and the partition stays offline until
- * the disk is back.
+ * Asks the controller to remove this broker from the ISR, because this broker is the leader and its replica is
+ * unusable. Another broker then becomes leader. If no other replica is in sync, no request is sent. The partition then
+ * stays offline until the disk is back.
  */
 export class Resignation implements AlterPartitionItem {
   readonly #context: ReplicationContext
@@ -17,7 +17,7 @@ export class Resignation implements AlterPartitionItem {
   readonly #leaderEpoch: LeaderEpoch
   readonly #isr: IsrState | undefined
 
-  /** `isr` is the last ISR that this broker knew as leader. It may be newer than the metadata. */
+  /** `isr` is the last ISR that this broker saw while it was the leader. It may be newer than the metadata. */
   constructor(context: ReplicationContext, partition: Partition, isr: IsrState | undefined) {
     this.#context = context
     this.#partition = partition

@@ -3,9 +3,9 @@ import { encodeProducerSnapshot, isTiered, type PartitionLog } from '@gregor/log
 import { type MetadataImage, originOf, type PartitionOrigin } from '@gregor/metadata'
 
 /**
- * Returns the work that the log of a restored or undeleted topic needs before the replica takes a role, or undefined if
- * there is none. The log may be new. It may also predate the deletion and contain records that were never uploaded. The
- * offsets of those records are now being reused.
+ * Returns the work, if any, that must be done on the log of a restored or undeleted topic before the replica takes a
+ * role. The log may be new. It may also predate the deletion and contain records that were never uploaded. The offsets
+ * of those records are now being reused.
  */
 export function restartOf(image: MetadataImage, log: PartitionLog): (() => Promise<void>) | undefined {
   const origin = originOf(image, log.identity.topicId)
@@ -17,7 +17,7 @@ export function restartOf(image: MetadataImage, log: PartitionLog): (() => Promi
   return restartAt(log, start)
 }
 
-/** Empties a log, and restarts it at the end of the records that exist only in the bucket. */
+/** Empties a log and restarts it where the bucket's records end. Those records exist only in the bucket. */
 export function restartAt(log: PartitionLog, { startOffset, endOffset, epochs }: PartitionOrigin): () => Promise<void> {
   const prefix = {
     endOffset: Offset(endOffset),

@@ -12,7 +12,7 @@ export interface PartitionGaugeSources {
   readonly partitionSeriesMax: number
 }
 
-/** Maintains series for the first `partitionSeriesMax` replicas only, since thousands would make scrapes expensive. */
+/** Only the first `partitionSeriesMax` replicas get metric series. Thousands of series would make scrapes expensive. */
 export function keepPartitionGauges(
   metrics: Metrics,
   { partitions, image, partitionSeriesMax: seriesMax }: PartitionGaugeSources
@@ -49,7 +49,7 @@ function show(partition: Partition, image: MetadataImage, series: ReplicaSeries)
   for (const name of names) series[name].set(values?.[name] ?? 0)
 }
 
-/** Returns undefined if this broker is not the leader, in which case the gauges are zero, as in Kafka. */
+/** Returns undefined if this broker is not the leader. The gauges are then zero, as in Kafka. */
 function valuesOf(
   { leader, log, settings, topicId, index }: Partition,
   image: MetadataImage

@@ -4,7 +4,7 @@ const byPartition = ['topic', 'partition'] as const
 
 /**
  * Metric names follow the common Prometheus exporter rules for Kafka, so that existing dashboards and alerts work. As
- * in Kafka, each per-topic metric also has an unlabeled series for all topics.
+ * in Kafka, each per-topic metric also has an unlabeled series with the total for all topics.
  */
 export const replicationMetrics = defineMetrics({
   leaderCount: {

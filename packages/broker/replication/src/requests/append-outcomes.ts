@@ -42,7 +42,7 @@ export function cutOffOutcome({ name }: Partition): AppendOutcome {
   return refusedAppend(ErrorCode.NOT_LEADER_OR_FOLLOWER, message)
 }
 
-/** The outcome if the records were appended, but the brokers or disks that `acks` requires did not confirm in time. */
+/** The outcome if the records were appended but the confirmation required by `acks` did not arrive in time. */
 export function unconfirmedOutcome(acks: AppendRequest['acks'], partition: Partition, end: Offset): AppendOutcome {
   if (acks === -1 && partition.isolation === 'cut-off') return cutOffOutcome(partition)
   const lacking = acks === -1 ? partition.explainMinIsr() : undefined

@@ -9,7 +9,7 @@ export class AppendQueue<Append> {
     this.#append = append
   }
 
-  /** Whether no batch is being prepared. If so, there is no need to call `waits`. */
+  /** True if no batch is being prepared. In that case there is no need to call `waits`. */
   get idle(): boolean {
     return this.#waiting.size === 0
   }

@@ -4,7 +4,7 @@ import type { PartitionOrigin } from '@gregor/metadata'
 
 /** The records that exist only in tiered storage: from the log start offset up to the local start offset (KIP-405). */
 export interface ColdRecords {
-  /** `remote.fetch.max.wait.ms`: how long an empty fetch waits for these records, even beyond its max wait. */
+  /** `remote.fetch.max.wait.ms`: how long an empty fetch waits for these records, even if its max wait is shorter. */
   readonly waitMs: number
   /**
    * Returns undefined if `read` would not have to wait for tiered storage. Otherwise starts fetching the missing data,
@@ -24,9 +24,9 @@ export interface ColdRecords {
 export type ColdRecordsOf = (log: PartitionLog) => ColdRecords | undefined
 
 /**
- * Looks up the records that tiered storage holds for a partition from before a leader epoch. Returns undefined if there
- * are none. A required lookup is retried until it succeeds or is aborted. An optional lookup returns undefined if
- * tiered storage fails or is slow. Never rejects.
+ * Looks up a partition's tiered records that predate a leader epoch. Returns undefined if there are none. A required
+ * lookup is retried until it succeeds or is aborted. An optional lookup returns undefined if tiered storage fails or is
+ * slow. Never rejects.
  */
 export type TierRemainsOf = (
   log: PartitionLog,

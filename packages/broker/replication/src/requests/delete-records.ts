@@ -6,7 +6,7 @@ import type { Led, HostedPartitions } from '../hosted-partitions.ts'
 import type { DeleteRecordsOutcome, Replicas } from '../types.ts'
 import type { Timeouts } from '../scheduling/timeouts.ts'
 
-/** The special offset that means the high watermark in a request. */
+/** In a request, this special offset stands for the high watermark. */
 const HIGH_WATERMARK = -1
 const NO_WATERMARK = Offset(-1)
 
@@ -17,8 +17,8 @@ export interface RecordDeleterPorts {
 }
 
 /**
- * Deletes the records below an offset on all replicas (KIP-107). This only moves the log start offset, which followers
- * adopt. Retention on each broker then removes the segments that are entirely below it.
+ * Deletes the records below an offset on all replicas (KIP-107). This only moves the log start offset, and followers
+ * adopt the new value. Retention on each broker then removes the segments that are entirely below that offset.
  */
 export class RecordDeleter {
   readonly #ports: RecordDeleterPorts
@@ -79,7 +79,7 @@ export class RecordDeleter {
   }
 }
 
-/** Avoids OFFSET_OUT_OF_RANGE if this leader does not know yet what is committed (P12), or may have been replaced. */
+/** Avoids OFFSET_OUT_OF_RANGE if this leader may have been replaced or does not yet know what is committed (P12). */
 function outOfRangeCode({ leader, log, partition }: Led): number {
   const isInContact = leader.isInContact(partition.settings['min.insync.replicas'])
   const isCertain = leader.knowsCommitted(log.highWatermark) && isInContact

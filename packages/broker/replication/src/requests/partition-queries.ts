@@ -107,7 +107,7 @@ export class PartitionQueries {
 /**
  * Returns the end offset of the largest known epoch that does not exceed `asked`. As in Kafka, an epoch that is older
  * than all known epochs ends where the first known epoch starts. Such an epoch either had no records or lost them to
- * retention, so a consumer that has not read beyond that offset has lost nothing.
+ * retention. A consumer has therefore lost nothing unless it has read beyond that offset.
  */
 function epochEnd({ leader, log }: Led, asked: LeaderEpoch): Pick<EpochEndOutcome, 'leaderEpoch' | 'endOffset'> {
   const unknown = { leaderEpoch: NO_EPOCH, endOffset: NO_OFFSET }

@@ -10,7 +10,7 @@ import {
 import type { LeaderState } from '../core/leader-state.ts'
 import type { Led, HostedPartitions } from '../hosted-partitions.ts'
 
-/** This broker is not, or no longer, the partition leader. Anything read so far must be discarded. */
+/** This broker is not the partition leader, or has lost leadership. Anything read so far must be discarded. */
 export class NotLeaderError extends Error {
   override readonly name = 'NotLeaderError'
 }
@@ -18,7 +18,7 @@ export class NotLeaderError extends Error {
 /** Roughly a few thousand records, which a coordinator can load in a few milliseconds. */
 const CHUNK_BYTES = 131_072
 
-/** Limits loading to one chunk per event-loop iteration, however many partitions are being read concurrently. */
+/** Loads at most one chunk per event-loop iteration, no matter how many partitions are being read. */
 export interface ScanScheduler {
   readonly scans: Semaphore
   readonly scheduler: Scheduler

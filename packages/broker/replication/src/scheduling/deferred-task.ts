@@ -1,6 +1,6 @@
 import type { Scheduler } from '@gregor/base'
 
-// Captured up front, so that fake timers installed later by a test cannot stall in-process brokers.
+// Capture this at load time, so that a test's fake timers cannot stall in-process brokers.
 const { queueMicrotask } = globalThis
 
 /** Runs a task once, no matter how many times it was scheduled since its last run. */

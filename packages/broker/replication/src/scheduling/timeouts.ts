@@ -5,7 +5,7 @@ export interface Expiring {
   expire(): void
 }
 
-/** The timeouts of all waiting requests of one kind, with a single timer. */
+/** Uses a single timer to track the timeouts of all waiting requests of one kind. */
 export class Timeouts {
   readonly #clock: Clock
   readonly #scheduler: Scheduler

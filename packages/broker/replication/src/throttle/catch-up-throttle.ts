@@ -9,7 +9,7 @@ const IDLE_INTERVALS = 10
 /** How often the latency baseline is renewed. Otherwise an earlier latency peak would mask the impact of catch-up. */
 const USUAL_MS = 15_000
 
-/** Limits what this broker sends to followers that are catching up, to minimize the impact on producers. */
+/** Limits the rate at which this broker sends to followers that are catching up. This protects producers. */
 export class CatchUpThrottle extends Throttle {
   readonly #clock: Clock
   readonly #scheduler: Scheduler

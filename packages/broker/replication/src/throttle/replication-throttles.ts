@@ -9,7 +9,7 @@ export type ReplicationRates = Pick<
 >
 
 export class ReplicationThrottles {
-  /** Limits the total sent to all out-of-sync replicas. */
+  /** Limits the total rate at which records are sent to out-of-sync replicas. */
   readonly catchUp: CatchUpThrottle
   /** These throttles limit the bytes sent and received for partitions that an operator has throttled (KIP-73). */
   readonly leader: Throttle

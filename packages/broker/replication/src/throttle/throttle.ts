@@ -46,7 +46,7 @@ export class Throttle {
     this.#spent.add(bytes, nowMs)
   }
 
-  /** Calls `resume` when more bytes may be sent. A caller with more to send rejoins the back of the queue. */
+  /** Calls `resume` when more bytes may be sent. A caller that has more to send goes to the back of the queue. */
   wait(resume: () => void): void {
     this.#waiting.add(resume)
     this.#arm()

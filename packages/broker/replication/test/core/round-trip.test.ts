@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { RoundTrip } from '../../src/core/round-trip.ts'
 
-/** Returns the estimate after one initial sample, followed by four seconds of a different sample. */
+/** Feeds in one initial sample and then a different value for four seconds. Returns the resulting estimate. */
 function estimateAfter(firstMs: number, laterMs: number): number {
   const roundTrip = new RoundTrip()
   roundTrip.note(firstMs, 0)

@@ -6,7 +6,7 @@ import { p0, SimCluster, topic, topicId } from '../support/sim-cluster.ts'
 
 test('a partition being reassigned is not under-replicated, and its copy traffic is counted separately', async () => {
   const { metrics, values, scrape } = recordingMetrics()
-  // All brokers write their gauges to the same registry, so make the broker that writes last the leader.
+  // All brokers write their gauges to the same registry, so the leader must be the broker that writes last.
   const cluster = await SimCluster.start({ brokers: 3, replicas: [3, 1], metrics })
   const value = (name: keyof typeof replicationMetrics, ...labels: string[]): number =>
     values.get([replicationMetrics[name].name, ...labels].join(' ')) ?? 0

@@ -8,7 +8,7 @@ import { SimCluster, topic, topicId, valuesOf } from '../support/sim-cluster.ts'
 
 type Prepared = Awaited<ReturnType<PrepareBatch>>
 
-/** Starts a cluster in which the test controls when batches are prepared, and returns the pending preparations. */
+/** Starts a cluster in which the test controls when batches are prepared. Returns the pending preparations. */
 async function start() {
   const tasks: { readonly finish: () => void; readonly die: () => void }[] = []
   const { metrics, values: counts } = recordingMetrics()

@@ -4,7 +4,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { DeleteRecordsOutcome } from '../../src/index.ts'
 import { p0, SimCluster, type SimClusterOptions, topicId, valuesOf } from '../support/sim-cluster.ts'
 
-/** Records `0` to `9` in batches of two, committed on all replicas. */
+/** Starts a cluster with the records `0` to `9` in batches of two. They are committed on all replicas. */
 async function withTen(options: SimClusterOptions = {}): Promise<SimCluster> {
   const cluster = await SimCluster.start(options)
   for (let first = 0; first < 10; first += 2) cluster.append(1, [`${first}`, `${first + 1}`])

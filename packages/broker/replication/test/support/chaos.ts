@@ -12,15 +12,15 @@ interface Happening {
 }
 
 /**
- * Runs a cluster with random scheduling and random faults, and checks the invariants after each step: no acknowledged
- * record is lost or changed, each epoch has one leader, and no served record changes later.
+ * Runs a cluster with random scheduling and random faults. After each step it checks three invariants: no acknowledged
+ * record is lost or changed, each epoch has one leader, and no record changes after it is served.
  */
 export class Chaos {
   readonly cluster: SimCluster
   readonly history: string[] = []
-  /** Value at each offset that was acknowledged with acks=all. */
+  /** The values that were acknowledged with acks=all, by offset. */
   readonly #acknowledged = new Map<number, string>()
-  /** Value at each offset that a consumer has seen. */
+  /** The values that consumers have seen, by offset. */
   readonly #served = new Map<number, string>()
   readonly #leaders = new Map<number, number>()
   readonly #watched = new WeakSet<SimNode>()
@@ -72,7 +72,7 @@ export class Chaos {
     ]
   }
 
-  /** Each seed gets its own mix of faults. Most faults are rare or absent, so that the others hit a working cluster. */
+  /** Each seed gets its own mix of faults. Most are rare or disabled, so that the others hit a healthy cluster. */
   #someFaults(): Happening[] {
     const faults: Happening[] = [
       { weight: 5, name: 'crash', run: () => this.#crash() },
@@ -148,7 +148,7 @@ export class Chaos {
     watch()
   }
 
-  /** P3: what is acknowledged is durable on every member of the controller's ISR. */
+  /** P3: acknowledged records are durable on every member of the controller's ISR. */
   #checkOnInSyncReplicas(leader: SimNode, offset: number): void {
     const { image } = this.cluster
     if (leader.store.partition(topicId, p0)?.leaderEpoch !== image.leaderEpoch) return
@@ -240,7 +240,7 @@ export class Chaos {
     if (this.cluster.controller.moveLeader(topicId, 0, to)) this.#note(`move to ${to}`)
   }
 
-  /** P1, P7: each epoch has one leader, which has all acknowledged records. */
+  /** P1, P7: each epoch has one leader, and that leader has all acknowledged records. */
   #watch(node: SimNode): void {
     if (this.#watched.has(node)) return
     this.#watched.add(node)

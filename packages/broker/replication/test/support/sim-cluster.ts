@@ -46,7 +46,7 @@ export interface SimClusterOptions {
   readonly prepareBatch?: PrepareBatch
   /** `log.dirs` of all brokers. The default is a single dir. */
   readonly logDirs?: readonly string[]
-  /** Brokers that run a version that cannot receive a push in several parts. */
+  /** The brokers whose version cannot receive multi-part pushes. */
   readonly earlierVersions?: readonly number[]
 }
 
@@ -63,7 +63,7 @@ export class SimCluster implements NodeWorld {
   readonly time = new SimTime()
   readonly random
   readonly logger: Logger
-  /** Applies to brokers that start from now on. */
+  /** Changes apply only to brokers that start afterwards. */
   config: Partial<ReplicationConfig & ReplicationLimits>
   readonly controller: SimController
   readonly nodes = new Map<number, SimNode>()
@@ -72,16 +72,16 @@ export class SimCluster implements NodeWorld {
   readonly calls: Call[] = []
   readonly heldOperations: (() => void)[] = []
   readonly peersDown: string[] = []
-  /** Directions in which no new link can be opened, as "1>2". */
+  /** The directions in which no new link can be opened. Each has the form "1>2". */
   readonly cut = new Set<string>()
   /** Brokers that currently run an earlier version. */
   readonly earlierVersions = new Set<number>()
   readonly metrics: Metrics | undefined
   readonly #defaultSettings: LogConfig
   readonly #settings = new Map<string, LogConfig>()
-  /** Whether file operations are held until the test, or `settle`, releases them. */
+  /** Whether file operations are held until the test or `settle` releases them. */
   holdFiles = false
-  /** Brokers whose disks do not respond, and their pending operations. */
+  /** The pending operations of each broker whose disk is not responding. */
   readonly #stuckDisks = new Map<number, { readonly dir: string; readonly operations: (() => void)[] }>()
   readonly #failingDisks = new Set<number>()
   readonly #fullDisks = new Set<number>()
@@ -106,7 +106,7 @@ export class SimCluster implements NodeWorld {
     this.#defaultSettings = { ...testLogConfig, 'min.insync.replicas': minIsr, 'flush.before.ack': flushBeforeAck }
   }
 
-  /** Starts brokers 1 … n, with one partition of topic "orders" on them. */
+  /** Starts brokers 1 … n, which host one partition of the topic "orders". */
   static async start(options: SimClusterOptions = {}): Promise<SimCluster> {
     const cluster = new SimCluster(options)
     for (const id of options.earlierVersions ?? []) cluster.earlierVersions.add(id)
@@ -160,7 +160,7 @@ export class SimCluster implements NodeWorld {
     return node
   }
 
-  /** Cuts the power of one broker. The controller does not know yet. */
+  /** Cuts the power to one broker. The controller does not notice yet. */
   crash(id: number, options?: CrashOptions): void {
     const node = this.node(id)
     this.disks.set(id, node.crash(options))
@@ -248,7 +248,7 @@ export class SimCluster implements NodeWorld {
     else this.#fullDisks.delete(id)
   }
 
-  /** Makes these log dirs of a broker return errors from now on, and restores all its other dirs. */
+  /** Makes the given log dirs of a broker return errors. All its other dirs work again. */
   failDirs(id: number, ...dirs: string[]): void {
     this.#failingDirs.set(id, dirs)
   }
@@ -284,7 +284,7 @@ export class SimCluster implements NodeWorld {
     return this.links.filter((link) => !link.ended)
   }
 
-  /** Runs everything that can run without time passing. */
+  /** Runs everything that can run without advancing the clock. */
   async settle(): Promise<void> {
     for (let rounds = 0; ; rounds++) {
       if (rounds > 10_000) throw new Error('the cluster does not come to rest')
@@ -315,7 +315,7 @@ export class SimCluster implements NodeWorld {
     }
   }
 
-  /** Advances the time, and lets everything settle at each timer on the way. */
+  /** Advances the time. After each timer fires, it lets everything settle. */
   async advance(ms: number): Promise<void> {
     const endMs = this.time.nowMs + ms
     await this.settle()

@@ -13,7 +13,7 @@ interface Handlers<Incoming> {
   readonly onEnd: (end: StreamEnd) => void
 }
 
-/** One end of a stream. Sent messages wait in the other end's queue, as bytes, until the test delivers them. */
+/** One end of a stream. Sent messages are encoded and wait in the other end's queue until the test delivers them. */
 class End<Outgoing, Incoming> implements PeerStream<Outgoing, Incoming> {
   readonly inbox: Incoming[] = []
   writable = true
@@ -63,7 +63,7 @@ class End<Outgoing, Incoming> implements PeerStream<Outgoing, Incoming> {
   }
 }
 
-/** A Follow stream between two simulated brokers, over the real message codecs. */
+/** A Follow stream between two simulated brokers. It uses the real message codecs. */
 export class SimLink {
   readonly follower: End<FollowerMessageInput, LeaderMessage>
   readonly leader: End<LeaderMessageInput, FollowerMessage>
@@ -73,8 +73,8 @@ export class SimLink {
   frozen = false
 
   /**
-   * With `takesParts` false, the follower acts like a version that supports neither parts nor echoes, and does not
-   * report its log start offset.
+   * If `takesParts` is false, the follower acts like an earlier version. It supports neither parts nor echoes, and it
+   * does not report its log start offset.
    */
   constructor(followerId: number, leaderId: number, { takesParts }: { readonly takesParts: boolean }) {
     this.followerId = followerId

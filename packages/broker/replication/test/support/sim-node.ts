@@ -58,7 +58,7 @@ export interface NodeWorld {
   readonly logDirs: readonly string[]
 }
 
-/** One process of a broker: replication over the real log on a simulated disk. */
+/** One broker process. It runs replication with the real log on a simulated disk. */
 export class SimNode {
   readonly id: BrokerId
   readonly scheduler: SimScheduler

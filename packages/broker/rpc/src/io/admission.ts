@@ -4,7 +4,7 @@ import { checkGreeting, parseGreeting } from '../handshake.ts'
 import type { PeerIdentity } from '../peer-stream.ts'
 import type { LocalIdentity } from '../peers.ts'
 
-/** Accepts or rejects a caller before any of its messages is read; the error is sent to the caller. */
+/** Accepts or rejects a caller before any of its messages are read. A rejected caller receives the error. */
 export type Admit = (
   metadata: Metadata,
   from: { readonly remote: string; readonly method: string }
@@ -16,7 +16,7 @@ export function createAdmission(options: {
   readonly closing: () => boolean
 }): Admit {
   const { identity, logger, closing } = options
-  // A misconfigured peer retries several times a second, so warn only once until the reason changes.
+  // A misconfigured peer retries several times a second, so warn again only when the reason changes.
   let warned = ''
   return (metadata, { remote, method }) => {
     if (closing()) return err(`node ${identity.nodeId} is shutting down`)

@@ -10,7 +10,7 @@ import { grpcTarget } from './options.ts'
 export interface ChannelSecurity {
   /** Creates the client for a new connection, using the current certificates. */
   readonly createClient: (address: PeerAddress, options: ChannelOptions) => Client
-  /** Called when a stream or call of a client has failed. `details` is the error text from grpc-js. */
+  /** Called when one of a client's streams or calls has failed. `details` is the error text from grpc-js. */
   readonly failed: (address: PeerAddress, client: Client, details: string) => void
 }
 
@@ -32,7 +32,7 @@ class TlsChannels implements ChannelSecurity {
   readonly #security: PeerSecurity
   readonly #logger: Logger
   #context: SecureContext
-  /** Addresses of nodes without TLS, if plaintext is allowed, and the clients for those nodes. */
+  /** The addresses of nodes without TLS, and the clients for those nodes. Used only if plaintext is allowed. */
   readonly #withoutTls = new Set<string>()
   readonly #plaintextClients = new WeakSet<Client>()
   readonly #loggedMs = new Map<number, number>()

@@ -1,9 +1,9 @@
 import { type Client, connectivityState } from '@grpc/grpc-js'
 
 /**
- * A connection to one address, without backoff. After the connection is lost, the next use creates a new grpc-js
- * channel, which connects immediately. The built-in reconnect logic of grpc-js would fail every use until its
- * exponential backoff expires.
+ * A connection to one address that reconnects without backoff. After the connection is lost, the next request creates a
+ * new grpc-js channel, which connects immediately. The built-in reconnect logic of grpc-js would fail every request
+ * until its exponential backoff expired.
  */
 export class Channel {
   readonly #create: () => Client
@@ -18,13 +18,13 @@ export class Channel {
     return this.#client
   }
 
-  /** Existing streams on `client` continue; new ones use a new connection. */
+  /** Existing streams keep using `client`. New streams use a new connection. */
   discard(client: Client): void {
     if (this.#client === client) this.#client = undefined
     client.close()
   }
 
-  /** Called after a deadline, because an unconnected channel may wait minutes for a response to its SYN. */
+  /** Called when a deadline expires, because an unconnected channel may wait minutes for a response to its SYN. */
   discardUnlessReady(client: Client): void {
     if (this.#client !== client) return
     if (client.getChannel().getConnectivityState(false) !== connectivityState.READY) this.discard(client)

@@ -57,7 +57,7 @@ export function openStream<RequestInput, Response>(
     breakDuplex: () => call.cancel()
   })
   let lingering: NodeJS.Timeout | undefined
-  // Before the first read, grpc-js buffers without limit. After that read, it stops once its small buffer is full.
+  // Until the first read, grpc-js buffers without limit. After that, it stops receiving when its small buffer is full.
   call.read(0)
   // The server sends its headers when it has accepted the stream.
   call.once('metadata', () => {

@@ -1,6 +1,6 @@
 import type { PeerStream, StreamEnd } from '../peer-stream.ts'
 
-/** Returns a stream that could not be opened and only reports its end to the listener. */
+/** Returns a stand-in for a stream that could not be opened. It only tells the listener that it has ended. */
 export function endedStream<Outgoing, Incoming>(end: StreamEnd): PeerStream<Outgoing, Incoming> {
   return {
     writable: false,

@@ -6,7 +6,7 @@ import { decodeRaftBatch, prepareRaftBatch } from '../raft-codec.ts'
 import type { RaftBatch } from '../peers.ts'
 import type { Codec, PreparedMessage } from '../wire/codec.ts'
 
-/** A method of `proto/`, with the message types that this package exposes. */
+/** A method from `proto/`, typed with the messages that this package exposes. */
 export interface PeerMethod<RequestInput, Request, ResponseInput, Response> {
   readonly name: 'exchange' | 'session' | 'follow' | 'relay' | 'call' | 'ping'
   readonly path: string

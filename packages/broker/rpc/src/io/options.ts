@@ -20,14 +20,14 @@ export function serverOptions(limits: PeerLimits): ChannelOptions {
 export function channelOptions(limits: PeerLimits): ChannelOptions {
   return {
     ...commonOptions(limits),
-    // With its own subchannel pool, a new channel connects immediately, regardless of the backoff of other channels.
+    // A channel with its own subchannel pool connects immediately, even while other channels are backing off.
     'grpc.use_local_subchannel_pool': 1,
     'grpc-node.flow_control_window': limits.receiveWindowBytes,
     // Disable transparent retries, because requests may have side effects. This also removes the retry buffer, so a
     // write completes only when it reaches the connection. The send window relies on that.
     'grpc.enable_retries': 0,
     'grpc.per_rpc_retry_buffer_size': 0,
-    // Connect to peers directly, ignoring any proxy in the environment, and do not take service configs from DNS.
+    // Connect to peers directly. Ignore any proxy in the environment and any service configs in DNS.
     'grpc.enable_http_proxy': 0,
     'grpc.service_config_disable_resolution': 1
   }

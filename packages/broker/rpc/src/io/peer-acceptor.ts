@@ -3,7 +3,7 @@ import { remoteText } from '@gregor/base'
 import { TlsAcceptor, type TlsRefusal } from '@gregor/tls'
 import { type PeerSecurity, whyNotANode } from '../peer-security.ts'
 
-/** A client that failed to authenticate as a node of this cluster. */
+/** A client that could not prove that it is a node of this cluster. */
 export interface RefusedClient extends TlsRefusal {
   readonly client: string
 }
@@ -15,7 +15,7 @@ export interface PeerAcceptorOptions {
   readonly onRefused: (client: RefusedClient) => void
 }
 
-/** Performs the TLS handshake with clients. Nothing else is read from a client that is not a node of this cluster. */
+/** Performs the TLS handshake. Nothing more is read from a client unless it is a node of this cluster. */
 export class PeerAcceptor {
   readonly #options: PeerAcceptorOptions
   readonly #tls: TlsAcceptor

@@ -38,9 +38,9 @@ export interface PeerConnectionOptions {
 const SMALL_CALL_BYTES_MAX = 64 * 1024
 
 /**
- * After these statuses, the next use resolves the name again and reconnects. A rejection may come from another node
- * that has taken over the address. Without a reconnect, the connection to that node would stay open after DNS is
- * corrected.
+ * After one of these statuses, the next request resolves the name again and reconnects. A rejection may come from
+ * another node that has taken over the address. Without a reconnect, the connection to that node would stay open even
+ * after DNS is corrected.
  */
 const reconnectAfter: ReadonlySet<Status | undefined> = new Set([Status.UNAVAILABLE, refusedStatus])
 
@@ -54,9 +54,9 @@ export class GrpcPeerConnection implements PeerConnection {
   readonly #large: Channel
   /** The connection for replicated records. */
   readonly #bulk: Channel
-  /** A separate connection for requests relayed from HTTP clients, so that they cannot use up all streams. */
+  /** Relayed HTTP requests have their own connection, so that they cannot use up the streams of other connections. */
   readonly #relayed: Channel
-  /** Callbacks that end the open streams and calls on `close`. */
+  /** `close` runs these callbacks to end the open streams and calls. */
   readonly #open = new Set<() => void>()
   readonly #callSeconds: Histogram
   #closed = false
@@ -92,8 +92,8 @@ export class GrpcPeerConnection implements PeerConnection {
   async call(request: CallRequestInput, { deadlineMs }: { readonly deadlineMs: number }): Promise<CallResponse> {
     const startMs = performance.now()
     const prepared = callMethod.prepareRequest(request)
-    // Any node accepts a call for `ANY_NODE`, so a stale connection would go unnoticed. Use a new one to resolve the
-    // name again.
+    // Any node accepts a call for `ANY_NODE`, so a stale connection would go unnoticed. Open a new connection so that
+    // the name is resolved again.
     const fresh = this.address.nodeId === ANY_NODE ? this.#channel() : undefined
     const channel = fresh ?? (prepared.length > SMALL_CALL_BYTES_MAX ? this.#large : this.#control)
     try {

@@ -29,7 +29,7 @@ export interface PeerListenerOptions {
   /** Use 0 for any free port. */
   readonly port: number
   readonly protocols: readonly PeerProtocol[]
-  /** How long a connection may be silent before its first bytes, in milliseconds. */
+  /** How long to wait for the first bytes of a connection, in milliseconds. */
   readonly timeoutMs: number
   /** Called when a client was disconnected because its first bytes matched no peer protocol. */
   readonly onUnexpectedClient: (client: UnexpectedClient) => void
@@ -37,15 +37,15 @@ export interface PeerListenerOptions {
 
 export interface PeerListener {
   readonly port: number
-  /** Stops accepting connections, and closes those not yet recognized. Peer connections stay open. */
+  /** Stops accepting connections and closes any that have not been identified yet. Peer connections stay open. */
   close(): void
 }
 
 /**
- * Accepts connections, and hands over those whose first bytes match a peer protocol. Only these bytes are read here;
- * the new owner reads the rest from the socket.
+ * Accepts connections, and hands over those whose first bytes match a peer protocol. Only these bytes are read here.
+ * The new owner reads the rest from the socket.
  *
- * If listening fails on every address of the host, rejects with the error for the first address.
+ * If none of the host's addresses can be bound, the promise rejects with the error for the first address.
  */
 export async function listenForPeers(options: PeerListenerOptions): Promise<PeerListener> {
   const undecided = new Set<Socket>()
@@ -121,7 +121,7 @@ function acceptClient(
     socket.unshift(bytes)
     protocol.accept(socket)
   }
-  // If this process was stalled, bytes that arrived in time are still unread. `setImmediate` lets them be read.
+  // After a process stall, bytes that arrived in time may still be unread. `setImmediate` lets Node read them first.
   const rejectUnread = (): void => void setImmediate(() => undecided.has(socket) && rejectClient())
   const timer = setTimeout(rejectUnread, timeoutMs)
   undecided.add(socket)

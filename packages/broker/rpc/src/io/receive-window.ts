@@ -6,8 +6,8 @@ import type { Server } from '@grpc/grpc-js'
  * `grpc-node.flow_control_window` and keep the HTTP/2 default of 64 KiB, so a large request would take one round trip
  * per 64 KiB.
  *
- * The option only works for clients, and the HTTP/2 servers are private fields. If grpc-js renames them, large requests
- * still work but are slow, and the window test fails.
+ * That option works only for clients, so this function accesses the HTTP/2 servers through private fields. If grpc-js
+ * renames those fields, large requests become slow and the window test fails.
  */
 export function openReceiveWindow(server: Server, windowBytes: number): void {
   const servers = server['http2Servers'] as ReadonlyMap<Http2Server, unknown> | undefined

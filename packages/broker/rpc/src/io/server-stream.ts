@@ -32,7 +32,7 @@ export function acceptStream<Request, ResponseInput>({
     limits,
     meter,
     closeDuplex: () => call.end(),
-    // gRPC's compression.md prescribes UNIMPLEMENTED for a compression that the server does not support.
+    // gRPC's compression.md prescribes UNIMPLEMENTED if the server does not support the compression algorithm.
     breakDuplex: (message, isUnsupported) =>
       endWith(call, isUnsupported ? Status.UNIMPLEMENTED : Status.INTERNAL, message)
   })
@@ -52,7 +52,7 @@ export function acceptStream<Request, ResponseInput>({
   return stream
 }
 
-/** Ends a stream with a status other than OK; grpc-js takes it from an 'error' event. */
+/** Ends a stream with a status other than OK. grpc-js reads the status from an 'error' event. */
 export function endWith(call: ServerStream, code: Status, details: string): void {
   const error: Partial<ServiceError> = Object.assign(new Error(details), { code, details })
   call.emit('error', error)

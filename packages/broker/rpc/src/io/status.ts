@@ -22,7 +22,7 @@ function reasonOf(details: string): string {
   return details.replace(/\.? Resolution note: *$/, '')
 }
 
-/** Derives why a stream ended from its status. `peer` names the other end. */
+/** Converts a stream's status into the reason why the stream ended. `peer` names the other end. */
 export function streamEndOf({ code, details }: GrpcStatus, peer: string): StreamEnd {
   if (code === Status.OK) return { kind: 'closed', message: `${peer} ended the stream` }
   if (refusals.has(code)) return { kind: 'refused', message: `refused by ${peer}: ${details}` }

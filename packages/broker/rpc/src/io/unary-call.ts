@@ -43,7 +43,7 @@ export function startCall<Response>(options: Options<Response>): PendingCall<Res
   return { answer, cancel: () => call?.cancel() }
 }
 
-/** Returns the gRPC status of a failed call, or undefined if the call failed before it had one. */
+/** Returns the gRPC status of a failed call, or undefined if the call failed without a status. */
 export function statusOf(error: unknown): Partial<ServiceError> | undefined {
   return error instanceof PeerError ? (error.cause as Partial<ServiceError> | undefined) : undefined
 }

@@ -12,7 +12,7 @@ export interface Codec<Message, Input> {
   readonly prepare: (message: Input) => PreparedMessage
 }
 
-/** A message whose size is known and that will be written later. The message must not change until then. */
+/** A message whose size has been computed. The message must not change until it has been written. */
 export interface PreparedMessage {
   readonly length: number
   readonly write: (writer: WireWriter) => void

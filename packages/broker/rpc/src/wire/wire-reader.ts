@@ -8,7 +8,7 @@ export function createReader(bytes: Uint8Array): Reader {
 
 export const noBytes: Buffer = Buffer.alloc(0)
 
-/** protobufjs reads 64-bit integers as Long when that package is installed, otherwise as number. */
+/** protobufjs returns a 64-bit integer as a Long if that package is installed, and as a number otherwise. */
 export function readSint64(reader: Reader): number {
   const value = reader.sint64() as unknown as number | { toNumber(): number }
   return typeof value === 'number' ? value : value.toNumber()

@@ -1,7 +1,7 @@
 /**
- * Writes protobuf's wire format into a buffer of exactly the right size. The protobufjs Writer grows a pooled buffer
- * and moves nested messages to prepend their length, which would copy every replicated byte three times. Here sizes are
- * computed first, and each byte is copied once.
+ * Writes protobuf's wire format into a buffer of exactly the right size. The protobufjs Writer would copy every
+ * replicated byte three times, because it grows a pooled buffer and moves nested messages to prepend their length. This
+ * class computes sizes first and copies each byte once.
  */
 export class WireWriter {
   readonly #buffer: Buffer

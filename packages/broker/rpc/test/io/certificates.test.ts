@@ -1,5 +1,4 @@
-// Tests mutual TLS between nodes, and the rejection of other clients, including some with certificates from the same
-// CA.
+// Tests mutual TLS between nodes. Other clients must be rejected, even some whose certificates come from the same CA.
 import { copyFileSync } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -74,7 +73,7 @@ const ping = (connection: PeerConnection): Promise<unknown> =>
     (error: unknown) => error
   )
 
-/** One call to each service on the port. Each resolves once the call has failed or succeeded. */
+/** One function per service on the port. Each makes a call and resolves once that call has failed or succeeded. */
 const services: Readonly<Record<string, (connection: PeerConnection) => Promise<unknown>>> = {
   raft: async (connection) => {
     const stream = connection.raft()

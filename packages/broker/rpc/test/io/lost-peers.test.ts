@@ -6,7 +6,7 @@ import { cleanUp, collect, connectTo, deferred, startMute, startNode, startProxy
 // All timeouts are far longer than the test timeout, so that only the event under test can end a stream.
 const patient = { keepaliveTimeMs: 600_000, keepaliveTimeoutMs: 600_000, connectTimeoutMs: 600_000 }
 
-/** Returns handlers that send a greeting on each stream, and a record of how those streams ended. */
+/** Returns handlers that send a greeting on each stream. Also returns a record of how those streams ended. */
 function greeter() {
   const ends: Promise<StreamEnd>[] = []
   const greet = (stream: PeerStream<{ heartbeat?: never }, unknown>): void => {

@@ -94,7 +94,7 @@ describe('a connection to the peer port', () => {
   test('does not delay shutdown if it has sent nothing', async () => {
     const { port } = await startServer()
     const socket = await dial(port)
-    // The silent connection is accepted before the connection of this ping.
+    // The server accepts the silent connection before it accepts the connection for this ping.
     await connectTo({ from: 2, to: 1, port }).ping({ deadlineMs: 10_000 })
     await Promise.all([once(socket, 'close'), server!.close()])
   })

@@ -7,7 +7,7 @@ const mebibyte = 1024 * 1024
 const body = Buffer.alloc(4 * mebibyte, 'gregor')
 const patience = { deadlineMs: 10_000 }
 
-/** Larger than the initial window of a connection, so that it uses the channel for large calls. */
+/** This request exceeds the initial window of a connection, so it uses the channel for large calls. */
 const first = { forward: { body: Buffer.alloc(100 * 1024) } }
 
 const confState = { voters: [1, 2], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }

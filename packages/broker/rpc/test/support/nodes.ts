@@ -118,7 +118,7 @@ export function collect<Outgoing, Incoming>(
   return { messages, arrived, ended }
 }
 
-/** Returns a promise and its resolve function, for capturing the arguments of a handler. */
+/** Returns a promise and its resolve function. Tests use them to capture the arguments of a handler. */
 export function deferred<Value>(): { readonly promise: Promise<Value>; readonly resolve: (value: Value) => void } {
   let resolve: (value: Value) => void = () => {}
   const promise = new Promise<Value>((settle) => {
@@ -127,7 +127,7 @@ export function deferred<Value>(): { readonly promise: Promise<Value>; readonly 
   return { promise, resolve }
 }
 
-/** A TCP proxy in front of a node, which simulates kernel and network failures. */
+/** A TCP proxy that sits in front of a node and simulates kernel and network failures. */
 export interface Proxy {
   readonly port: number
   /** Simulates a dying process: connections are reset or closed on both sides, and new ones are refused. */
@@ -137,7 +137,7 @@ export interface Proxy {
   /** Simulates a cut cable: all traffic stops, and neither side is notified. */
   freeze(): void
   /**
-   * Drops all traffic from the node to its clients. Anything that still reaches the node was sent without waiting for a
+   * Drops all traffic from the node to its clients. Any data that the node still receives must have been sent before a
    * reply.
    */
   silenceNode(): void
@@ -147,7 +147,7 @@ export interface Proxy {
   stuck(count: number): Promise<void>
 }
 
-/** A connection stalls after delivering `bytesMax` bytes to the node, which simulates a slow network. */
+/** To simulate a slow network, each connection stalls after it delivers `bytesMax` bytes to the node. */
 export async function startProxy(firstTargetPort: number, { bytesMax = Infinity } = {}): Promise<Proxy> {
   let targetPort = firstTargetPort
   const sockets = new Set<Socket>()

@@ -12,7 +12,7 @@ import {
   WireWriter
 } from '../../src/wire/wire-writer.ts'
 
-/** Writes `value` into a buffer of the predicted size, followed by one guard byte that must stay unchanged. */
+/** Writes `value` into a buffer of the predicted size. A guard byte follows the buffer and must stay unchanged. */
 function written(size: number, write: (writer: WireWriter) => void): Buffer {
   const buffer = Buffer.alloc(size + 1, 0xee)
   const writer = new WireWriter(buffer)
