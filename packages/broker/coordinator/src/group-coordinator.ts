@@ -72,7 +72,7 @@ interface GroupCoordinatorOptions extends TopicLayout, RuntimePorts {
   /** Used to query partition leaders. If undefined, group lag is not measured. */
   readonly lag?: LagPorts
   readonly shareStates: ShareStates
-  /** If undefined, state that a migration left in the wrong partition is not relocated. */
+  /** If undefined, the coordinator does not relocate state that is in the wrong partition after a migration. */
   readonly relocation?: RelocationPorts
   readonly random: Random
   readonly metrics: Metrics
@@ -134,7 +134,7 @@ export class GroupCoordinator {
     this.runtime.onLeadership(partition, leading, epoch)
   }
 
-  /** Called when topics are created, deleted or given more partitions. Groups then check their subscriptions. */
+  /** Called when topics are created, deleted or expanded. Groups then check their subscriptions. */
   onTopicsChanged(names: readonly string[]): void {
     const topics = new Set(names)
     this.runtime.broadcast(() => ({ type: 'topics-changed', topics }))
@@ -185,7 +185,7 @@ export class GroupCoordinator {
     })
   }
 
-  /** LeaveGroup (key 13), v0-5. Before v3, there is a single top-level member and a top-level error. */
+  /** LeaveGroup (key 13), v0-5. Before v3, the request names one member, and its error is top-level. */
   async leave(request: LeaveGroupRequest, version: number): Promise<LeaveGroupResponse> {
     const batched = version >= 3
     const { groupId, memberId } = request
@@ -344,7 +344,7 @@ export class GroupCoordinator {
     })
   }
 
-  /** Runs share group tasks and feeds their outcomes back to the core. All other events are logged and counted. */
+  /** Runs share group tasks and reports the results to the core. Logs and counts all other events. */
   private createObserver(): RuntimeObserver<GroupOutput> {
     const { logger, metrics, shareStates } = this.options
     const observer = createGroupObserver(logger, metrics)

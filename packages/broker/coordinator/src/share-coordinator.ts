@@ -23,7 +23,7 @@ import type {
 interface ShareCoordinatorOptions extends ShareCoreOptions, TopicLayout, RuntimePorts {
   /** The partitions of __share_group_state that this broker leads. */
   readonly log: PrunableLog
-  /** If undefined, state that a migration left in the wrong partition is not relocated. */
+  /** If undefined, the coordinator does not relocate state that is in the wrong partition after a migration. */
   readonly relocation?: RelocationPorts
   readonly metrics: Metrics
 }
@@ -125,7 +125,7 @@ export class ShareCoordinator implements ShareStates {
     )
   }
 
-  /** Prunes one partition at a time, so that their snapshots are not all written at once. */
+  /** Prunes the partitions one at a time, so that their snapshots are not all written at once. */
   async #prune(): Promise<void> {
     const { log } = this.#options
     for (const partition of Array.from(this.#runtime.activePartitions())) {

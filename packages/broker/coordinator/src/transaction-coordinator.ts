@@ -39,15 +39,15 @@ import { createTransactionObserver } from './transaction/transaction-observer.ts
 
 interface TransactionCoordinatorOptions extends TopicLayout, RuntimePorts {
   readonly settings: TransactionSettings
-  /** Returns a producer id that was never used. Rejects if the controller cannot be reached. */
+  /** Returns an unused producer id. Rejects if the controller cannot be reached. */
   readonly takeProducerId: () => Promise<number>
   readonly markers: MarkerPorts
-  /** If undefined, state that a migration left in the wrong partition is not relocated. */
+  /** If undefined, the coordinator does not relocate state that is in the wrong partition after a migration. */
   readonly relocation?: RelocationPorts
   readonly metrics: Metrics
 }
 
-/** The id and epoch are those that the producer wants to continue with (KIP-360), or -1 for a new producer. */
+/** The producer sends the id and epoch that it wants to keep using (KIP-360). A new producer sends -1. */
 interface InitTransactionalProducer extends ProducerClaim {
   readonly timeoutMs: number
 }
@@ -64,9 +64,9 @@ interface EndTransaction extends ProducerClaim {
 
 /**
  * Coordinates transactions. This broker coordinates a transaction if it leads the transaction's partition of
- * __transaction_state. No method rejects: each resolves, with an error code if necessary (NOT_COORDINATOR,
- * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE …). Callers check that partitions exist, and translate errors
- * that older request versions do not support.
+ * __transaction_state. No method rejects. Failures are returned as error codes (NOT_COORDINATOR,
+ * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE …). Callers check that partitions exist. They also translate
+ * errors that older request versions do not support.
  */
 export class TransactionCoordinator {
   readonly relocation: Relocation<TransactionRecord>
@@ -157,7 +157,7 @@ export class TransactionCoordinator {
     }))
   }
 
-  /** Adds partitions to the current transaction, or starts a new one. Resolves with an error code. */
+  /** Adds partitions to the current transaction, or starts a new transaction. Resolves with an error code. */
   addPartitions(request: AddPartitions): Promise<number> {
     return this.submit<number>(request.transactionalId, {
       input: (requestId) => ({ type: 'add-partitions', requestId, ...request }),
@@ -220,7 +220,7 @@ export class TransactionCoordinator {
     return response(ErrorCode.NONE, lists.flat())
   }
 
-  /** Passes a request to the core, and resubmits it with a new producer id in the rare case that the core needs one. */
+  /** Passes a request to the core. If the core needs a new producer id, which is rare, resubmits it with one. */
   private async submitWithId(
     transactionalId: string,
     input: (

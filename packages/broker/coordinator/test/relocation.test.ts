@@ -1,4 +1,4 @@
-// Tests moving groups out of the partition where Kafka left them. The simulator's upgrade tests add crashes.
+// Tests moving groups that Kafka stored in the wrong partition. The simulator's upgrade tests also cover crashes.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { buildRecordBatch, ErrorCode } from '@gregor/protocol'
 import { describe, expect, test } from '@jest/globals'

@@ -35,7 +35,7 @@ export interface BrokerOptions {
   readonly nodeId: BrokerId
   /** The addresses to listen on. The addresses advertised to clients are in the broker's registration. */
   readonly listeners: readonly ListenerAddress[]
-  /** The node's static config, for the handlers' settings and for DescribeConfigs. */
+  /** The node's static config. It provides the handlers' settings and the values for DescribeConfigs. */
   readonly config: BrokerConfig
   /** Accepts connections. This is `createKafkaListener` from `io/`, except in the simulator. */
   readonly createListener: CreateClientListener
@@ -49,7 +49,7 @@ export interface BrokerOptions {
   readonly ports: BrokerPorts
 }
 
-/** Broker internals for serving clients that do not use a Kafka listener. The same rules apply to these clients. */
+/** The broker internals needed to serve clients without a Kafka listener. The same rules apply to those clients. */
 export interface BrokerInside {
   readonly dispatcher: Dispatcher
   /** Dispatches the broker's own requests, without ACLs or quotas. */
@@ -63,8 +63,8 @@ export interface BrokerInside {
 }
 
 /**
- * The Kafka protocol side of a node. A request passes through these files, and its response passes through the first
- * three in reverse order:
+ * The Kafka protocol side of a node. A request passes through the following files. Its response passes back through the
+ * first three.
  *
  * - `io/client-socket.ts` turns received bytes into frames, as memory allows, and writes responses
  * - `requests/request-pipeline.ts` keeps a connection's requests and responses in order
@@ -89,7 +89,7 @@ export interface KafkaBroker {
   readonly isOutOfDescriptors: boolean
 }
 
-/** Responses that name other brokers as leaders are delayed by this much, so this broker can notice a crash first. */
+/** The delay for responses that name other brokers as leaders. It gives this broker time to notice a crash. */
 const NOTICE_MS = 10
 
 /**

@@ -43,7 +43,7 @@ export interface AdminForwarder {
     options: {
       readonly timeoutMs: number
       readonly from: ForwardedFrom
-      /** Called on a retry. An earlier attempt may have taken effect, and the response covers only the last one. */
+      /** Called on a retry. An earlier attempt may have taken effect, but only the last response is seen. */
       readonly onResent?: () => void
     }
   ): Promise<Response>
@@ -55,7 +55,7 @@ export interface ProducerIdAllocator {
   allocateProducerIds(): Promise<{ readonly first: ProducerId; readonly count: number }>
 }
 
-/** The partitions to which a producer is about to append in its transaction. */
+/** The partitions that a producer is about to write to in its transaction. */
 export interface TransactionWrite {
   readonly transactionalId: string
   readonly producerId: ProducerId
@@ -71,8 +71,8 @@ export interface TransactionWrite {
 }
 
 /**
- * Verifies a transactional write before the append, by asking the transaction coordinator, which may be on any broker.
- * These steps prevent a late batch from opening a transaction that never ends (KIP-890):
+ * Asks the transaction coordinator to verify a write before it is appended. The coordinator may be on any broker. These
+ * steps prevent a late batch from opening a transaction that never ends (KIP-890):
  * 1. Call `Replicas.transactionOf` for each partition. If a transaction is open, append the batch without verification.
  * 2. `verify` the other partitions, with one call per transactional id.
  * 3. Append the allowed batches, passing the `guard` from step 1 as `transactionGuard`. The log rejects a batch with
@@ -157,7 +157,7 @@ export interface LogDirs {
   moveReplica(place: { readonly topic: string; readonly partition: PartitionIndex }, dir: string): Promise<number>
 }
 
-/** A topic's requirement that its keys or values refer to registered schemas. */
+/** A topic-level rule that requires keys or values to refer to registered schemas. */
 export interface SchemaRule {
   readonly topic: string
   readonly field: 'key' | 'value'
@@ -165,7 +165,7 @@ export interface SchemaRule {
   readonly strategy: string
 }
 
-/** Resolves with the batch's violation of the rules, if any. Rejects if the schema registry is unavailable. */
+/** Resolves with a fault if the batch violates the rules. Rejects if the schema registry is unavailable. */
 export type CheckSchemas = (batch: Buffer, rules: readonly SchemaRule[]) => Promise<RecordsFault | undefined>
 
 /** Everything that the broker needs from the rest of the process. A handler gets only the ports it declares. */

@@ -12,7 +12,7 @@ import { sampleMessage } from './support/sample-message.ts'
 
 const name = 'flights'
 
-/** Sets up a broker that leads the topic, with a controller that has a canned response for this API. */
+/** Sets up a broker that leads the topic. Its controller has a canned response for this API. */
 async function setUp({ key, response }: ApiSchema, version: number): Promise<{ harness: Harness; topicId: string }> {
   const harness = new Harness({ time: realTime })
   const topicId = harness.cluster.addTopic({ name, leaders: [1] })
@@ -53,7 +53,7 @@ describe('every advertised version gets a response when all dependencies fail', 
   })
 })
 
-/** Returns every error code in a response, with UNKNOWN_SERVER_ERROR as 'unknown'. */
+/** Returns every error code in a response. UNKNOWN_SERVER_ERROR is returned as 'unknown'. */
 function errorsIn(value: unknown): (number | 'unknown')[] {
   if (Array.isArray(value)) return value.flatMap(errorsIn)
   if (value === null || typeof value !== 'object' || Buffer.isBuffer(value)) return []

@@ -1,4 +1,4 @@
-// Adopts group state that Kafka left in another partition. This code runs in the partition where the group belongs.
+// Adopts group state that Kafka wrote to another partition. This code runs in the partition where the group belongs.
 // Anything already written to this partition is newer and takes precedence.
 import { type Adoption, COPIED, type Misplaced } from '../relocation/inputs.ts'
 import { committedResponse, type RequestId } from '../runtime/core.ts'
@@ -23,7 +23,7 @@ interface Adopting {
 export function adoptGroup(adopting: Adopting, requestId: RequestId<Adoption | number>): void {
   const { context, misplaced, superseded } = adopting
   const missing = missingRecords(adopting, 'newest')
-  // Skip partitions with a pending transactional offset, which is newer and would be discarded by the write. If the
+  // Skip partitions with a pending transactional offset. That offset is newer, and the write would discard it. If the
   // transaction aborts, a later round writes the skipped offset.
   const records = missing.filter((record) => record.type !== 'offset' || !context.state.pendingOffsets.has(record.key))
   const isUndecided = misplaced.isUndecided && !superseded.hasGroup(misplaced.key, 'newest')
@@ -64,7 +64,7 @@ function isOffsetMissing({ context, superseded }: Adopting, { key, value }: Offs
   if (superseded.hasOffset(key, view) || context.cluster.topics.byName(key.topic) === undefined) return false
   const { offsets } = context.state
   const own = view === 'newest' ? offsets.get(key) : offsets.committed(key)
-  // An older offset in this partition must have been copied before one of Kafka's transactions committed.
+  // If this partition has an older offset, it was copied before one of Kafka's transactions committed.
   return own === undefined || own.commitTimestampMs < value!.commitTimestampMs
 }
 

@@ -94,13 +94,13 @@ export class GroupContext {
     if (timer !== undefined) this.effects.push({ type: 'cancel-timer', timer })
   }
 
-  /** `held` is the assignment of the member that the event is about. */
+  /** `held` is the assignment of the affected member. */
   emit(event: GroupEvent, held?: Assignment): void {
     recordInHistory(this, event, held)
     this.effects.push({ type: 'event', event })
   }
 
-  /** Requests calls to the share coordinators. Their outcomes come back as an input. */
+  /** Asks for calls to be made to the share coordinators. The results come back as an input. */
   run(task: StateTask): void {
     this.effects.push({ type: 'event', event: task })
   }

@@ -62,7 +62,7 @@ export function groupRecordTombstones({ state }: GroupContext, groupId: string):
   return consumerGroup === undefined ? [{ type: 'group', group: groupId, value: null }] : groupTombstones(consumerGroup)
 }
 
-/** Drops the soft state of a deleted group. Members that have joined in the meantime continue in a new group. */
+/** Drops the soft state of a deleted group. If members have joined in the meantime, they form a new group. */
 export function dropSoftState(context: GroupContext, groupId: string): void {
   const classic = context.state.classicGroups.get(groupId)
   if (classic?.state === GroupStateName.empty) {

@@ -13,7 +13,7 @@ const MINUTE_MS = 60_000
 /** Returns when an offset's retention period starts, or undefined if the offset currently cannot expire. */
 type RetentionStart = (topic: string, offset: CommittedOffset) => number | undefined
 
-/** Deletes expired offsets, and groups that have neither members nor offsets (KIP-211). Share groups never expire. */
+/** Deletes expired offsets (KIP-211). Also deletes groups with no members or offsets, except for share groups. */
 export function sweep(context: GroupContext): void {
   context.setTimer(context.settings['offsets.retention.check.interval.ms'], { type: 'sweep-timer' })
   for (const groupId of groupIds(context.state)) {

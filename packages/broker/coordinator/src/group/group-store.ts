@@ -3,7 +3,7 @@ import type { VersionedMap } from '../runtime/versioned-map.ts'
 interface StoredGroup<Record> {
   readonly exists: boolean
   readonly existsCommitted: boolean
-  /** Whether the group is deleted and would remain so after a rollback. */
+  /** Whether the group is deleted and a rollback would not restore it. */
   readonly isVacant: boolean
   replay(record: Record): void
 }
@@ -20,7 +20,7 @@ export class GroupStore<
     this.create = create
   }
 
-  /** Returns the group including uncommitted changes, or undefined if it does not exist. */
+  /** Returns the group with its uncommitted changes applied, or undefined if it does not exist. */
   get(groupId: string): Group | undefined {
     const group = this.groups.get(groupId)
     return group?.exists === true ? group : undefined

@@ -26,7 +26,7 @@ export interface GroupClient {
   readonly clientId: string
   /** In Kafka's format, such as "/127.0.0.1". */
   readonly clientHost: string
-  /** Whether the client's regular expression is allowed to match a topic. If undefined, all topics are allowed. */
+  /** Whether the client's regular expression is allowed to match a topic. If undefined, it may match any topic. */
   readonly seesTopic?: ((topic: string) => boolean) | undefined
 }
 
@@ -57,7 +57,7 @@ export interface OffsetCommitInput extends RequestInput<'offset-commit', OffsetC
 
 export interface TxnOffsetCommitInput extends RequestInput<'txn-offset-commit', TxnOffsetCommitResponse> {
   readonly request: TxnOffsetCommitRequest
-  /** The guard from the log's verification, or undefined if the transaction was already open in the log. */
+  /** The guard that the log returned during verification. Undefined if the transaction was already open there. */
   readonly guard: number | undefined
 }
 
@@ -81,7 +81,7 @@ export interface DescribeInput extends RequestInput<'describe', DescribedGroup> 
 
 export interface GroupHistory {
   readonly errorCode: number
-  /** When the coordinator loaded the group. Earlier events are not known. */
+  /** The time at which the coordinator loaded the group. Earlier events are not known. */
   readonly sinceMs: number
   readonly events: readonly HistoryEvent[]
   readonly members: readonly HeardMember[]
@@ -140,7 +140,7 @@ export type GroupInput =
   | ConsumerDescribeInput
   | ShareInput
   | RelocationInput<GroupRecord>
-  /** Topics were created, deleted or given more partitions, which may affect groups' subscriptions. */
+  /** Topics were created, deleted or expanded. This may affect the subscriptions of groups. */
   | { readonly type: 'topics-changed'; readonly topics: ReadonlySet<string> }
   | { readonly type: 'topics-deleted'; readonly topics: ReadonlySet<string> }
   | { readonly type: 'session-timer'; readonly groupId: string; readonly memberId: string }

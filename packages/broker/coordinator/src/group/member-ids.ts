@@ -1,7 +1,7 @@
 import type { Random } from '@gregor/base'
 import type { JoinInput } from './inputs.ts'
 
-/** The maximum length of the client id or instance id at the start of a member id. */
+/** The maximum length of a member id's prefix, which is the client id or instance id. */
 const MEMBER_ID_PREFIX_MAX = 1000
 /** From this version on, a new member must obtain an id before it can join (KIP-394). */
 const MEMBER_ID_REQUIRED_VERSION = 4

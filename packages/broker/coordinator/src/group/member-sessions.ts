@@ -6,7 +6,7 @@ interface Timers<Input> {
   cancelTimer(timer: number | undefined): void
 }
 
-/** The time at which the session expires if the member stays silent. A timer that fires earlier is rescheduled. */
+/** The session expires at this time if the member stays silent. If the timer fires earlier, it is rescheduled. */
 interface Session {
   deadlineMs: number
   readonly timer: number

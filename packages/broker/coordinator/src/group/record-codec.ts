@@ -16,7 +16,7 @@ import { decodeShareRecord, encodeShareRecord } from './share/record-codec.ts'
 /** The int16 record type at the start of each key in __consumer_offsets. Kafka before 0.9 used type 0 for offsets. */
 const KeyType = { legacyOffset: 0, offset: 1, group: 2 } as const
 
-/** Version 3 is the newest that all Kafka releases since 2.1 can read. Version 4 of an offset adds the topic id. */
+/** The newest version that every Kafka release since 2.1 can read. Version 4 of an offset value adds the topic id. */
 const GROUP_VALUE_VERSION = 3
 const OFFSET_VALUE_VERSION = 3
 const OFFSET_VALUE_VERSION_WITH_TOPIC_ID = 4

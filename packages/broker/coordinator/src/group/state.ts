@@ -18,7 +18,7 @@ export interface GroupsState {
   readonly groupMetadata: VersionedMap<string, GroupMetadataValue>
   /** Hard state: the consumer groups (KIP-848). No group id is both a classic group and a consumer group. */
   readonly consumerGroups: GroupStore<ConsumerRecord, ConsumerGroup>
-  /** Hard state: the share groups (KIP-932). Their ids have no committed offsets and belong to no other group. */
+  /** Hard state: the share groups (KIP-932). A share group has no committed offsets, and no other group has its id. */
   readonly shareGroups: GroupStore<ShareRecord, ShareGroup>
   /** Hard state: the latest record of each offset. */
   readonly offsets: OffsetStore

@@ -31,8 +31,8 @@ export class Superseded {
       this.#add(offsetFact(record.key))
     } else if (record.type === 'share-group') this.#add(`group ${record.group}`)
     else if (record.type === 'group' || record.type === 'consumer-group') {
-      // A group tombstone without offset tombstones means that the group changed type, or expired without ever
-      // committing. In both cases, the offsets that Kafka stored for the group may still be needed.
+      // If a group tombstone comes without offset tombstones, the group either changed type or expired before it
+      // committed any offsets. In both cases, the offsets that Kafka stored for the group may still be needed.
       const isDeletion = this.#deletingGroup === record.group && !this.#offsets.hasAny(record.group)
       this.#add(`${isDeletion ? 'group' : 'record'} ${record.group}`)
     }

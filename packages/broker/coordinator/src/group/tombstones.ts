@@ -24,7 +24,7 @@ export function appendTombstones(
   }
 }
 
-/** The tombstones for a group's offsets in matching topics, including pending offsets of open transactions. */
+/** The tombstones for a group's offsets in matching topics. Pending offsets of open transactions are included. */
 export function offsetTombstones(
   context: GroupContext,
   group: string,

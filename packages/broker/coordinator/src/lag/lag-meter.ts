@@ -17,11 +17,11 @@ interface LagMeterOptions {
 interface Lag {
   readonly records: number
   readonly seconds: number
-  /** The lag in time as a fraction of the retention time. Set only for share groups. */
+  /** The time lag as a fraction of the retention time. Set only for share groups. */
   readonly retentionUsed: number | undefined
 }
 
-/** Measures group lag in records and time. Each scrape returns the last result and starts a new measurement. */
+/** Measures each group's offset lag and time lag. A scrape returns the last result and starts a new measurement. */
 export class LagMeter {
   private readonly options: LagMeterOptions
   private readonly shown = new Set<string>()
@@ -108,7 +108,7 @@ export class LagMeter {
 
 type Position = CommittedPosition & { readonly group: string }
 
-/** A group's lag in records is the sum over its partitions. Its lag in time is the maximum. */
+/** A group's offset lag is the sum over its partitions. Its time lag is the maximum. */
 const sum = (before: Lag | undefined, { records, seconds, retentionUsed }: Lag): Lag => ({
   records: (before?.records ?? 0) + records,
   seconds: Math.max(before?.seconds ?? 0, seconds),

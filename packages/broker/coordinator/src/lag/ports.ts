@@ -11,7 +11,7 @@ export interface CommittedPosition extends LagPartition {
   readonly doneCount?: number
 }
 
-/** Queries to partition leaders. A query rejects if the leader is unreachable. */
+/** Sends queries to partition leaders. A query rejects if the leader is unreachable. */
 export interface LagPorts {
   /** Returns undefined if the partition has no leader or does not exist. */
   leaderOf(topic: string, partition: number): number | undefined
@@ -19,7 +19,7 @@ export interface LagPorts {
   stableEnds(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
   /** Like `stableEnds`, but returns the high watermarks. */
   ends(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
-  /** Returns the timestamp, if known, of the batch at an offset, or of the oldest batch if the offset was deleted. */
+  /** Returns the timestamp of the batch at an offset, if known. For a deleted offset, uses the oldest batch. */
   timestampAt(broker: number, position: LagPartition & { readonly offset: number }): Promise<number | undefined>
   /** Returns a topic's retention time, or Infinity if it is unlimited. */
   retentionMs(topic: string): number

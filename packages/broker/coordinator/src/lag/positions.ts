@@ -11,7 +11,7 @@ export interface GroupPositions {
   readonly read: () => readonly CommittedPosition[] | Promise<readonly CommittedPosition[]>
 }
 
-/** The groups with offsets that this broker coordinates: non-empty groups first, then by name. */
+/** This coordinator's groups that have offsets. Non-empty groups come first. Otherwise they are sorted by name. */
 export function positionsOf(runtime: GroupRuntime, ports: ShareOffsetPorts): readonly GroupPositions[] {
   const found: (GroupPositions & { readonly hasMembers: boolean })[] = []
   for (const shard of runtime.shards()) {

@@ -9,7 +9,7 @@ export interface MarkerPorts {
    * Returns a partition's leader, 'none' if it currently has no leader, or 'gone' if it was deleted.
    *
    * A partition that is missing from the metadata must have been deleted. A coordinator adds only partitions that it
-   * knows about, and its successor knows them too, because they precede the leader change in the metadata log.
+   * knows about. Its successor knows them too, because their creation precedes the leader change in the metadata log.
    */
   leaderOf(topic: string, partition: number): number | 'none' | 'gone'
   /** Sends a request to a broker, which may be this one. Rejects if there is no response. */
@@ -21,7 +21,7 @@ interface MarkerWriterOptions {
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly logger: Logger
-  /** Called once all partitions that still exist have the transaction's marker. */
+  /** Called once the transaction's marker has been written to every partition that still exists. */
   readonly onWritten: (task: MarkerTask, statePartition: number) => void
   readonly onFailure: (error: string) => void
 }
@@ -48,7 +48,7 @@ interface Destination {
   busy: boolean
 }
 
-/** Writes transaction end markers. Each broker gets one request at a time, and failed markers are retried. */
+/** Writes the markers that end transactions. Each broker gets one request at a time. Failed markers are retried. */
 export class MarkerWriter {
   private readonly options: MarkerWriterOptions
   private readonly endings = new Map<MarkerTask, Ending>()
@@ -73,7 +73,7 @@ export class MarkerWriter {
     return count
   }
 
-  /** The number of markers waiting for their partition to have a leader, or for the next attempt. */
+  /** The number of markers that are waiting for a partition leader or for a retry. */
   get strandedCount(): number {
     return this.stranded.length
   }
@@ -90,7 +90,7 @@ export class MarkerWriter {
     for (const item of items) this.route(item)
   }
 
-  /** Drops the markers for a __transaction_state partition when this broker loses its leadership or reloads it. */
+  /** Drops the markers for a __transaction_state partition. Called when this broker stops leading or reloads it. */
   forget(statePartition: number): void {
     for (const ending of this.endings.values()) if (ending.statePartition === statePartition) this.drop(ending)
   }

@@ -8,7 +8,7 @@ const RETRY_MS_MIN = 20
 /** The maximum backoff while requests are waiting for the result. */
 const URGENT_RETRY_MS_MAX = 500
 const RETRY_MS_MAX = 10_000
-/** How long requests wait for the partner partition's first response before they are served without its state. */
+/** How long requests wait for the partner partition's first response. After that, they are served without its state. */
 const LOADING_MS_MAX = 30_000
 /** A warning is logged after this many failed attempts, which take about two minutes. */
 const ATTEMPTS_BEFORE_WARNING = 70
@@ -35,7 +35,7 @@ export class AdoptionJob<Record> {
   #timer: Timer | undefined
   #retryMs = RETRY_MS_MIN
   #failureCount = 0
-  /** When requests stop waiting, or undefined if they do not wait. Only migrated brokers delay requests. */
+  /** The time at which requests stop waiting. Undefined if they do not wait. Only migrated brokers delay requests. */
   #loadingUntilMs: number | undefined
   #awaited: ReadonlySet<string> = new Set()
   #releases: readonly Release[] = []

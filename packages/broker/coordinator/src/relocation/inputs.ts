@@ -1,9 +1,9 @@
 import type { RequestId } from '../runtime/core.ts'
 
-/** The state of a key that Kafka stored in a different partition than the one this cluster expects. */
+/** The state of a key that Kafka stored in one partition but this cluster expects in another. */
 export interface Misplaced<Record> {
   readonly key: string
-  /** The committed state, as records to write to the correct partition. */
+  /** The records that recreate the committed state in the correct partition. */
   readonly records: readonly Record[]
   /** True if the state depends on a transaction that has not ended. */
   readonly isUndecided: boolean
@@ -17,7 +17,7 @@ export interface Adoption {
   readonly wasCopied: boolean
   /** True if all the records that the partition needs have been copied and committed. */
   readonly isComplete: boolean
-  /** True if the partition has newer state for the key, which replaces the misplaced state. */
+  /** True if the partition has newer state for the key. The newer state replaces the misplaced state. */
   readonly isSuperseded: boolean
   /** True if requests that need the key's final state must wait. */
   readonly isAwaited: boolean
@@ -29,7 +29,7 @@ export interface Release {
   readonly isSuperseded: boolean
 }
 
-/** The core inputs for relocating state. A numeric response is an error code. */
+/** The inputs that a core receives during relocation. A numeric response is an error code. */
 export type RelocationInput<Record> =
   | {
       readonly type: 'list-misplaced'

@@ -16,8 +16,8 @@ export interface RelocationOptions<Record> extends TopicLayout {
   ) => Promise<Response>
   readonly inject: (partition: number, input: RelocationInput<Record>) => void
   /**
-   * True for transaction state, which has two constraints. Two coordinators must never end the same transaction. And a
-   * partition rejects a marker whose coordinator epoch is lower than one it has already seen for that producer.
+   * True for transaction state, which has two constraints. First, two coordinators must never end the same transaction.
+   * Second, a partition rejects a marker if it has already seen a higher coordinator epoch for that producer.
    */
   readonly writesMarkers?: boolean
   readonly clock: Clock

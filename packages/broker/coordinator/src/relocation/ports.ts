@@ -1,6 +1,6 @@
 import type { Misplaced, Release } from './inputs.ts'
 
-/** Asks the leader of a partition to delete released state, and to list the misplaced state that it still has. */
+/** Asks a partition's leader to delete released state and to list its remaining misplaced state. */
 export interface MisplacedStateRequest {
   readonly partition: number
   readonly releases: readonly Release[]

@@ -5,7 +5,7 @@ import type { RelocationOptions } from './options.ts'
 import { misplacedIn, partnerOf } from './partners.ts'
 import type { MisplacedStateRequest, MisplacedStateResponse } from './ports.ts'
 
-/** No more entries are added to a response once it exceeds this size. */
+/** Once a response exceeds this size, no more entries are added. */
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024
 
 /**
@@ -138,7 +138,7 @@ export class Relocation<Record> {
     return placement() === 'masked' ? misplacedIn(key, partitionCount()) : undefined
   }
 
-  /** Older brokers would abort a copied transaction, so every replica that could become leader must be upgraded. */
+  /** Older brokers would abort a copied transaction, so every potential leader must be upgraded first. */
   #isAllowed(target: number, source: number): boolean {
     const { relocation: ports, writesMarkers = false } = this.#options
     const [to, from] = [ports?.partition(target), ports?.partition(source)]

@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 /** What an append's error code implies about its records. */
 type AppendOutcome = 'committed' | 'in-log' | 'refused' | 'unknown'
 
-/** Errors specific to one producer. Other appends that are rolled back with the batch get `dependentError`. */
+/** Errors specific to one producer. Any other append that is rolled back with the batch gets `dependentError`. */
 const producerErrors: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_TXN_STATE,
   ErrorCode.INVALID_PRODUCER_EPOCH,
@@ -25,7 +25,7 @@ const rejections: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
 ])
 
-/** Returns the error for appends that are rolled back only because they depend on a rejected batch. */
+/** Returns the error for an append that is rolled back because it depends on a rejected batch. */
 export function dependentError(errorCode: number): number {
   return producerErrors.has(errorCode) ? ErrorCode.NOT_ENOUGH_REPLICAS : errorCode
 }
@@ -42,7 +42,7 @@ export function appendOutcome(errorCode: number): AppendOutcome {
   return rejections.has(errorCode) ? 'refused' : 'unknown'
 }
 
-/** Maps a log error to the error for clients. Returns undefined if the record itself is the cause. */
+/** Maps a log error to a client error. Returns undefined if the record itself caused the error. */
 export function coordinatorAppendError(errorCode: number): number | undefined {
   switch (errorCode) {
     case ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:

@@ -8,7 +8,7 @@ const RECORD_OVERHEAD_BYTES = 32
 /** An upper bound on the size of a marker's batch. */
 const MARKER_BYTES = 128
 
-/** The records of one state change, or a marker. They are appended atomically. */
+/** The records of one state change, or a transaction marker. Each append is atomic. */
 export interface PendingAppend<Effect> {
   readonly completion: Completion<Effect>
   readonly records: readonly NewRecord[]

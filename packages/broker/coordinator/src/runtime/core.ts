@@ -6,13 +6,13 @@ declare const respondsWith: unique symbol
 /** Identifies a pending request. The type parameter is the type of its response. */
 export type RequestId<Response> = number & { readonly [respondsWith]: (response: Response) => void }
 
-/** An input that is completed by a response. */
+/** An input that expects a response. */
 export interface RequestInput<Type, Response> {
   readonly type: Type
   readonly requestId: RequestId<Response>
 }
 
-/** The time of an input: monotonic for deadlines, wall clock for timestamps in records. */
+/** The time of an input. Deadlines use the monotonic clock, and record timestamps use the wall clock. */
 export interface Now {
   readonly monotonicMs: number
   readonly wallMs: TimestampMs
@@ -22,7 +22,7 @@ export interface Now {
 export interface RecordsTransaction {
   readonly producerId: number
   readonly producerEpoch: number
-  /** The guard from the log's verification, or undefined if the transaction was already open in the log. */
+  /** The guard that the log returned during verification. Undefined if the transaction was already open there. */
   readonly guard: number | undefined
 }
 
@@ -39,7 +39,7 @@ export interface EndTransactionMarker {
 export interface CommittedResponse {
   readonly request: RequestId<never>
   readonly response: unknown
-  /** Builds the response to send instead if the log rejects the records. */
+  /** Builds the error response that is sent if the log rejects the records. */
   readonly failure: (errorCode: number) => unknown
 }
 
@@ -51,7 +51,7 @@ export function committedResponse<Response>(
   return { request, response, failure }
 }
 
-/** What happens after an append, like the response and the future in Kafka's CoordinatorResult. */
+/** The actions that follow an append. They correspond to the response and the future in Kafka's CoordinatorResult. */
 export interface Completion<Effect> {
   /** Until the append completes, a core may add more responses that depend on the same records. */
   readonly responses: readonly CommittedResponse[]
@@ -97,7 +97,7 @@ export type Effect<Record, Input, Event> =
   | { readonly type: 'event'; readonly event: Event }
 
 /**
- * The state machine of one coordinator partition: synchronous, without I/O, clock or randomness.
+ * The state machine of one coordinator partition. It is synchronous and uses no I/O, clock or randomness.
  *
  * Hard state must survive a failover. Only `replay` changes it, both for newly generated records and for records read
  * from the log. `handle` only returns records. Soft state (pending requests, deadlines) may be lost in a failover. It

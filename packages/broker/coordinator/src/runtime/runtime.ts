@@ -16,7 +16,7 @@ interface RuntimeOptions<Record, Input, Event> extends RuntimePorts {
   readonly observer: RuntimeObserver<Event>
   /** The maximum size of a batch that combines several appends. */
   readonly batchBytesMax?: number
-  /** The maximum bytes queued for the log, per partition. Beyond that, writes fail with COORDINATOR_NOT_AVAILABLE. */
+  /** The maximum number of bytes queued per partition. Beyond that, writes fail with COORDINATOR_NOT_AVAILABLE. */
   readonly queuedBytesMax?: number
 }
 
@@ -28,7 +28,7 @@ interface Leadership<Record, Input, Event> {
   failureCount: number
 }
 
-/** Runs one coordinator for each partition that this broker leads in the topic, like Kafka's CoordinatorRuntime. */
+/** Runs one coordinator for each of the topic's partitions that this broker leads, like Kafka's CoordinatorRuntime. */
 export class CoordinatorRuntime<Record, Input, Event> {
   private readonly options: RuntimeOptions<Record, Input, Event>
   private readonly leaderships = new Map<number, Leadership<Record, Input, Event>>()

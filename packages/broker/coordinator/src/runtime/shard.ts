@@ -23,7 +23,7 @@ interface ShardOptions<Record, Input, Event> extends RuntimePorts {
   readonly observer: RuntimeObserver<Event>
   readonly batchBytesMax: number
   readonly queuedBytesMax: number
-  /** Called after an error that leaves the log's content unknown. The shard is closed and must be reloaded. */
+  /** Called after an error that makes the log's content uncertain. The shard is closed and must be reloaded. */
   readonly onFault: (errorCode: number) => void
 }
 
@@ -168,7 +168,7 @@ export class CoordinatorShard<Record, Input, Event> {
       this.timers.delete(timer)
       this.inject(input)
     }
-    // Deferred, so that after a process stall, heartbeats that arrived in time are handled before sessions expire.
+    // If the process has stalled, deferring lets queued heartbeats be handled before their sessions expire.
     const set = scheduler.after(delayMs, () => scheduler.defer(due))
     this.timers.set(timer, set)
   }

@@ -1,6 +1,6 @@
 import { invariant } from '@gregor/base'
 
-/** A map that keeps committed values alongside the latest ones, and can roll back to them. */
+/** A map that keeps both the committed and the latest values. It can roll back to the committed ones. */
 interface Versioned {
   commitOldest(key: unknown): void
   rollbackNewest(key: unknown): void
@@ -13,7 +13,7 @@ interface Change {
 
 /**
  * The changes to a coordinator's state that are not committed to the log yet, oldest first. A position is the number of
- * changes since the start. An append remembers the positions before and after its changes, and either commits up to the
+ * changes since the start. An append remembers the positions before and after its changes. It either commits up to the
  * end position or rolls back to the start position. (Kafka uses a SnapshotRegistry for this.)
  *
  * Invariant: for each change in the undo log, the changed map holds exactly one previous value of the key. The map

@@ -8,7 +8,7 @@ import type { UndoLog } from './undo-log.ts'
 export class VersionedMap<Key, Value> {
   private readonly undoLog: UndoLog
   private readonly newest = new Map<Key, Value>()
-  /** For each key with uncommitted changes, the value before each change, starting with the committed value. */
+  /** For each key with uncommitted changes, lists the value before each change. The first is the committed value. */
   private readonly previous = new Map<Key, (Value | undefined)[]>()
 
   constructor(undoLog: UndoLog) {
@@ -19,7 +19,7 @@ export class VersionedMap<Key, Value> {
     return this.newest.size
   }
 
-  /** Whether the map is empty and would remain so after a rollback. */
+  /** Whether the map is empty and would still be empty after a rollback. */
   get isVacant(): boolean {
     return this.newest.size === 0 && this.previous.size === 0
   }

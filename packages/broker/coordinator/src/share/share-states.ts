@@ -25,7 +25,7 @@ export interface StateOutcome {
 
 export interface StateSummary extends StateOutcome {
   readonly stateEpoch: number
-  /** The epoch of the latest leader that read or wrote the state, or -1 if none has since it was initialized. */
+  /** The epoch of the last leader that read or wrote the state. It is -1 if no leader has used the state yet. */
   readonly leaderEpoch: number
   /** All records below this offset are complete. It is -1 until the leader sets it based on share.auto.offset.reset. */
   readonly startOffset: number
@@ -39,9 +39,9 @@ export interface SavedState extends StateOutcome, Pick<StateSummary, 'stateEpoch
 }
 
 /**
- * A special `deliveryCompleteCount` that makes a change replace the state instead of advancing it. This is needed when
- * the log has lost records that the state refers to. WriteShareGroupState has no dedicated field for the purpose.
- * Earlier versions treat such a change as delayed, so they never move the state backwards.
+ * A special `deliveryCompleteCount`. A change with this value replaces the state instead of advancing it. This is
+ * needed when the state refers to records that the log has lost. WriteShareGroupState has no dedicated field for the
+ * purpose. Earlier versions treat such a change as delayed, so they never move the state backwards.
  */
 export const REPLACES_STATE = -2
 
@@ -51,8 +51,8 @@ export interface StateChange extends Omit<StateSummary, keyof StateOutcome> {
 }
 
 /**
- * The cluster's share coordinators, as used by the group coordinator and partition leaders. Calls made in one
- * event-loop iteration are batched, and are redirected if a coordinator moves. No method rejects.
+ * The interface that the group coordinator and partition leaders use to call share coordinators. Calls made in one
+ * event-loop iteration are batched. They are redirected if a coordinator moves. No method rejects.
  */
 export interface ShareStates {
   /** Replaces the state. Leaders that have an older state epoch are fenced. */

@@ -13,7 +13,7 @@ export interface TransactionCoreOptions extends RelocationCoreOptions {
   readonly settings: TransactionSettings
   /** The leader epoch of the partition. */
   readonly coordinatorEpoch: number
-  /** Whether another partition may have copied this id, and is therefore responsible for ending its transaction. */
+  /** Whether another partition may have copied this id. If so, that partition must end the id's transaction. */
   readonly isOffered?: (transactionalId: string) => boolean
 }
 

@@ -3,9 +3,9 @@ import type { TransactionMetadata } from './metadata.ts'
 import type { Deadline } from './state.ts'
 
 /**
- * Returns the deadline of an ongoing transaction, and sets it on the first call. The wall clock may jump, and the
- * previous coordinator's clock may be years off. So if the transaction started under that coordinator, the remaining
- * time is clamped to between 0 and the transaction timeout.
+ * Returns the deadline of an ongoing transaction. The first call sets the deadline. The wall clock may jump, and the
+ * previous coordinator's clock may be off by years. So if the transaction started under that coordinator, the remaining
+ * time is clamped to the range from 0 to the transaction timeout.
  */
 export function deadlineOf(
   context: TransactionContext,

@@ -61,8 +61,8 @@ function matches(
 }
 
 /**
- * Builds a filter from a client's regular expression (KIP-1152). The expression must match the entire transactional id,
- * and follows the same rules as topic patterns. Null and the empty string match every id. Returns undefined if the
+ * Builds a filter from a client's regular expression (KIP-1152). The expression must match the entire transactional id.
+ * It follows the same rules as topic patterns. Null and the empty string match every id. Returns undefined if the
  * expression is not valid.
  */
 export function idFilter(pattern: string | null): ((transactionalId: string) => boolean) | undefined {

@@ -20,7 +20,7 @@ export function decideEnd(transaction: TransactionMetadata | undefined, input: E
   return bumpsEpochs(input.clientVersion) ? decideWithBump(transaction, input) : decideWithoutBump(transaction, input)
 }
 
-/** The producer uses one epoch for many transactions. If the last one ended as requested, there is nothing to do. */
+/** The producer uses one epoch for many transactions. If the last transaction ended as requested, nothing changes. */
 function decideWithoutBump(transaction: TransactionMetadata, input: EndInput): EndDecision {
   const rejection = checkClaim(transaction, input)
   if (rejection !== ErrorCode.NONE) return reject(rejection)
@@ -31,13 +31,13 @@ function decideWithoutBump(transaction: TransactionMetadata, input: EndInput): E
 }
 
 /**
- * The producer gets a new epoch at the end of each transaction. A retried request has the previous epoch, and a request
- * with the current epoch is new. An abort without a transaction succeeds, because the producer may not know whether a
- * partition was added.
+ * The producer gets a new epoch at the end of each transaction. A request with the previous epoch is a retry. A request
+ * with the current epoch is new. An abort succeeds even if no transaction is open, because the producer may not know
+ * whether a partition was added.
  *
- * While markers are being written, every request gets a retriable error, regardless of its epoch. The producer already has
- * its next epoch, and may end its next transaction before the current one is complete. Fencing the producer would lose
- * that next transaction.
+ * While markers are being written, every request gets a retriable error, regardless of its epoch. The producer already
+ * has its next epoch, and may end its next transaction before the current one is complete. If the producer were fenced,
+ * that next transaction would be lost.
  */
 function decideWithBump(transaction: TransactionMetadata, input: EndInput): EndDecision {
   const { state, producerId, producerEpoch } = transaction

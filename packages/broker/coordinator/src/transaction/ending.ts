@@ -5,7 +5,7 @@ import { completed, type TransactionMetadata } from './metadata.ts'
 import { listed } from './partitions.ts'
 import { TransactionState } from './states.ts'
 
-/** How long to wait before rewriting a completion record that the log rejected. */
+/** How long to wait before appending a completion record again if the log rejected it. */
 const COMPLETE_RETRY_MS = 500
 
 /** Called once the outcome is committed and final. Requests the markers for the partitions. */
@@ -42,7 +42,7 @@ export function complete(context: TransactionContext, task: MarkerTask): void {
     return
   }
   const newest = transactions.get(transactionalId)
-  // The completion and later records may be in the log but unconfirmed. Rewriting the latest record confirms them all.
+  // The completion and later records may be in the log but unconfirmed. Repeating the latest record confirms them all.
   const value = newest === ending.prepared ? completed(newest, context.now.wallMs) : newest
   context.append(transactionalId, value ?? null, {
     whenComplete: (next, errorCode) => onCompletedStored(next, task, errorCode)

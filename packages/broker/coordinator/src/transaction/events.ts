@@ -1,9 +1,9 @@
 import type { MarkerTask } from './marker-task.ts'
 
 export type TransactionEvent =
-  /** The outcome is committed. The markers must now be written, and then reported with the 'markers-written' input. */
+  /** The outcome is committed. The caller must now write the markers and then send the 'markers-written' input. */
   | { readonly type: 'markers-due'; readonly task: MarkerTask }
-  /** A timed-out transaction needs a new producer id, which must be supplied with the input 'abort-timed-out'. */
+  /** A timed-out transaction needs a new producer id. The caller must supply it in the 'abort-timed-out' input. */
   | { readonly type: 'producer-id-due'; readonly transactionalId: string }
   | {
       readonly type: 'initialized'

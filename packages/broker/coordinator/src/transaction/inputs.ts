@@ -16,7 +16,7 @@ export interface ProducerClaim extends ProducerIdentity {
 export interface InitInput extends RequestInput<'init', ProducerResponse | NeedsProducerId> {
   readonly transactionalId: string
   readonly timeoutMs: number
-  /** The producer's current id and epoch, which it wants to continue with (KIP-360). */
+  /** The id and epoch that the producer wants to keep using (KIP-360). */
   readonly expected: ProducerIdentity | undefined
   /** A new producer id, if the core requested one. */
   readonly freshProducerId: number | undefined
@@ -57,11 +57,11 @@ export type TransactionInput =
   | DescribeInput
   | ListInput
   | RelocationInput<TransactionRecord>
-  /** All partitions that still exist have the marker. */
+  /** The marker has been written to every partition that still exists. */
   | { readonly type: 'markers-written'; readonly task: MarkerTask }
-  /** The log did not confirm the transaction's completion, so it must be rewritten. */
+  /** The log did not confirm the completion record, so the record must be appended again. */
   | { readonly type: 'complete-timer'; readonly task: MarkerTask }
-  /** The log did not confirm the outcome, so it must be rewritten. */
+  /** The log did not confirm the outcome, so the outcome must be appended again. */
   | { readonly type: 'confirm-timer'; readonly transactionalId: string }
   | { readonly type: 'timeouts-timer' }
   /** Supplies the producer id needed to abort a timed-out transaction. */

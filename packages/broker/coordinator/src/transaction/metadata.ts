@@ -7,7 +7,7 @@ export const NONE = -1
 /** The last epoch is reserved for fencing. Producers never get it. */
 export const EPOCH_MAX = 32_767
 
-/** The levels of transaction.version. At 2, every transaction bumps the epoch and brokers add partitions (KIP-890). */
+/** transaction.version levels. At level 2, each transaction bumps the epoch, and brokers add partitions (KIP-890). */
 export const TransactionVersion = { v0: 0, v1: 1, v2: 2 } as const
 export type TransactionVersion = (typeof TransactionVersion)[keyof typeof TransactionVersion]
 
@@ -20,10 +20,10 @@ export interface ProducerIdentity {
 export interface TransactionMetadata extends ProducerIdentity {
   /** The previous producer id; -1 if there is none. */
   readonly previousProducerId: number
-  /** The producer id to use after this transaction if the current one has run out of epochs, otherwise -1. */
+  /** If the producer id has run out of epochs, the id to use after this transaction. Otherwise -1. */
   readonly nextProducerId: number
   /**
-   * The previous epoch, for a producer that retries InitProducerId (KIP-360); -1 if there is none. It is not stored, so
+   * The previous epoch, or -1 if there is none. It lets a producer retry InitProducerId (KIP-360). It is not stored, so
    * a producer that retries the request after a failover is fenced, as in Kafka.
    */
   readonly lastProducerEpoch: number
@@ -119,7 +119,7 @@ export function prepared(
     nextProducerId,
     producerEpoch: bumps ? Math.min(producerEpoch + 1, EPOCH_MAX) : producerEpoch,
     lastProducerEpoch: bumps ? producerEpoch : lastProducerEpoch,
-    // An abort without a transaction uses its end time as its start time.
+    // If no transaction was open, the start time of the abort is the same as its end time.
     startMs: transaction.state === TransactionState.ongoing ? transaction.startMs : nowMs,
     lastUpdateMs: nowMs,
     clientVersion

@@ -1,4 +1,4 @@
-// Moves a transactional id from the partition where Kafka left it to the correct partition.
+// Moves a transactional id that Kafka stored in the wrong partition to the correct one.
 import { ErrorCode } from '@gregor/protocol'
 import { type Adoption, COPIED, type Misplaced, type RelocationInput } from '../relocation/inputs.ts'
 import { committedResponse } from '../runtime/core.ts'
@@ -29,7 +29,7 @@ function isAtRest({ state: { transactions, ending } }: TransactionContext, trans
   return !isPrepared(transaction.state) && !ending.has(transactionalId)
 }
 
-/** Copies an id that is new to this partition, so that its producer can continue even if a transaction is open. */
+/** Copies an id that is new to this partition. Its producer can then continue, even in the middle of a transaction. */
 export function adoptId(context: TransactionContext, { requestId, misplaced }: InputOf<'adopt'>): void {
   const { transactions, deletedIds } = context.state
   const { key, isUndecided } = misplaced
@@ -56,7 +56,7 @@ export function releaseId(context: TransactionContext, { requestId, key, isSuper
   const transaction = context.state.transactions.get(key)!
   const responses = [committedResponse(requestId, ErrorCode.NONE, (code) => code)]
   if (!isSuperseded || transaction.state !== TransactionState.ongoing) return context.append(key, null, { responses })
-  // No producer will continue with this record, so it does not need a new producer id.
+  // No producer will use this record again, so no new producer id is needed.
   const cause = 'a new instance of the producer'
   prepareFencingAbort(context, key, { transaction, freshProducerId: NONE, cause, responses })
 }

@@ -3,7 +3,7 @@ import { coordinatorAppendError } from '../runtime/append-outcome.ts'
 import { committedResponse, type CommittedResponse, type RequestId } from '../runtime/core.ts'
 import { NONE, type ProducerIdentity } from './metadata.ts'
 
-/** The result of InitProducerId or EndTxn. The id and epoch are -1 on error and in versions without them. */
+/** The result of InitProducerId or EndTxn. The id and epoch are -1 on error, or if the version lacks these fields. */
 export interface ProducerResponse extends ProducerIdentity {
   readonly errorCode: number
 }
@@ -20,7 +20,7 @@ export function acceptedProducer({ producerId, producerEpoch }: ProducerIdentity
   return { errorCode: ErrorCode.NONE, producerId, producerEpoch }
 }
 
-/** A response to InitProducerId or EndTxn that is sent once its record is committed. */
+/** Builds a response to InitProducerId or EndTxn. The response is sent once its record is committed. */
 export function committedProducer(
   requestId: RequestId<ProducerResponse | NeedsProducerId>,
   response: ProducerResponse
@@ -28,7 +28,7 @@ export function committedProducer(
   return committedResponse(requestId, response, (errorCode) => producerFailure(transactionAppendError(errorCode)))
 }
 
-/** Maps a log error to an error code that makes producers retry, rediscover the coordinator, or fail. */
+/** Maps a log error to a producer error. Depending on the code, producers retry, rediscover the coordinator or fail. */
 export function transactionAppendError(errorCode: number): number {
   switch (errorCode) {
     case ErrorCode.NOT_COORDINATOR:

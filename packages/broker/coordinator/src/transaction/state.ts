@@ -7,7 +7,7 @@ export interface TransactionsState {
   readonly transactions: VersionedMap<string, TransactionMetadata>
   /** Soft state: transactions whose markers are being written, by transactional id. */
   readonly ending: Map<string, Ending>
-  /** Soft state: when ongoing transactions time out, by transactional id. */
+  /** Soft state: the deadlines of ongoing transactions, by transactional id. */
   readonly deadlines: Map<string, Deadline>
   /** Whether the timers for the two periodic checks are set. A timer runs only while there is something to check. */
   readonly sweeps: { timeouts: boolean; expiry: boolean }
@@ -16,14 +16,14 @@ export interface TransactionsState {
   nextTimer: number
 }
 
-/** When a transaction times out, on this broker's monotonic clock. */
+/** The time at which a transaction times out, on this broker's monotonic clock. */
 export interface Deadline {
   /** Copied from the transaction's record, to identify the transaction that the deadline belongs to. */
   readonly startMs: number
   readonly monotonicMs: number
 }
 
-/** A transaction whose markers or completion record are being written. */
+/** A transaction that is ending. Its markers or its completion record are still being written. */
 interface Ending {
   readonly task: MarkerTask
   /** The record with the outcome. It is compared by identity, because a later record may have equal values. */

@@ -17,7 +17,7 @@ const histories = fc.record({
   events: fc.array(step, { minLength: 20, maxLength: 80, size: 'max' })
 })
 
-/** A client of either protocol, which gets its responses when the log commits. */
+/** A client of either protocol. It receives its responses once the log has committed. */
 interface Client {
   readonly owned: readonly string[]
   isIn: boolean
@@ -101,8 +101,8 @@ function play(story: GroupStory, clients: readonly Client[], event: Step): void 
 }
 
 /**
- * Advances the clock past every session timeout, which removes members that left silently. The clock moves in small
- * steps to keep the other members alive.
+ * Advances the clock past every session timeout, so that members that left silently are removed. The clock moves in
+ * small steps to keep the other members alive.
  */
 function comeToRest(story: GroupStory, clients: readonly Client[]): void {
   for (let round = 0; round < 110; round++) {

@@ -114,7 +114,7 @@ describe('transactional offsets', () => {
     commit(story, 10)
     story.holdAppends()
     end(story, 'commit')
-    // The offset has not taken effect yet. A consumer would start where the transaction began and reprocess all of it.
+    // The offset has not taken effect yet, so a consumer would reprocess all of the transaction's input.
     expect(story.offset('orders', 0)).toBe(-1)
     expect(stableCode(story)).toBe(ErrorCode.UNSTABLE_OFFSET_COMMIT)
     story.commit()
@@ -236,7 +236,7 @@ describe('committing on behalf of a member', () => {
     expect(commit(story, 1, { ...member, generationIdOrMemberEpoch: 1 })()).toBe(ErrorCode.ILLEGAL_GENERATION)
     expect(commit(story, 1, { ...member, memberId: 'nobody' })()).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
     expect(commit(story, 1, { ...member, groupInstanceId: 'i' })()).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
-    // Producers from before KIP-447 do not specify a member.
+    // Producers that predate KIP-447 do not specify a member.
     expect(commit(story, 1)()).toBe(0)
   })
 

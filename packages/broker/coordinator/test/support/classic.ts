@@ -163,7 +163,7 @@ export class StoryClassic {
     if (!isHint) this.errors.push(errorCode)
   }
 
-  /** Assigns partitions round-robin. Cooperative members only get partitions that no other member owns. */
+  /** Assigns partitions round-robin. A cooperative member gets a partition only if no other member owns it. */
   private assign(
     story: GroupStory,
     members: readonly JoinGroupResponseMember[]
@@ -201,7 +201,7 @@ function listsOf(names: readonly string[]): { readonly topic: string; readonly p
   return Array.from(lists, ([topic, partitions]) => ({ topic, partitions }))
 }
 
-/** Steps clients of both protocols until all of them have settled. Throws if they never settle. */
+/** Runs clients of both protocols step by step until all of them have settled. Throws if they never settle. */
 export function settle(
   story: GroupStory,
   classics: readonly StoryClassic[],

@@ -88,7 +88,7 @@ function partitionLists(
   return Array.from(lists, ([topicId, partitions]) => ({ topicId, partitions }))
 }
 
-/** Creates topics, given by name and number of partitions. */
+/** Creates topics. `topics` maps each name to a partition count. */
 export function withTopics(story: GroupStory, topics: Readonly<Record<string, number>>): GroupStory {
   for (const [name, count] of Object.entries(topics)) story.createTopic(name, count)
   return story

@@ -28,7 +28,7 @@ export class CoordinatorStory {
   partitionCount = PARTITIONS
   private readonly collectors: (() => void)[] = []
 
-  /** With `relocation`, the cluster places groups by masked hashes. */
+  /** If `relocation` is set, the cluster uses masked hashes to map groups to partitions. */
   constructor(
     log = new MemoryLog(),
     settings: Partial<GroupSettings> = {},

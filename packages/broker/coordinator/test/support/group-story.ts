@@ -81,7 +81,7 @@ export class GroupStory {
   /** Appends that are not complete, oldest first. */
   held: HeldAppend[] = []
   private holds = false
-  /** Whether a timer without a delay was set. */
+  /** Whether a zero-delay timer was set. */
   private isTimerDue = false
   private nowMs = 0
   private nextRequest = 1
@@ -152,7 +152,7 @@ export class GroupStory {
     for (let append = this.held.shift(); append !== undefined; append = this.held.shift()) this.commitOne(append)
   }
 
-  /** Rejects all appends like the runtime does. They are rolled back newest first, and then completed oldest first. */
+  /** Rejects all appends. As in the runtime, they are rolled back newest first and then completed oldest first. */
   refuse(errorCode: number = ErrorCode.NOT_ENOUGH_REPLICAS): void {
     const refused = this.held
     this.held = []
@@ -201,9 +201,7 @@ export class GroupStory {
     }))
   }
 
-  /**
-   * Joins a dynamic member the way clients do since KIP-394: first without a member id, then with the id it was given.
-   */
+  /** Joins a dynamic member as described in KIP-394. The first request has no member id. The second uses the new id. */
   joinTwice(options: JoinOptions = {}, groupId = 'g'): Answer<JoinGroupResponse> {
     const { memberId } = this.join(options, groupId).response!
     return this.join({ ...options, memberId }, groupId)

@@ -71,7 +71,7 @@ export class KeyValueCore implements ShardCore<KeyValue, KeyValueInput, string> 
   }
 }
 
-/** The value "?" represents a record from a later version, and "!" a record that cannot be decoded. */
+/** The value "?" simulates a record from a later version. The value "!" simulates a record that cannot be decoded. */
 export const keyValueCodec: RecordCodec<KeyValue> = {
   encode: ({ key, value }) => ({ key: Buffer.from(key), value: value === null ? null : Buffer.from(value) }),
   decode(key, value) {

@@ -7,7 +7,7 @@ const done: StateOutcome = { errorCode: ErrorCode.NONE, errorMessage: null }
 const noState: State = { stateEpoch: 0, leaderEpoch: -1, startOffset: -1, deliveryCompleteCount: -1 }
 const nameOf = ({ groupId, topicId, partition }: SharePartitionKey): string => `${groupId} ${topicId} ${partition}`
 
-/** Fake share coordinators with only what a group coordinator needs. They respond immediately. */
+/** Fake share coordinators that implement only what a group coordinator needs. They respond immediately. */
 export class MemoryShareStates implements ShareStates {
   /** Keyed by "group topicId partition". */
   readonly states = new Map<string, State>()

@@ -84,7 +84,7 @@ export class ShareStateStory {
     return story
   }
 
-  /** Creates a state for partition 0 with epoch 1 and start offset 0, which leader epoch 5 has read. */
+  /** Creates a state for partition 0 with epoch 1 and start offset 0. The leader in epoch 5 has already read it. */
   static async inUse(settings: Partial<ShareCoordinatorSettings> = {}): Promise<ShareStateStory> {
     const story = await ShareStateStory.leading(settings)
     await story.initialize(1, 0)
@@ -124,7 +124,7 @@ export class ShareStateStory {
     return { ...(await this.answer(this.coordinator.read(key, LeaderEpoch(leaderEpoch)))) }
   }
 
-  /** Starts a write, and leaves it to the test to complete the append. */
+  /** Starts a write. The test must complete the append. */
   beginWrite(change: Partial<StateChange>): Promise<StateOutcome> {
     const usual = { stateEpoch: 1, leaderEpoch: 5, startOffset: 0, deliveryCompleteCount: 0, stateBatches: [] }
     const outcome = this.coordinator.write(keyOf(), { ...usual, ...change })
@@ -136,7 +136,7 @@ export class ShareStateStory {
     return (await this.answer(this.beginWrite(change))).errorCode
   }
 
-  /** Starts a pruning round, and leaves it to the test to complete the appends. */
+  /** Starts a pruning round. The test must complete the appends. */
   async beginPruning(afterMs = PRUNE_MS): Promise<void> {
     this.time.advance(afterMs)
     await loaded()

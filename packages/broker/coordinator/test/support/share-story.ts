@@ -22,9 +22,7 @@ export const unavailable: CallOutcome = {
 
 type Lists = readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
 
-/**
- * A fixture for the share group "g", in which the test acts as the share coordinators. Partitions are named like "t-0".
- */
+/** A fixture for the share group "g". The test plays the share coordinators. Partitions have names such as "t-0". */
 export class ShareStory extends GroupStory {
   /** The epoch last sent to each member. */
   private readonly epochs = new Map<string, number>()

@@ -1,6 +1,6 @@
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
-/** A manual clock in which deferred work also runs only when the test triggers it. */
+/** A manual clock. Deferred work is also manual, and runs only when the test triggers it. */
 export class SteppedTime extends ManualTime {
   readonly #deferred: (() => void)[] = []
 

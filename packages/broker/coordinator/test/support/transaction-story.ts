@@ -44,7 +44,7 @@ export class TransactionStory {
   readonly log: TransactionRecord[] = []
   /** The markers to write, oldest first. */
   readonly markers: MarkerTask[] = []
-  /** Transactional ids whose transactions timed out and need a new producer id to end. */
+  /** Transactional ids with a timed-out transaction that cannot end without a new producer id. */
   readonly producerIdsDue: string[] = []
   events: TransactionEvent[] = []
   /** Appends that are not complete, oldest first. */
@@ -54,7 +54,7 @@ export class TransactionStory {
   committedCount = 0
   private holds = false
   private nowMs = 0
-  /** How far the wall clock is off. */
+  /** The wall clock's offset from the correct time. */
   wallOffsetMs: number
   private nextRequest = 1
   private readonly timers = new Map<number, SetTimer>()
@@ -74,7 +74,7 @@ export class TransactionStory {
     this.wallOffsetMs = wallOffsetMs
     this.core = new TransactionCore({ settings: { ...defaultBrokerConfig, ...settings }, coordinatorEpoch: epoch })
     for (const record of log) {
-      // Encode and decode the records as in a failover, so that fields that are not stored are lost.
+      // Encode and decode the records, as a failover would. This drops the fields that are not stored.
       const { key, value } = transactionRecordCodec.encode(record)
       this.core.replay(transactionRecordCodec.decode(key, value)!)
       this.log.push(record)
@@ -84,7 +84,7 @@ export class TransactionStory {
     this.perform(this.core.loaded(this.now))
   }
 
-  /** Creates the next coordinator for this log. Unless `all` is set, records that may not have committed are lost. */
+  /** Creates the next coordinator for this log. Unconfirmed records are lost unless `all` is set. */
   failover({
     epoch = 2,
     all = true,
@@ -161,7 +161,7 @@ export class TransactionStory {
     this.perform(this.core.handle(input, this.now))
   }
 
-  /** Sends InitProducerId. If the core requests a new producer id, supplies one like the real coordinator does. */
+  /** Sends InitProducerId. Like the real coordinator, supplies a new producer id if the core requests one. */
   init(request: Partial<Pick<InitInput, 'timeoutMs' | 'expected' | 'transactionalId'>> = {}): Answer<ProducerResponse> {
     return this.withProducerId((requestId, freshProducerId) => ({
       type: 'init',

@@ -86,7 +86,7 @@ const cells = rows.flatMap(([requested, ...responses]): Cell[] => {
   return responses.map((expected, index) => ({ request, claim, state: states[index]!, expected }))
 })
 
-/** Creates a transactional id in the given state, with earlier epochs and with partition a-0 in its transaction. */
+/** Creates a transactional id in the given state. It has had earlier epochs, and its transaction includes a-0. */
 function storyIn(state: string): { readonly story: TransactionStory; readonly present: Producer } {
   const story = new TransactionStory()
   if (state === 'None') return { story, present: { producerId: 1, producerEpoch: 3 } }

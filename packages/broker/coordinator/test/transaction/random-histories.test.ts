@@ -163,7 +163,7 @@ describe('random histories that include rejected appends, lost appends and failo
       const kept = [...history.confirmed].map(([who, outcome]) => [who, outcome, inLog.get(who)])
       expect([seed, transitions(story.log)]).toEqual([seed, []])
       expect([seed, kept.filter(([, outcome, stored]) => outcome !== stored)]).toEqual([seed, []])
-      // All work is done, so a new instance can initialize its producer.
+      // All work is done, so a new producer instance can initialize.
       expect([seed, story.core.state.ending.size, story.held.length]).toEqual([seed, 0, 0])
       expect([seed, story.init().errorCode]).toEqual([seed, ErrorCode.NONE])
     }

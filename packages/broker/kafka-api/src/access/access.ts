@@ -12,7 +12,7 @@ export interface Need {
   readonly permissions: readonly Permission[]
   /** The case in which the requirement applies. If undefined, it always applies. */
   readonly when?: string
-  /** If set, a request without this permission still succeeds, but unauthorized items are omitted from the response. */
+  /** If set, a request succeeds even without this permission, but the response omits unauthorized items. */
   readonly hides?: true
 }
 
@@ -104,11 +104,11 @@ type Lists<Message> = {
 }[keyof Message]
 type ItemOf<List> = NonNullable<List> extends readonly (infer Item)[] ? Item : never
 
-/** Names the request field that lists the items and the response field that lists their results. */
+/** Names two fields: the list of items in the request, and the list of their results in the response. */
 export interface Itemized<Items, Answers> {
   readonly items: Items
   readonly answers: Answers
-  /** If set, the handler is called even when all items were rejected, to fill in the rest of the response. */
+  /** If set, the handler is called even when all items were rejected. It fills in the rest of the response. */
   readonly always?: true
 }
 
@@ -139,7 +139,7 @@ export function onEach<
   }
 }
 
-/** Passes the authorized items to the handler. `refuse` runs once per rejected item, to give each its own message. */
+/** Passes the authorized items to the handler. `refuse` runs once per rejected item, so each gets its own message. */
 export function splitItems<Request, ResponseInput, Items extends Lists<Request>, Answers extends Lists<ResponseInput>>(
   call: Pick<GuardedCall<Request, ResponseInput>, 'request' | 'proceed' | 'refuse'>,
   { items: itemsKey, answers: responsesKey, always }: Itemized<Items, Answers>,

@@ -8,7 +8,7 @@ import type { Permission, Permissions } from './permissions.ts'
 
 /** The maximum number of cached decisions per connection. The cache is cleared when it is full. */
 const DECISIONS_MAX = 1000
-/** How often the use of a permission is recorded while a connection keeps using it. */
+/** The interval at which a connection's continued use of a permission is recorded. */
 const RECORD_EVERY_MS = 60_000
 
 interface ClientPermissionsOptions {
@@ -26,7 +26,7 @@ interface CachedDecision {
 export class ClientPermissions {
   readonly rules: AclRules
   readonly principal: string
-  /** The time of the client's latest request, stored to avoid reading the clock for each partition. */
+  /** The time of the client's latest request. It is stored to avoid reading the clock for each partition. */
   requestedAtMs = 0
   readonly #host: string
   readonly #connection: ClientConnection
@@ -71,7 +71,7 @@ export class ClientPermissions {
     return this.rules.allowsOnAny({ principal: this.principal, host: this.#host }, permission)
   }
 
-  /** Filters a bit field of operations (KIP-430) down to those that the client may perform. */
+  /** Takes a bit field of operations (KIP-430) and keeps only those that the client may perform. */
   operations(all: number, permissions: Permissions, name = clusterResourceName): number {
     let allowed = 0
     for (const permission of Object.values(permissions)) {

@@ -19,7 +19,7 @@ export function createAuthorizer({ config: { values }, ports, audit }: GuardOpti
 }
 
 /**
- * Wraps each client-facing API in its authorization check if there is an authorizer. Requests from other brokers go
+ * If there is an authorizer, wraps each client-facing API in its authorization check. Requests from other brokers go
  * directly to the handlers, so a client can never be mistaken for a broker.
  */
 export function guarded(registry: ApiRegistry, authorizer: Authorizer | undefined, ports: AccessPorts): ApiRegistry {

@@ -9,10 +9,10 @@ export interface PermissionUse {
 }
 
 const KEPT_MS = 3_600_000
-/** Clients choose the resource names, so the limit is on their total length. */
+/** Clients choose the resource names, so the limit applies to the total length of the names. */
 const CHARACTERS_MAX = 1 << 20
 
-/** The permissions used in the last hour. They show which clients are affected if an ACL or a user is removed. */
+/** The permissions used in the last hour. They show which clients would be affected by removing an ACL or a user. */
 export class RecentUses {
   /** Ordered from least to most recently used. */
   readonly #uses = new Map<string, PermissionUse>()
@@ -30,7 +30,7 @@ export class RecentUses {
     if (this.#characters > CHARACTERS_MAX) this.#forgetOlderHalf()
   }
 
-  /** The history since `sinceMs` covers less than an hour if the broker started recently or had to drop entries. */
+  /** The history starts at `sinceMs`. It covers less than an hour if the broker started recently or dropped entries. */
   list(nowMs: number): { readonly sinceMs: number; readonly uses: readonly PermissionUse[] } {
     const sinceMs = Math.max(this.#completeSinceMs, nowMs - KEPT_MS)
     return { sinceMs, uses: [...this.#uses.values()].filter(({ atMs }) => atMs >= sinceMs) }

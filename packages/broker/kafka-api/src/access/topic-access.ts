@@ -8,9 +8,9 @@ import type { ClientPermissions } from './client-permissions.ts'
 import { type Permission, topic } from './permissions.ts'
 
 /**
- * Returns an error if the client may not perform the operation on the topic. For a topic name, the permission is
- * checked before the topic's existence. An unknown topic id is rejected right away, because the topic could appear
- * before the handler looks it up.
+ * Returns an error if the client may not perform the operation on the topic. If the topic is given by name, the
+ * permission check comes before the existence check. An unknown topic id is rejected right away, because the topic
+ * could appear before the handler looks it up.
  */
 export function topicRefusal(
   { client, ports }: Pick<GuardedCall<never, never>, 'client' | 'ports'>,
@@ -26,7 +26,7 @@ export function topicRefusal(
   return client.may(permission, name) ? undefined : client.refusal(permission, reference.id)
 }
 
-/** If authorized operations were requested, removes those that the client may not perform (KIP-430). */
+/** If the client requested its authorized operations, removes the ones that it may not perform (KIP-430). */
 export function withTopicOperations<
   Described extends {
     readonly name?: string | null | undefined

@@ -3,13 +3,13 @@ import { errorInfo, ErrorCode } from '@gregor/protocol'
 import { LogLimiter } from '../network/log-limiter.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
 
-/** The logger name in every audit line, for filtering and forwarding. Its level is set like any other logger's. */
+/** Every audit line has this logger name, for filtering and forwarding. Its level is set as for any other logger. */
 const loggerName = 'gregor.audit'
 
 /** The maximum number of distinct changes logged per second. */
 const CHANGES_MAX = 1000
 
-/** A destination for audit lines in addition to the log. */
+/** A second destination for audit lines, in addition to the log. */
 interface AuditSink {
   add(fields: object, message: string): void
 }
@@ -33,7 +33,7 @@ export function actor({ principal, remoteAddress: address, remotePort: port, lis
   return { principal, address, port, listener }
 }
 
-/** Logs denials and cluster changes in a common format. A request repeated in a loop is logged once per second. */
+/** Logs denials and cluster changes in the same format. A repeated request is logged only once per second. */
 export class AuditLog {
   readonly #refusals: LogLimiter
   readonly #changes: LogLimiter

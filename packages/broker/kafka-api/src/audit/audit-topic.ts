@@ -24,7 +24,7 @@ interface Line {
 
 /** Lines that arrive within this time are written together. */
 const DELAY_MS = 200
-/** The batch size limit, about half of a topic's default limit. */
+/** The batch size limit. It is about half of a topic's default limit. */
 const BATCH_BYTES_MAX = 500_000
 const RETRY_MS = 1000
 /** The maximum number of queued lines. Beyond that, the oldest lines are dropped, but they are still in the log. */

@@ -4,7 +4,7 @@ import type { RequestContext } from '../requests/request-context.ts'
 import { actor, type AuditLog } from './audit-log.ts'
 import { describedChanges } from './changes.ts'
 
-/** Wraps the client-facing APIs so that each cluster change and its outcome are written to the audit log. */
+/** Wraps the client-facing APIs so that they write each cluster change to the audit log, along with its outcome. */
 export function audited(registry: ApiRegistry, audit: AuditLog): ApiRegistry {
   return new ApiRegistry(Array.from(registry, (served) => withAudit(served, audit)))
 }

@@ -6,7 +6,7 @@ import type { TokenChecker } from './token-checker.ts'
 
 /**
  * OAUTHBEARER (RFC 7628, KIP-255): the client sends a token signed by an identity provider. A rejection ends the login
- * immediately. According to the RFC, the server should send a JSON error first, but kafkajs mistakes that for success.
+ * immediately. According to the RFC, the server should send a JSON error first, but kafkajs treats that as success.
  */
 export function oauthBearerMechanism(options: {
   readonly tokens: TokenSettings

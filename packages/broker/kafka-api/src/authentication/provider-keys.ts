@@ -3,7 +3,7 @@ import type { TokenSettings } from '@gregor/config'
 import { createLocalJWKSet, errors, type JWTVerifyGetKey, type LocalJWKSet } from 'jose'
 import type { ReadUrl } from './sasl-mechanism.ts'
 
-/** Kafka's limits. Without them, unknown key ids could make the broker query the provider constantly. */
+/** These limits are the same as Kafka's. Without them, unknown key ids could trigger constant provider queries. */
 const RELOAD_INTERVAL_MS = 60_000
 const UNKNOWN_KEYS_MAX = 16
 const KEY_ID_LENGTH_MAX = 1000
@@ -16,7 +16,7 @@ export interface ProviderKeysOptions {
   readonly logger: Logger
 }
 
-/** The public keys that verify a provider's tokens. Providers rotate their keys, so they are reloaded periodically. */
+/** The public keys that verify a provider's tokens. The keys are reloaded periodically, as providers rotate them. */
 export class ProviderKeys {
   readonly #options: ProviderKeysOptions
   readonly #stopped = new AbortController()

@@ -24,19 +24,19 @@ export type SaslStep =
 /** One login attempt. It is called with each client message in order. */
 export type SaslExchange = (message: Buffer) => SaslStep | Promise<SaslStep>
 
-/** Reads a small text document from a file or web server. Failures and timeouts reject with an actionable message. */
+/** Reads a small text document from a file or web server. Rejects with an actionable message on failure or timeout. */
 export type ReadUrl = (
   url: URL,
   options: {
     readonly signal: AbortSignal
-    /** Kafka's `ssl.*` keys, for trusting certificates other than the default ones. */
+    /** Kafka's `ssl.*` keys. They allow certificates other than the default ones to be trusted. */
     readonly tls: Readonly<Record<string, string>>
   }
 ) => Promise<string>
 
 export interface SaslMechanism {
   readonly name: string
-  /** How long a login is valid. 0 means for the lifetime of the connection (KIP-368). */
+  /** How long a login is valid (KIP-368). If this is 0, the login lasts as long as the connection. */
   readonly lifetimeMs: number
   begin(): SaslExchange
   /** Initializes the mechanism when the listener starts. Rejects on a permanent failure. */

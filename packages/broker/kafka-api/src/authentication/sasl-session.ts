@@ -41,8 +41,8 @@ type Step =
 const REAUTHENTICATION_MS_MIN = 1000
 
 /**
- * The authentication state of a connection (KIP-43, KIP-152, KIP-368). SaslHandshake selects a mechanism, then tokens
- * are exchanged until the user is authenticated or rejected.
+ * The authentication state of a connection (KIP-43, KIP-152, KIP-368). SaslHandshake selects a mechanism. Tokens are
+ * then exchanged until the user is authenticated or rejected.
  */
 export class SaslSession {
   readonly #mechanisms: readonly SaslMechanism[]

@@ -15,7 +15,7 @@ import { Revocations, type WatchRevocation } from './revocations.ts'
 /** The SCRAM users in the metadata that this broker has applied. */
 export class ScramUsers {
   readonly #metadata: MetadataSource
-  /** A fallback until the cluster has a secret. Brokers need not agree on it, because no client can log in yet. */
+  /** A fallback for use until the cluster has a secret. It may differ between brokers, as no client can log in yet. */
   readonly #ownSecret: Uint8Array
   readonly #revocations = new Revocations()
   /** The iteration counts of all credentials, by mechanism. Cleared when credentials change. */
@@ -37,7 +37,7 @@ export class ScramUsers {
 
   /**
    * Returns a fake credential for a user that does not exist. Its salt and iteration count look like those of real
-   * users and are the same on all brokers. Otherwise anyone could discover which users exist.
+   * users. They are also the same on all brokers. Otherwise anyone could discover which users exist.
    */
   decoy(user: string, mechanism: ScramMechanism): ScramCredential {
     const secret = scramSecret(this.#metadata.image) ?? this.#ownSecret
@@ -54,7 +54,7 @@ export class ScramUsers {
 
   /**
    * Watches for the removal of the user's current credential. A password change does not count as a removal. As in
-   * Kafka, connections stay open, so that clients can be switched to the new password one at a time.
+   * Kafka, connections stay open after a password change, so that clients can switch one at a time.
    */
   removalOf(user: string, mechanism: ScramMechanism): WatchRevocation {
     const current = () => scramCredential(this.#metadata.image, user, mechanism)

@@ -25,7 +25,7 @@ export interface ScramExchangeOptions {
   readonly decoyOf: (user: string) => ScramCredential
 }
 
-/** The server side of one SCRAM login (RFC 5802). An unknown user fails at the proof step, as a wrong password does. */
+/** The server side of one SCRAM login (RFC 5802). Unknown users and wrong passwords both fail at the proof step. */
 export function scramExchange(options: ScramExchangeOptions): SaslExchange {
   const { mechanism, credentialOf, decoyOf, tokenOf } = options
   let awaitsProof: ((message: string) => SaslStep) | undefined

@@ -53,7 +53,7 @@ export class TokenChecker {
       const user = this.#userOf(claims)
       if (user === undefined) return err({ why: `The token's ${userClaim} claim is not a valid user name`, user })
       const leftMs = claims.exp! * 1000 - this.#clock.wallMs()
-      // An expired token is accepted until the allowed clock skew runs out, in case the provider's clock is behind.
+      // An expired token is still accepted within the allowed clock skew, in case the provider's clock is behind.
       const validMs = leftMs > 0 ? leftMs : leftMs + clockSkewSeconds * 1000
       return ok({ user, validMs: Math.max(1, Math.ceil(validMs)) })
     } catch (error) {
@@ -67,7 +67,7 @@ export class TokenChecker {
       return (await jwtVerify(token, this.#keys.find, options)).payload
     } catch (error) {
       if (!(error instanceof errors.JWKSMultipleMatchingKeys)) throw error
-      // The token does not specify which of these keys signed it.
+      // Several keys match, and the token does not say which one signed it.
       for await (const key of error) {
         try {
           return (await jwtVerify(token, key, options)).payload

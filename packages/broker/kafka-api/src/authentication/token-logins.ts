@@ -12,7 +12,7 @@ import {
 import type { MetadataSource } from '../ports.ts'
 import { Revocations, type WatchRevocation } from './revocations.ts'
 
-/** The user that a delegation token represents, and the credential that the token's holder must authenticate with. */
+/** The user that a delegation token represents, plus the credential that the token's holder needs to log in. */
 export interface TokenLogin {
   readonly user: string
   readonly credential: ScramCredential
@@ -28,7 +28,7 @@ interface Options {
   readonly secret: string
 }
 
-/** Logins with delegation tokens. The token id is the user name, and the token's HMAC is the password (KIP-48). */
+/** Handles delegation token logins. The token id is the user name, and the token's HMAC is the password (KIP-48). */
 export class TokenLogins {
   readonly #options: Options
   /** Cached credentials by mechanism and token id, because deriving one takes milliseconds. */
@@ -53,7 +53,7 @@ export class TokenLogins {
     const key = `${mechanism} ${id}`
     const credential = this.#credentials.get(key) ?? this.#derive(id, mechanism)
     this.#credentials.set(key, credential)
-    // If the token's lifetime is shortened, the client must log in again to learn when its session now ends.
+    // If the token's lifetime is shortened, the client must log in again to learn its new session lifetime.
     const watchRevocation = this.#revocations.watcher(
       id,
       () => (delegationToken(metadata.image, id)?.expiryMs ?? -Infinity) < token.expiryMs

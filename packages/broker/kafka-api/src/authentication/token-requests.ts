@@ -9,7 +9,7 @@ interface TokenHandler<Request, ResponseInput> extends Required<Pick<Handler<Req
   handle(request: Request, context: RequestContext, secret: string): Answer<ResponseInput>
 }
 
-/** Requires the client to have logged in with a user's own credentials, not with a delegation token (KIP-48). */
+/** Requires the client to have logged in with user credentials, not with a delegation token (KIP-48). */
 export function tokenRequestHandler<Request, ResponseInput>(
   { values }: BrokerConfig,
   handler: TokenHandler<NoInfer<Request>, NoInfer<ResponseInput>>

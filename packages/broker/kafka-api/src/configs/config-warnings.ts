@@ -7,7 +7,7 @@ interface ConfigResponse {
   readonly errorMessage: string | null
 }
 
-/** Logs warnings about configs that were accepted but have no effect, because few clients display these warnings. */
+/** Logs a warning for each config that was accepted but has no effect. Few clients display these warnings. */
 export function withConfigWarnings<Response extends ConfigResponse>(
   logger: Logger,
   responses: readonly Response[],

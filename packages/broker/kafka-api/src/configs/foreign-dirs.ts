@@ -24,8 +24,8 @@ interface Ports {
 }
 
 /**
- * Rejects changes to `cordoned.log.dirs` that name a directory other than a log dir. Only the broker itself knows its
- * log dirs, so clients send these requests directly to that broker. The controller validates everything else.
+ * Rejects a change to `cordoned.log.dirs` if it names a directory that is not a log dir. Only the broker itself knows
+ * its log dirs, so clients send these requests directly to that broker. The controller validates everything else.
  */
 export function refuseForeignDirs<Resource extends BrokerResource>(
   ports: Ports,

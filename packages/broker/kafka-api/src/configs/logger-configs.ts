@@ -7,8 +7,8 @@ import type { Failure } from '../requests/handler.ts'
 const Operation = { set: 0, delete: 1 } as const
 
 /**
- * Changes the levels of this broker's loggers (resource type BROKER_LOGGER). Either all changes are applied or none.
- * They affect only this broker and last until the process exits. Returns undefined on success.
+ * Changes the levels of this broker's loggers (resource type BROKER_LOGGER). Either all changes are applied or none
+ * are. They affect only this broker and last until the process exits. Returns undefined on success.
  */
 export function alterLoggers(
   loggers: LoggerTree,

@@ -12,7 +12,7 @@ export interface FetchPartition {
   readonly lastFetchedEpoch: number
 }
 
-/** The part of a partition's outcome that decides whether an incremental response includes it. */
+/** The fields of a partition's outcome that determine whether the partition appears in an incremental response. */
 export type PartitionOutcome = Pick<
   FetchOutcome,
   'errorCode' | 'highWatermark' | 'logStartOffset' | 'records' | 'divergingEpoch' | 'preferredReplica'
@@ -27,14 +27,14 @@ export interface SessionRequest {
   readonly forgotten: readonly { readonly topic: string; readonly partition: number }[]
 }
 
-/** The current time and a source of random ids, passed in to keep sessions deterministic. */
+/** The current time and a source of random ids. They are passed in to keep sessions deterministic. */
 export interface Now {
   readonly nowMs: number
   /** A random number from 1 to 2^31 - 1. */
   readonly newId: () => number
 }
 
-/** A request whose session has been resolved. */
+/** A fetch request after its session has been looked up. */
 export interface FetchContext {
   readonly partitions: readonly FetchPartition[]
   /** Called once, with an outcome per partition. Returns the response's session id and the partitions to include. */
@@ -55,7 +55,7 @@ const FINAL_EPOCH = -1
 /** The epoch of a full request that creates a session. */
 const INITIAL_EPOCH = 0
 
-/** A session that was used within this time is not evicted in favor of a new one. */
+/** A session is not evicted in favor of a new one until it has been idle for this long. */
 const EVICTION_IDLE_MS = 120_000
 
 /** The maximum number of partitions per session. A client that fetches more gets no session. */
@@ -137,7 +137,7 @@ export class FetchSessionCache {
     return {
       partitions,
       finish: (outcomes) => {
-        // A later request in the same session overtook this one, and the session now reflects that request's response.
+        // A later request in the same session overtook this one. The session now reflects the later response.
         if (session.epoch !== epoch) return err(ErrorCode.INVALID_FETCH_SESSION_EPOCH)
         const all = partitions.map((_partition, index) => index)
         const included = all.filter((index) => session.respond(partitions[index]!, outcomes[index]!))
@@ -191,7 +191,7 @@ function nextEpoch(epoch: number): number {
   return epoch === 0x7fffffff ? 1 : epoch + 1
 }
 
-/** Remembers a client's partitions, so that requests and responses list only those that changed (KIP-227). */
+/** Remembers a client's partitions, so that requests and responses need to list only the changes (KIP-227). */
 class FetchSession {
   readonly id: number
   readonly usesTopicIds: boolean

@@ -2,10 +2,10 @@ import type { Scheduler, Timer } from '@gregor/base'
 import type { FetchMemory } from '@gregor/replication'
 import type { ConnectionMemory } from '../memory/connection-memory.ts'
 
-/** A consumer with maxWaitMs 0 still waits this long for memory, so that it does not poll in a tight loop. */
+/** Even with maxWaitMs 0, a consumer waits this long for memory. Otherwise it would poll in a tight loop. */
 const WAIT_MS_MIN = 100
 
-/** The memory for the records of one Fetch response, reserved through its connection. */
+/** The memory for the records of one Fetch response. It is reserved through the connection. */
 export class ResponseMemory implements FetchMemory {
   readonly #memory: ConnectionMemory
   readonly #scheduler: Scheduler

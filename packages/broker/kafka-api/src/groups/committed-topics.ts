@@ -17,15 +17,15 @@ interface RequestedTopic<Partition extends RequestedPartition> {
 
 type TopicResponse = RequestedTopic<RequestedPartition & { readonly errorCode: number }>
 
-/** The partitions in an offset commit request, split by whether they exist. */
+/** The partitions in an offset commit request, split into known and unknown ones. */
 export interface CommittedTopics<Partition extends RequestedPartition> {
   /** The topics that exist, each with its name, id and existing partitions. */
   readonly known: readonly RequestedTopic<Partition>[]
   /** Whether `known` includes everything in the request. */
   readonly complete: boolean
   /**
-   * Builds the response from the results for `known`, in order, and adds errors for unknown topics and partitions.
-   * Topics are identified as they were in the request.
+   * Builds the response from the results for `known`, which must be in the same order. Adds errors for unknown topics
+   * and partitions. Topics are identified as they were in the request.
    */
   answer(known: readonly TopicResponse[]): TopicResponse[]
 }

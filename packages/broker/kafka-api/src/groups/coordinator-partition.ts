@@ -2,7 +2,7 @@ import { NO_BROKER, type BrokerId } from '@gregor/base'
 import { type KeyPlacement, partitionFor, type TopicLayout } from '@gregor/coordinator'
 import { coordinatorVersion, finalizedLevel, type MetadataImage } from '@gregor/metadata'
 
-/** A partition of a coordinator's topic; its leader coordinates all keys in it. */
+/** A partition of a coordinator's topic. Its leader coordinates all keys in the partition. */
 export interface CoordinatorPartition {
   readonly index: number
   /** NO_BROKER if the partition has no leader. */

@@ -29,11 +29,11 @@ const SPEC_VERSION_MIN: ReadonlyMap<number, number> = new Map([
  * ListOffsets: v1-11
  *
  * Behavior:
- * - The leader returns the first offset at or after a timestamp, or one of the special offsets; -1 when there is none.
+ * - The leader returns the first offset at or after a timestamp, or one of the special offsets. -1 means not found.
  * - A partition listed twice is rejected with INVALID_REQUEST.
- * - The replica id is ignored: every client gets what a consumer gets.
+ * - The replica id is ignored. Every client is treated as a consumer.
  * - Lookups by timestamp include tiered storage. The latest tiered offset and the earliest pending upload are -1 if the
- *   topic is not tiered, and also until a new leader has listed the bucket.
+ *   topic is not tiered. They are also -1 until a new leader has listed the bucket.
  *
  * Version notes:
  * - v2: isolation level; v4: leader epochs (KIP-320)

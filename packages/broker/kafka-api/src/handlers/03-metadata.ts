@@ -38,25 +38,25 @@ type Ports = PortsOf<
  * Metadata: v0-13
  *
  * Behavior:
- * - Returns all topics (null, or an empty list in v0), or those named in the request by name or id.
- * - A topic that does not exist is created when both the client and auto.create.topics.enable allow it; the response
- *   waits a few seconds for its leaders. __consumer_offsets is created in the same way, other internal topics are not.
+ * - Returns the topics requested by name or id. Null means all topics, as does an empty list in v0.
+ * - A topic that does not exist is created if both the client and auto.create.topics.enable allow it. The response
+ *   waits a few seconds for its leaders. The only internal topic that is created this way is __consumer_offsets.
  * - Lists the live brokers with their endpoints for the client's listener (KIP-103). Fenced brokers stay listed for ten
- *   seconds, because librdkafka loses the partitions of a broker that disappears while their leader changes. Java
+ *   seconds, because librdkafka loses a broker's partitions if the broker disappears during a leader change. Java
  *   clients from 4.4 on get only live brokers.
  * - Reports this broker as the controller, because every broker forwards requests to the active controller.
- * - Replicas that are fenced or unknown are offline; a partition whose leader is not alive has LEADER_NOT_AVAILABLE.
+ * - Fenced or unknown replicas are offline. A partition whose leader is not alive gets LEADER_NOT_AVAILABLE.
  * - If the connection to a leader is lost and the controller has not yet decided whether that broker is alive, a
- *   response about its partitions waits up to 600 ms and then returns LEADER_NOT_AVAILABLE. Clients retry that error
- *   immediately, but would keep using a wrong leader for seconds.
- * - While brokers are starting, a response about partitions that they are expected to lead waits for up to five
- *   seconds.
+ *   response that includes its partitions waits up to 600 ms and then returns LEADER_NOT_AVAILABLE. Clients retry that
+ *   error immediately, whereas they would keep using a wrong leader for seconds.
+ * - While brokers are starting, a response is delayed by up to five seconds if it includes partitions that they are
+ *   expected to lead.
  *
  * Version notes:
  * - v4: allowAutoTopicCreation; before v4, every request allows creation
- * - v6: LISTENER_NOT_FOUND when the leader is alive but does not have the listener (KIP-302); before,
+ * - v6: LISTENER_NOT_FOUND when the leader is alive but does not have the listener (KIP-302); earlier versions get
  *   LEADER_NOT_AVAILABLE
- * - v8: authorized operations, all of them if there is no authorizer (KIP-430)
+ * - v8: authorized operations (KIP-430); without an authorizer, all are allowed
  * - v10: topic ids in the response; v12: topics requested by id
  * - v13: top-level error, for rebootstrap (KIP-1102); never set
  */
@@ -72,8 +72,8 @@ export const metadataHandler = serve(MetadataApi, (ports: Ports) => ({
     const { errorCode } = failure
     const topics = (request.topics ?? []).map((topic) => failedTopic(topic, { errorCode, version }))
     if (errorCode !== ErrorCode.ILLEGAL_SASL_STATE) return { brokers: [], topics, errorCode }
-    // The client has not logged in. It would take an empty topic list as the full list of topics, and it would ignore a
-    // response without brokers.
+    // The client has not logged in. It would take an empty topic list to mean that there are no topics. It would also
+    // ignore a response that lists no brokers.
     if (asksForAll(request, version)) throw new CloseConnection('sent Metadata without logging in')
     const brokers = aliveEndpoints(ports.metadata.image, connection.listener)
     return { brokers: brokers.filter(({ nodeId }) => nodeId === ports.nodeId), topics, errorCode }
@@ -108,7 +108,7 @@ async function settleLeaders(ports: Ports, request: MetadataRequest, context: Re
   await ports.startingBrokers.awaitLeaders(requested)
   if (asksForAll(request, context.apiVersion) && !ports.unreachableBrokers.any) return
   await ports.unreachableBrokers.awaitDecision(new Set(requested().map(({ leader }) => leader)))
-  // The controller's decision may have removed a leader whose broker is now restarting.
+  // The controller may have removed a leader in the meantime because its broker is restarting.
   await ports.startingBrokers.awaitLeaders(requested)
 }
 
@@ -193,7 +193,7 @@ function unknownName(name: string): number {
   return topicNameProblem(name) === undefined ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.INVALID_TOPIC_EXCEPTION
 }
 
-/** Before v12 a name in the response cannot be null. */
+/** Before v12, a topic name in the response cannot be null. */
 function failedTopic(
   { name, topicId }: MetadataRequestTopic,
   { errorCode, version }: { errorCode: number; version: number }

@@ -16,7 +16,7 @@ export const TOPIC_IDS_VERSION = 10
  *
  * Version notes:
  * - v2-4: retention time; v6: leader epochs (KIP-320); v7: static members (KIP-345)
- * - v9: member epochs of consumer groups, which must be current (KIP-848); v10: topic ids instead of names (KIP-848)
+ * - v9: members of consumer groups must send their current epoch (KIP-848); v10: topic ids instead of names (KIP-848)
  */
 export const offsetCommitHandler = serve(OffsetCommitApi, (ports: Ports) => ({
   handle: async (request, { apiVersion: version }) => {

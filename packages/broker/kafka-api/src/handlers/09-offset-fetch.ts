@@ -21,7 +21,7 @@ type Ports = PortsOf<'metadata' | 'groups'>
  *
  * Behavior:
  * - Returns committed offsets of one group (before v8) or several, for the listed topics or for all topics (null).
- * - With require_stable, offsets in an open transaction return UNSTABLE_OFFSET_COMMIT, which clients retry.
+ * - With require_stable, an offset in an open transaction gets UNSTABLE_OFFSET_COMMIT, and the client retries.
  *
  * Version notes:
  * - v2: null for all topics; v5: leader epochs; v7: require_stable (KIP-447)
@@ -70,7 +70,7 @@ function nameTopics(image: MetadataImage, group: OffsetFetchRequestGroup): Offse
   return { ...group, topics }
 }
 
-/** Adds the current topic ids to a response with all offsets of a group. */
+/** Adds the current topic ids to a response that lists all offsets of a group. */
 function withIds(image: MetadataImage, result: OffsetFetchResponseGroup): OffsetFetchResponseGroup {
   const topics = result.topics
     .map((topic) => ({ ...topic, topicId: image.topicByName(topic.name)?.id }))

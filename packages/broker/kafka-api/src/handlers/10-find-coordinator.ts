@@ -20,7 +20,7 @@ type Ports = PortsOf<'metadata' | 'unreachableBrokers' | 'startingBrokers' | 'to
 
 export const KeyType = { group: 0, transaction: 1, share: 2 } as const
 
-/** From this version on a request can have several keys (KIP-699). */
+/** From this version on, a request can have several keys (KIP-699). */
 export const BATCHED_VERSION = 4
 
 /** The first version that supports share groups (KIP-932). */
@@ -32,7 +32,7 @@ export const SHARE_VERSION = 6
  * Behavior:
  * - The coordinator of a group is the leader of its partition of __consumer_offsets. The coordinator of a transactional
  *   id is the leader of its partition of __transaction_state. The first request creates the topic and waits a few
- *   seconds for its leaders. With fewer live brokers than the topic's replication factor the response is
+ *   seconds for its leaders. If there are fewer live brokers than the topic's replication factor, the response is
  *   COORDINATOR_NOT_AVAILABLE, which clients retry.
  * - If the connection to the coordinator's broker is lost and the controller has not yet decided whether that broker is
  *   alive, the response waits up to 600 ms and then returns COORDINATOR_NOT_AVAILABLE. While brokers are starting, the

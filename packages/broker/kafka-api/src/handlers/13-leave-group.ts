@@ -9,7 +9,7 @@ import type { PortsOf } from '../requests/handler-ports.ts'
  * - A member leaves, or an administrator removes members.
  *
  * Version notes:
- * - v3: several members, static ones by their instance id (KIP-345); v5: reason (KIP-800)
+ * - v3: several members per request; static members are identified by instance id (KIP-345); v5: reason (KIP-800)
  */
 export const leaveGroupHandler = serve(LeaveGroupApi, ({ groups }: PortsOf<'groups'>) => ({
   handle: (request, { apiVersion }) => groups.leave(request, apiVersion),

@@ -11,8 +11,8 @@ import type { PortsOf } from '../requests/handler-ports.ts'
  *   included.
  *
  * Version notes:
- * - v3: authorized operations, all of them if there is no authorizer (KIP-430); v4: static members
- * - v6: GROUP_ID_NOT_FOUND with a message; before, an unknown group was in state Dead (KIP-1043)
+ * - v3: authorized operations (KIP-430), which are all allowed if there is no authorizer; v4: static members
+ * - v6: GROUP_ID_NOT_FOUND with a message; earlier versions report an unknown group as Dead (KIP-1043)
  */
 export const describeGroupsHandler = serve(DescribeGroupsApi, ({ groups }: PortsOf<'groups'>) => ({
   handle: async (request, { apiVersion }) => {

@@ -17,15 +17,15 @@ type Ports = PortsOf<'nodeId' | 'metadata' | 'advertisedApis' | 'software' | 'te
  * Behavior:
  * - Lists the APIs in the registry.
  * - Lists the client telemetry APIs only while there is a subscription (KIP-714). A client that sees these APIs
- *   requests its subscription, and librdkafka logs a line each time.
+ *   requests its subscription, and librdkafka logs a line for each such request.
  * - For versions above 5, the dispatcher responds with error 35 in a v0 body that lists only this API's version range
  *   (KIP-511).
  * - The response header is v0 in all versions.
  *
  * Version notes:
- * - v3: client software name and version, whose format is validated; features (KIP-584)
+ * - v3: client software name and version (their format is validated); features (KIP-584)
  * - v4: the lowest level of a supported feature may be 0 (KIP-1022); such features are hidden from v3 clients
- * - v5: the client sends the cluster and node that it expects; a mismatch returns REBOOTSTRAP_REQUIRED (KIP-1242)
+ * - v5: the client names the cluster and node that it expects to reach; a mismatch gets REBOOTSTRAP_REQUIRED (KIP-1242)
  */
 export const apiVersionsHandler = serve(ApiVersionsApi, (ports: Ports) => ({
   handle: (request, { apiVersion, connection }) => {

@@ -22,13 +22,13 @@ type Ports = ForwardPorts & PortsOf<'clock' | 'scheduler' | 'metadata' | 'topicG
  * Behavior:
  * - The request is forwarded to the active controller. This broker then waits, up to the request's timeout, until the
  *   topics are gone from its own metadata.
- * - If the controller changes during the request, the request is retried on the new controller. A topic that is unknown
- *   on the retry is treated as deleted by this request.
+ * - If the controller changes during the request, the request is retried on the new controller. If a topic no longer
+ *   exists by then, this request is assumed to have deleted it.
  * - With delete.topic.enable=false, returns TOPIC_DELETION_DISABLED.
- * - Only super users can delete a topic with gregor.protected.
+ * - Only super users can delete a topic that has gregor.protected set.
  *
  * Version notes:
- * - v3: TOPIC_DELETION_DISABLED has its own code; before, INVALID_REQUEST
+ * - v3: TOPIC_DELETION_DISABLED has its own code; earlier versions get INVALID_REQUEST
  * - v5: error messages; v6: topics by id (KIP-516)
  */
 export const deleteTopicsHandler = serve(DeleteTopicsApi, (ports: Ports) => ({

@@ -20,14 +20,14 @@ const NO_WATERMARK = -1
  * DeleteRecords: v0-2
  *
  * Behavior:
- * - The leader deletes the records below an offset; -1 means the high watermark (KIP-107). Kafka Streams uses this to
- *   purge its repartition topics.
+ * - The leader deletes the records below an offset (KIP-107). An offset of -1 means the high watermark. Kafka Streams
+ *   uses this API to purge its repartition topics.
  * - The response is sent once all live replicas have deleted the records. It contains the low watermark, which is the
- *   lowest start offset of their logs. If the timeout expires first, the response is REQUEST_TIMED_OUT, but
- *   the records are still deleted.
+ *   lowest start offset of their logs. If the timeout expires first, the response is REQUEST_TIMED_OUT, but the records
+ *   are still deleted.
  * - Returns POLICY_VIOLATION for topics whose cleanup.policy does not include `delete`, and INVALID_TOPIC_EXCEPTION for
  *   internal topics.
- * - Only super users can delete records of a topic with gregor.protected.
+ * - Only super users can delete records from a topic that has gregor.protected set.
  *
  * Version notes:
  * - v1: same as v0; v2: flexible

@@ -14,10 +14,10 @@ const FENCED_VERSION = 4
  *
  * Behavior:
  * - An idempotent producer gets a new id with epoch 0 from any broker.
- * - A transactional producer gets its id from the coordinator of its transactional id, which fences the previous
- *   instance. While a transaction of that instance is completing, the response is CONCURRENT_TRANSACTIONS, which the
- *   producer retries.
- * - When the controller cannot allocate ids, the response is COORDINATOR_NOT_AVAILABLE, which the producer retries.
+ * - A transactional producer gets its id from the coordinator of its transactional id. The coordinator fences the
+ *   previous instance. While that instance's transaction is completing, the response is CONCURRENT_TRANSACTIONS, and
+ *   the producer retries.
+ * - When the controller cannot allocate ids, the response is COORDINATOR_NOT_AVAILABLE, and the producer retries.
  *
  * Version notes:
  * - v3: the producer's current id and epoch (KIP-360); without a transactional id they are ignored

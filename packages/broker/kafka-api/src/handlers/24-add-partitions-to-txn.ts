@@ -28,15 +28,15 @@ type CodeOf = (topic: string, partition: number) => number
  * AddPartitionsToTxn: v0-5
  *
  * Behavior:
- * - The response is sent once the partitions are in the coordinator's log. Either all are added or none: if one does
- *   not exist, the others get OPERATION_NOT_ATTEMPTED.
+ * - The response is sent once the partitions are in the coordinator's log. Either all are added or none are. If one
+ *   does not exist, the others get OPERATION_NOT_ATTEMPTED.
  * - Adding the first partitions starts the transaction. While the previous transaction is completing, the response is
  *   CONCURRENT_TRANSACTIONS.
  *
  * Version notes:
  * - v2: PRODUCER_FENCED
- * - v4: the inter-broker format, with several transactions, and verifyOnly, which only checks that partitions were
- *   added (KIP-890)
+ * - v4: the inter-broker format; several transactions per request; verifyOnly, which checks partitions without adding
+ *   them (KIP-890)
  * - v5: partitions that leaders add on behalf of producers
  */
 export const addPartitionsToTxnHandler = serve(AddPartitionsToTxnApi, (ports: Ports) => ({

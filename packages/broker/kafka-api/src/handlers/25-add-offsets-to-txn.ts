@@ -17,7 +17,7 @@ const FENCED_VERSION = 2
  * AddOffsetsToTxn: v0-4
  *
  * Behavior:
- * - Adds the group's partition of __consumer_offsets to the transaction, and creates that topic when it does not exist.
+ * - Adds the group's partition of __consumer_offsets to the transaction. Creates that topic if it does not exist.
  *
  * Version notes:
  * - v2: PRODUCER_FENCED; v4: TRANSACTION_ABORTABLE (KIP-890)

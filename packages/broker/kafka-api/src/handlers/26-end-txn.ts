@@ -17,7 +17,7 @@ const BUMP_VERSION = 5
  * - A retried request gets the same response as the original.
  *
  * Version notes:
- * - v2: PRODUCER_FENCED; v4: TRANSACTION_ABORTABLE (KIP-890); v5: the producer's next epoch, or next id
+ * - v2: PRODUCER_FENCED; v4: TRANSACTION_ABORTABLE (KIP-890); v5: returns the producer's next epoch or id
  */
 export const endTxnHandler = serve(EndTxnApi, ({ transactions }: PortsOf<'transactions'>) => ({
   handle: async ({ transactionalId, producerId, producerEpoch, committed: commit }, { apiVersion }) => {

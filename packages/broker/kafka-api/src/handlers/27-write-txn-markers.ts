@@ -6,9 +6,9 @@ import type { PortsOf } from '../requests/handler-ports.ts'
  * WriteTxnMarkers: v1-2
  *
  * Behavior:
- * - Ends transactions in the partitions that this broker leads. Each partition gets a control batch, written with
- *   acks=all, and has its own error code. This cluster's coordinators send the request over inter-broker connections.
- *   Clients send it to abort a hanging transaction (`kafka-transactions abort`).
+ * - Ends transactions in the partitions that this broker leads. A control batch is written to each partition with
+ *   acks=all. Each partition has its own error code. This cluster's coordinators send the request over inter-broker
+ *   connections. Clients send it to abort a hanging transaction (`kafka-transactions abort`).
  *
  * Version notes:
  * - v2: the level of transaction.version that applies to a marker (KIP-1228)

@@ -16,7 +16,7 @@ type Ports = PortsOf<'metadata' | 'groups' | 'verification' | 'settings'>
 
 /** The first version with TRANSACTION_ABORTABLE (KIP-890). */
 const ABORTABLE_VERSION = 4
-/** From this version on the coordinator adds the group's partition to the transaction (KIP-890). */
+/** From this version on, the coordinator adds the group's partition to the transaction (KIP-890). */
 const ADDS_VERSION = 5
 export const TOPIC_IDS_VERSION = 6
 
@@ -24,14 +24,14 @@ export const TOPIC_IDS_VERSION = 6
  * TxnOffsetCommit: v0-6
  *
  * Behavior:
- * - The response is sent once the offsets are stored. They take effect, and OffsetFetch returns them, when the
- *   transaction commits.
+ * - The response is sent once the offsets are stored. They take effect when the transaction commits. Only then does
+ *   OffsetFetch return them.
  * - Once per transaction, the broker first verifies with the transaction coordinator that the transaction includes the
  *   group's partition.
  * - Errors for topics that do not exist come from this broker, not from the coordinator.
  *
  * Version notes:
- * - v2: leader epochs; v3: the member on whose behalf the producer commits, which must be current (KIP-447)
+ * - v2: leader epochs; v3: the producer commits on behalf of a member, which must be current (KIP-447)
  * - v4: TRANSACTION_ABORTABLE; v5: no AddOffsetsToTxn needed (KIP-890); v6: topic ids instead of names
  */
 export const txnOffsetCommitHandler = serve(TxnOffsetCommitApi, (ports: Ports) => ({

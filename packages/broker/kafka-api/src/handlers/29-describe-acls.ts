@@ -16,8 +16,8 @@ type Ports = PortsOf<'config' | 'metadata'>
  * DescribeAcls: v1-3
  *
  * Behavior:
- * - Returns the ACLs that match a filter, by resource, from this broker's metadata.
- * - Without an authorizer everything is allowed, and the response is SECURITY_DISABLED, as in Kafka.
+ * - Returns the ACLs in this broker's metadata that match a filter. They are grouped by resource.
+ * - Without an authorizer, everything is allowed, and the response is SECURITY_DISABLED, as in Kafka.
  *
  * Version notes:
  * - v1: pattern types (KIP-290); v2: flexible; v3: ACLs of user resources

@@ -5,7 +5,7 @@ import { serve } from '../requests/api-registry.ts'
 import type { PortsOf } from '../requests/handler-ports.ts'
 import type { Failure } from '../requests/handler.ts'
 
-/** The result for an ACL that would have no effect because there is no authorizer. */
+/** The error returned for an ACL when there is no authorizer to enforce it. */
 export const noAuthorizer: Failure = {
   errorCode: ErrorCode.SECURITY_DISABLED,
   errorMessage: 'No Authorizer is configured.'
@@ -19,7 +19,7 @@ export const noAuthorizer: Failure = {
  *   Creating an ACL that already exists is not an error.
  * - A host may be a range of addresses (KIP-1276), once all nodes support that. Unlike Kafka, the controller rejects a
  *   host that no client can match, such as a host name.
- * - Without an authorizer each ACL is rejected with SECURITY_DISABLED, as in Kafka.
+ * - Without an authorizer, each ACL is rejected with SECURITY_DISABLED, as in Kafka.
  *
  * Version notes:
  * - v1: pattern types (KIP-290); v2: flexible; v3: ACLs of user resources

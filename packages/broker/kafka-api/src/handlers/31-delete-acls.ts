@@ -15,8 +15,8 @@ type Ports = ForwardPorts & PortsOf<'config' | 'metadata'>
  * Behavior:
  * - The active controller removes all ACLs that match any filter, in one step. It responds once all live brokers have
  *   stopped enforcing them, or after one second. If the controller changes during the request, the request is retried
- *   on the new controller, and ACLs that are gone by then are treated as removed by this request.
- * - Without an authorizer each filter gets SECURITY_DISABLED, as in Kafka.
+ *   on the new controller. If an ACL no longer exists by then, this request is assumed to have removed it.
+ * - Without an authorizer, each filter gets SECURITY_DISABLED, as in Kafka.
  *
  * Version notes:
  * - v1: pattern types (KIP-290); v2: flexible; v3: ACLs of user resources

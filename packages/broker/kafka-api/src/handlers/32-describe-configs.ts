@@ -51,9 +51,8 @@ const CONFIG_TYPE_CODES: Readonly<Record<ConfigType, number>> = {
  * Behavior:
  * - Topics: returns every key with its value and source. Synonyms and documentation are included on request.
  * - Brokers: returns this broker's keys, including per-listener overrides. The empty name returns the dynamic
- *   cluster-wide defaults. Clients send the request to the broker that it is about, so requests about other live
- *   brokers are rejected. Unlike in Kafka, a request about a broker that is down returns that broker's dynamic configs,
- *   which would otherwise be unavailable.
+ *   cluster-wide defaults. Clients query each broker directly, so a request for another live broker is rejected. If the
+ *   requested broker is down, its dynamic configs are returned, unlike in Kafka. They would otherwise be unavailable.
  * - Groups and client metrics subscriptions: returns all keys, whether the resource exists or not.
  * - Loggers: returns this broker's loggers with their levels.
  * - Other resource types are rejected with INVALID_REQUEST.
@@ -79,7 +78,7 @@ export const describeConfigsHandler = serve(DescribeConfigsApi, (ports: Ports) =
   errorCodes: ({ results }) => results.map(({ errorCode }) => errorCode)
 }))
 
-/** Cached descriptions: topics with the same overrides share one object, which is encoded once. */
+/** Cached descriptions. Topics with the same overrides share one object, which is encoded only once. */
 type Described = Map<string, readonly DescribeConfigsResourceResultInput[]>
 
 type Found =

@@ -19,11 +19,11 @@ const ERROR_VERSION = 3
  * DescribeLogDirs: v1-5
  *
  * Behavior:
- * - Lists the log dirs of this broker and the partitions in them, for all topics or the requested ones (KIP-113). A
- *   partition that this broker does not host is omitted, without an error.
- * - An offline log dir has KAFKA_STORAGE_ERROR and no partitions.
- * - A replica that is moving to another log dir is listed in both. In the destination it is a future replica, with the
- *   number of offsets still to copy.
+ * - Lists this broker's log dirs and their partitions (KIP-113). The request may select topics. A partition that this
+ *   broker does not host is omitted, without an error.
+ * - An offline log dir is listed with KAFKA_STORAGE_ERROR and no partitions.
+ * - A replica that is moving to another log dir is listed in both. In the destination it is listed as a future replica,
+ *   along with the number of offsets that remain to be copied.
  *
  * Version notes:
  * - v2: flexible; v3: top-level error

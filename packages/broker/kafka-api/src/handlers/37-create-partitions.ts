@@ -23,8 +23,8 @@ type Ports = ForwardPorts & PortsOf<'clock' | 'scheduler' | 'metadata' | 'topicG
  *
  * Behavior:
  * - The request is forwarded to the active controller. This broker then waits, up to the request's timeout, until its
- *   own metadata has the new partitions with live leaders.
- * - Only super users can add partitions to a topic with gregor.protected.
+ *   own metadata shows live leaders for the new partitions.
+ * - Only super users can add partitions to a topic that has gregor.protected set.
  *
  * Version notes:
  * - v2: flexible; v3: same as v2 (THROTTLING_QUOTA_EXCEEDED, KIP-599)
@@ -70,7 +70,7 @@ async function createPartitions(
   return response
 }
 
-/** Handles a retry after a controller change, when the topics already have the new partitions. */
+/** Handles a retry after a controller change. The earlier attempt may already have added the partitions. */
 async function afterEarlierAttempt(
   ports: Ports,
   smaller: CreatePartitionsRequest['topics'],

@@ -13,7 +13,7 @@ type Ports = ForwardPorts & PortsOf<'config'>
  * Behavior:
  * - The active controller creates a token that lets a program log in over SCRAM on behalf of a user (KIP-48). It
  *   responds once all live brokers know the token.
- * - Returns DELEGATION_TOKEN_AUTH_DISABLED without `delegation.token.secret.key`.
+ * - Returns DELEGATION_TOKEN_AUTH_DISABLED if `delegation.token.secret.key` is not set.
  * - Returns DELEGATION_TOKEN_REQUEST_NOT_ALLOWED for anonymous clients and for clients that logged in with a token.
  *
  * Version notes:

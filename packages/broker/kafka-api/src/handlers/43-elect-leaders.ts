@@ -92,7 +92,7 @@ function requestedPartitions(
 
 /**
  * Handles a retry after a controller change. The new controller may find that a partition in `waiting` no longer needs
- * an election, and omits it if the request has no topic list. Such a partition is reported as elected by this request.
+ * an election. If the request has no topic list, the controller omits that partition. It is then reported as elected.
  */
 function afterEarlierAttempt(response: ElectLeadersResponse, waiting: readonly ElectionTarget[]): ElectLeadersResponse {
   const topics = new Map(

@@ -19,7 +19,7 @@ type Ports = ForwardPorts & PortsOf<'nodeId' | 'loggers' | 'logger' | 'logDirs'>
  * IncrementalAlterConfigs: v0-1
  *
  * Behavior:
- * - The active controller sets, deletes, appends to and subtracts from configs (KIP-339).
+ * - The active controller applies the SET, DELETE, APPEND and SUBTRACT operations (KIP-339).
  * - Logger levels (KIP-412) are local to this broker, which sets them itself.
  *
  * Version notes:

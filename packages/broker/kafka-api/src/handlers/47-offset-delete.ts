@@ -6,8 +6,8 @@ import type { PortsOf } from '../requests/handler-ports.ts'
  * OffsetDelete: v0
  *
  * Behavior:
- * - Removes committed offsets of a group, except for topics to which its members are subscribed (KIP-496).
- * - A partition that neither exists nor has an offset gets UNKNOWN_TOPIC_OR_PARTITION.
+ * - Removes a group's committed offsets (KIP-496). Offsets are kept if a member subscribes to their topic.
+ * - A partition that does not exist and has no offset gets UNKNOWN_TOPIC_OR_PARTITION.
  */
 export const offsetDeleteHandler = serve(OffsetDeleteApi, ({ groups }: PortsOf<'groups'>) => ({
   handle: (request) => groups.deleteOffsets(request),

@@ -9,7 +9,7 @@ import type { PortsOf } from '../requests/handler-ports.ts'
  * DescribeClientQuotas: v0-1
  *
  * Behavior:
- * - Returns the quotas of the entities that match the filter (KIP-546), as this broker applies them.
+ * - Returns the quotas that this broker applies to the entities that match the filter (KIP-546).
  *
  * Version notes:
  * - v1: flexible

@@ -23,7 +23,7 @@ type Ports = ForwardPorts & PortsOf<'metadata'>
  *   responds once all live brokers have applied the change.
  * - Unlike in Kafka, one request may contain a user's credentials for several mechanisms.
  * - A client that logged in with a delegation token is rejected (KIP-554).
- * - The connections of a user whose credential is removed are closed.
+ * - When a user's credential is removed, the user's connections are closed.
  */
 export const alterUserScramCredentialsHandler = serve(AlterUserScramCredentialsApi, (ports: Ports) => ({
   handle: (request, context) => {

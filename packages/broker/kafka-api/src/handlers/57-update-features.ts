@@ -16,7 +16,7 @@ type Ports = ForwardPorts & PortsOf<'clock' | 'scheduler' | 'metadata'>
  *   until its own ApiVersions responses have the new level.
  * - Only the levels of gregor.version, gregor.acl.version, share.version and transaction.version can be changed.
  * - A level can be raised only if all nodes support it.
- * - If one update fails, all fail.
+ * - If one update fails, they all fail.
  *
  * Version notes:
  * - v1: upgrade types, validateOnly (KIP-778); v2: no per-feature results

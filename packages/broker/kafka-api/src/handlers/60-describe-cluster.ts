@@ -23,7 +23,7 @@ const EndpointType = { broker: 1, controller: 2 } as const
  * Behavior:
  * - Returns the cluster id and the brokers with their endpoints for the client's listener. This broker is reported as
  *   the controller, as in Metadata.
- * - A starting broker delays the response for up to five seconds, until the controller has unfenced the broker.
+ * - A starting broker delays the response for up to five seconds, until the controller has unfenced it.
  * - Controllers have no endpoints for clients, so a request for them gets MISMATCHED_ENDPOINT_TYPE.
  *
  * Version notes:

@@ -11,8 +11,8 @@ import type { PortsOf } from '../requests/handler-ports.ts'
  *
  * Behavior:
  * - Returns the active producers of a partition (KIP-664), with the first offsets of their open transactions. Every
- *   replica responds from its own log, because `kafka-transactions find-hanging --broker-id` queries one broker about
- *   all partitions that it hosts.
+ *   replica responds from its own log, because `kafka-transactions find-hanging --broker-id` asks a single broker about
+ *   all of that broker's partitions.
  */
 export const describeProducersHandler = serve(DescribeProducersApi, (ports: PortsOf<'metadata' | 'replicas'>) => ({
   handle: ({ topics }) => ({

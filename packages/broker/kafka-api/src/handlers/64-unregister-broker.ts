@@ -12,8 +12,8 @@ type Ports = ForwardPorts & PortsOf<'metadata'>
  *
  * Behavior:
  * - The active controller removes the registration of a broker that is down.
- * - The request is rejected if the broker is running, because it would register again immediately. It is also rejected
- *   if the broker still has replicas.
+ * - The request is rejected if the broker is running, because the broker would register again immediately. It is also
+ *   rejected if the broker still has replicas.
  */
 export const unregisterBrokerHandler = serve(UnregisterBrokerApi, (ports: Ports) => ({
   handle: (request, context) => {

@@ -6,8 +6,8 @@ import type { PortsOf } from '../requests/handler-ports.ts'
  * DescribeTransactions: v0
  *
  * Behavior:
- * - Returns the committed state, producer, timeout and partitions of transactional ids that this broker coordinates
- *   (KIP-664). Other ids get NOT_COORDINATOR, and unknown ids get TRANSACTIONAL_ID_NOT_FOUND.
+ * - Returns the committed state, producer, timeout and partitions of each transactional id (KIP-664). Ids that another
+ *   broker coordinates get NOT_COORDINATOR. Unknown ids get TRANSACTIONAL_ID_NOT_FOUND.
  */
 export const describeTransactionsHandler = serve(
   DescribeTransactionsApi,

@@ -6,8 +6,8 @@ import type { PortsOf } from '../requests/handler-ports.ts'
  * ListTransactions: v0-2
  *
  * Behavior:
- * - Lists the transactional ids that this broker coordinates (KIP-664). Clients query every broker. The response lists
- *   any unknown state names in the filter.
+ * - Lists the transactional ids that this broker coordinates (KIP-664). Clients query every broker. If the filter
+ *   contains unknown state names, the response lists them.
  *
  * Version notes:
  * - v1: filter by duration (KIP-994)

@@ -18,12 +18,12 @@ type Ports = PortsOf<'metadata' | 'startingBrokers' | 'settings'>
  * DescribeTopicPartitions: v0
  *
  * Behavior:
- * - Returns the requested topics, or all, sorted by name, with their eligible leader replicas (KIP-966).
- * - A response has at most `max.request.partition.size.limit` partitions; the cursor indicates where the next request
- *   continues. A topic that was deleted between two requests is skipped.
- * - While brokers are starting, a response about partitions that they are expected to lead waits for up to five
- *   seconds.
- * - A cursor with a negative partition returns INVALID_REQUEST for each requested topic.
+ * - Returns the requested topics or all topics, sorted by name. Includes the eligible leader replicas (KIP-966).
+ * - A response has at most `max.request.partition.size.limit` partitions. The cursor indicates where the next request
+ *   should start. A topic that was deleted between two requests is skipped.
+ * - While brokers are starting, a response is delayed by up to five seconds if it includes partitions that they are
+ *   expected to lead.
+ * - If the cursor has a negative partition, each requested topic gets INVALID_REQUEST.
  */
 export const describeTopicPartitionsHandler = serve(DescribeTopicPartitionsApi, (ports: Ports) => ({
   handle: async (request, { connection }) => {

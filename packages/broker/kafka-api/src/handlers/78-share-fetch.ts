@@ -26,10 +26,10 @@ const NO_RECORDS = Buffer.alloc(0)
  *   partitions, and waits up to maxWaitMs for minBytes (KIP-932).
  * - The response contains complete batches and lists the acquired offsets. Markers and aborted batches are never
  *   acquired.
- * - Epoch 0 opens a session, which ends with its connection. Epoch -1 closes it and releases its records.
+ * - Epoch 0 opens a session, which ends with its connection. Epoch -1 closes the session and releases its records.
  * - While the share coordinator is unavailable, a partition returns no records and no error.
- * - A client that has exceeded its consumer_byte_rate still gets its records, because they are locked, and is throttled
- *   afterwards.
+ * - A client that has exceeded its consumer_byte_rate still gets its records, because they are already locked. The
+ *   client is throttled afterwards.
  *
  * Version notes:
  * - v2: maxRecords can be exact (KIP-1206); a request can renew locks, in which case it fetches nothing (KIP-1222)

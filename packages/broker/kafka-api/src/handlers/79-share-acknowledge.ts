@@ -13,13 +13,13 @@ type Ports = ShareMessagePorts & PortsOf<'shares'>
  *
  * Behavior:
  * - Accepts, releases or rejects records, and responds once the share coordinator has saved the result (KIP-932).
- * - All acknowledgements of a partition are applied, or none. INVALID_RECORD_STATE means that the member does not hold
- *   one of the records. Kafka does not report this for records below the start offset, but here a member always learns
+ * - A partition's acknowledgements are applied atomically. INVALID_RECORD_STATE means that the member does not hold one
+ *   of the records. Kafka does not report this for records below the start offset, but in Gregor a member always learns
  *   that it lost its lock.
- * - After COORDINATOR_NOT_AVAILABLE, the acknowledgements have been applied and are saved later unless the leader
- *   changes.
- * - The request continues a session opened by ShareFetch and cannot open one. Epoch -1 closes the session and releases
- *   its other records.
+ * - COORDINATOR_NOT_AVAILABLE means that the acknowledgements were applied but not saved yet. They are saved later
+ *   unless the leader changes.
+ * - The request cannot open a session. It must use one that ShareFetch opened. Epoch -1 closes the session and releases
+ *   its remaining records.
  *
  * Version notes:
  * - v2: renews locks, and returns their duration (KIP-1222)

@@ -11,7 +11,7 @@ type Ports = ForwardPorts & PortsOf<'metadata'>
  *
  * Behavior:
  * - The node must already take part in the quorum as an observer, with the given directory id. A node joins as an
- *   observer when it starts. The active controller makes it a voter as soon as it has caught up, and then responds.
+ *   observer when it starts. Once the node has caught up, the active controller makes it a voter and then responds.
  * - The voter registers its own endpoints. The endpoints in the request are required but not used.
  * - REQUEST_TIMED_OUT means that the node did not catch up in time. It still becomes a voter once it catches up.
  *

@@ -12,7 +12,7 @@ type Ports = ForwardPorts & PortsOf<'metadata'>
  *
  * Behavior:
  * - The active controller removes the voter with the given node id and directory id. If the controller removes itself,
- *   another node becomes leader. A live node continues as an observer; a node that is down is dropped from the quorum.
+ *   another node becomes leader. A live node continues as an observer. A node that is down is dropped from the quorum.
  * - Returns VOTER_NOT_FOUND if there is no such voter or its directory id differs. Returns INVALID_REQUEST for an
  *   attempt to remove the last voter.
  */

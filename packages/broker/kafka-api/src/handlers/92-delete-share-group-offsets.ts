@@ -6,8 +6,8 @@ import type { PortsOf } from '../requests/handler-ports.ts'
  * DeleteShareGroupOffsets: v0
  *
  * Behavior:
- * - Deletes an empty share group's state for the given topics. If the group reads them again, share.auto.offset.reset
- *   applies.
+ * - Deletes an empty share group's state for the given topics. If the group reads those topics again,
+ *   share.auto.offset.reset applies.
  * - A topic in which the group has no state gets UNKNOWN_TOPIC_OR_PARTITION.
  */
 export const deleteShareGroupOffsetsHandler = serve(DeleteShareGroupOffsetsApi, ({ groups }: PortsOf<'groups'>) => ({

@@ -130,7 +130,7 @@ const topics = {
 } as const
 
 /**
- * Every API that this broker serves, in key order. The row defines who may call an API, and the schema defines its
+ * Every API that this broker serves, in key order. Each row defines who may call the API. The schema defines the
  * versions.
  */
 const apis: readonly ApiRow<HandlerPorts>[] = [

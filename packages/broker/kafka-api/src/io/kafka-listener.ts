@@ -255,7 +255,7 @@ export class KafkaListener implements ClientListener {
     })
   }
 
-  /** Closes idle connections, and connections that have held memory needed by others for over `blockingOthersMsMax`. */
+  /** Closes idle connections. Also closes those that have kept memory from others for over `blockingOthersMsMax`. */
   private closeIdle(idleMsMax: number, blockingOthersMsMax: number): void {
     const nowMs = this.options.clock.monotonicMs()
     for (const socket of this.sockets) {

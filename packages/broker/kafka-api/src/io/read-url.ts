@@ -34,13 +34,13 @@ export const readUrl: ReadUrl = async (url, { signal, tls }) => {
     throw new Error(`${url.host} redirects more than ${REDIRECTS_MAX} times`)
   } catch (cause) {
     const { message, code } = cause as NodeJS.ErrnoException
-    // When connecting to several addresses fails, the error has a code but no message.
+    // If all of a host's addresses fail to connect, the error has a code but no message.
     const reason = message === '' ? code : message
     throw new Error(timeout.aborted ? `${url.host} did not respond within ${TIMEOUT_MS / 1000} s` : reason, { cause })
   }
 }
 
-/** Follows redirects like Kafka's HTTP client, but never downgrades from HTTPS. Throws for any other response. */
+/** Follows redirects as Kafka's client does, but never downgrades from HTTPS. Throws for any other response. */
 function redirectTarget(from: URL, { statusCode, statusMessage, headers: { location } }: IncomingMessage): URL {
   if (location === undefined || !redirectStatuses.has(statusCode)) {
     throw new Error(`${from.host} responded with ${statusCode} ${statusMessage}`)

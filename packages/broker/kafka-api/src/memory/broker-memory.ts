@@ -2,13 +2,13 @@ import { MemoryPool } from './memory-pool.ts'
 
 const MEBIBYTE = 1024 * 1024
 
-/** What Node itself needs: code, heap objects, native memory. */
+/** The memory that Node itself needs for code, heap objects and native allocations. */
 const PROCESS_BYTES = 128 * MEBIBYTE
 
 /** The fraction of the request pool that must be free before paused sockets resume. */
 const REQUESTS_FREE_TO_RESUME = 1 / 8
 
-/** How `gregor.memory.max.bytes` is divided; all values in bytes. */
+/** The division of `gregor.memory.max.bytes` into budgets. All values are in bytes. */
 export interface MemoryPlan {
   /** The total for all of the fields below, plus garbage that has not been collected yet. */
   readonly buffers: number
@@ -19,20 +19,20 @@ export interface MemoryPlan {
   /** Appended records that have not been written to their files yet. */
   readonly unwritten: number
   /**
-   * The newest records, cached for consumers at the log end. The cache borrows from `unwritten`, and is evicted when
-   * that memory is needed.
+   * The newest records, cached for consumers at the log end. The cache borrows memory from `unwritten`. Records are
+   * evicted when that memory is needed.
    */
   readonly recentRecords: number
   readonly indexes: number
   /** Records in flight to followers. */
   readonly replication: number
-  /** The keys of a log being compacted. This is in addition to the other budgets, as compaction is rare and brief. */
+  /** The keys of a log during compaction. This budget comes on top of the others, as compaction is rare and brief. */
   readonly compaction: number
-  /** In-flight share group records. This is also an additional budget, as most brokers have at most a few thousand. */
+  /** In-flight share group records. This budget also comes on top, as most brokers hold only a few thousand. */
   readonly shareWindows: number
 }
 
-/** After a fixed reserve for the process, requests and responses get 1/4 each, logs 5/12 and replication 1/12. */
+/** Splits the memory beyond a fixed process reserve: requests 1/4, responses 1/4, logs 5/12, replication 1/12. */
 export function planMemory(bytesMax: number): MemoryPlan {
   const buffers = bytesMax - PROCESS_BYTES
   const part = (twelfths: number): number => Math.floor((buffers * twelfths) / 12)

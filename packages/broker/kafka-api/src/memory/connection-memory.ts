@@ -1,12 +1,12 @@
 import type { BrokerMemory } from './broker-memory.ts'
 
-/** The free memory needed to read records for a response. It covers one batch, which may exceed the requested size. */
+/** The free memory needed to read records for a response. It must hold one batch, which may exceed the fetch size. */
 const READ_BYTES_MIN = 1024 * 1024
 
 /**
  * Once half of the pool is in use, a response is limited to this size plus the rest of its last batch. The operating
- * system buffers this much data even if the client does not read it. As a result, active clients are still served while
- * stalled clients hold memory.
+ * system buffers this much data even if the client does not read it. As a result, active clients are still served even
+ * when stalled clients are holding memory.
  */
 const SMALL_RESPONSE_BYTES = 256 * 1024
 
@@ -15,11 +15,11 @@ const RESPONSE_SHARE_OF_FREE = 1 / 16
 
 const nothing = (): void => {}
 
-/** Tracks the broker memory that one connection holds. `close` releases all of it; later calls have no effect. */
+/** Tracks the broker memory that one connection holds. `close` releases all of it. Later calls have no effect. */
 export class ConnectionMemory {
   readonly #memory: BrokerMemory
   #requestBytes = 0
-  /** Bytes reserved for the response being read. There is at most one at a time. */
+  /** Bytes reserved for the response whose records are being read. There is at most one such response at a time. */
   #readingBytes = 0
   /** Bytes of responses that the socket has not sent yet. */
   #unsentBytes = 0
@@ -58,8 +58,8 @@ export class ConnectionMemory {
 
   /**
    * Reserves memory for reading the records of a response. Returns how many bytes to read, or 0 if there is not enough
-   * memory. The result is a fair share of the free memory, at most `wantedBytes`, and at least the smaller of
-   * `atLeastBytes` and 1 MiB.
+   * memory. The result is a fair share of the free memory. Its upper limit is `wantedBytes`. Its lower limit is
+   * `atLeastBytes` or 1 MiB, whichever is smaller.
    */
   tryRead(atLeastBytes: number, wantedBytes: number): number {
     const { answers } = this.#memory
@@ -80,7 +80,7 @@ export class ConnectionMemory {
     })
   }
 
-  /** Replaces the reservation with one for a single oversized batch. On failure, returns false and reserves nothing. */
+  /** Changes the reservation to fit a single oversized batch. On failure, returns false and reserves nothing. */
   tryBatch(bytes: number): boolean {
     this.recordsRead(0)
     if (this.#closed || !this.#memory.answers.tryTake(bytes)) return false

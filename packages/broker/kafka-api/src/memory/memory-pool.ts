@@ -7,8 +7,8 @@ interface Waiter {
  * A byte budget shared by connections. Requests that do not fit are queued and served in order, so that small requests
  * cannot starve large ones.
  *
- * While there are waiters, memory is granted only if usage stays below `bytesResume`, so that sockets do not constantly
- * pause and resume. A request larger than the entire pool is granted when the pool is otherwise unused.
+ * While there are waiters, memory is granted only if usage stays below `bytesResume`. This keeps sockets from
+ * constantly pausing and resuming. A request larger than the entire pool is granted when the pool is otherwise unused.
  */
 export class MemoryPool {
   readonly bytesMax: number
@@ -52,7 +52,7 @@ export class MemoryPool {
     return true
   }
 
-  /** Takes the bytes once they fit and calls `granted`, never synchronously. Returns a cancel function. */
+  /** Takes the bytes once they fit, then calls `granted` (never synchronously). Returns a cancel function. */
   waitFor(bytes: number, granted: () => void): () => void {
     const waiter = { bytes, granted }
     this.#waiters.add(waiter)

@@ -8,8 +8,8 @@ const SMALL_BYTES_MAX = 64 * 1024
 
 /**
  * Decides whether a connection's next request may be read. The decision is made as soon as the request's size is known.
- * A request is admitted when there is memory for all of it. Heartbeats, metadata requests and the like are always
- * admitted, one at a time. This keeps clients alive while requests with records are waiting.
+ * A request is admitted when there is memory for all of it. Small requests such as Heartbeat and Metadata are always
+ * admitted, one at a time. This keeps clients alive while requests that carry records are waiting.
  */
 export class RequestAdmission {
   readonly #memory: ConnectionMemory
@@ -21,7 +21,7 @@ export class RequestAdmission {
   #reservedBytes = 0
   #stopWaiting: (() => void) | undefined
 
-  /** `onAdmitted` is called when a request that had to wait may be read. */
+  /** `onAdmitted` is called once a waiting request can be read. */
   constructor(memory: ConnectionMemory, clock: Clock, onAdmitted: () => void) {
     this.#memory = memory
     this.#clock = clock
@@ -41,7 +41,7 @@ export class RequestAdmission {
   admits(reader: Pick<FrameReader, 'nextBytes' | 'nextApiKey'>, idle: boolean): boolean {
     if (this.#admitted) return true
     const bytes = reader.nextBytes
-    // The header is incomplete or invalid, which the frame reader handles.
+    // The header is incomplete or invalid. The frame reader handles both cases.
     if (bytes === undefined) return true
     if (idle && bytes <= SMALL_BYTES_MAX && reader.nextApiKey !== ApiKey.Produce) {
       this.#stopWaiting?.()

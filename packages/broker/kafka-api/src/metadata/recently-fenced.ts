@@ -6,7 +6,7 @@ import type { ClientSoftware } from '../telemetry/client-software.ts'
 const LISTED_MS = 10_000
 
 /**
- * Tracks recently fenced brokers, which Metadata responses keep listing for a while. If a broker is missing from the
+ * Tracks recently fenced brokers. Metadata responses keep listing them for a while. If a broker is missing from the
  * list, librdkafka (2.16) drops it, along with any of its partitions that are moving to a new leader. librdkafka then
  * takes a second to look up the new leader.
  */

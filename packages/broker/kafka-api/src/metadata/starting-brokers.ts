@@ -4,8 +4,8 @@ import type { MetadataSource } from '../ports.ts'
 import { awaitImage } from './await-image.ts'
 
 /**
- * A broker is expected to be serving and leading partitions within this time after it registers. Brokers that were up
- * when this broker went down get the same time, counted from this broker's registration. They may be restarting too,
+ * A broker is expected to start serving and leading partitions within this time after it registers. Brokers that were
+ * up when this broker went down get the same time, counted from this broker's registration. They may be restarting too,
  * and on a busy machine some of them start seconds later.
  */
 const STARTING_MS = 5_000
@@ -19,9 +19,9 @@ export interface StartingBrokersPorts {
 
 /**
  * Tracks brokers that are expected to start serving shortly. When all brokers restart, partitions have no leader for
- * about 100 ms. A client that sees a leaderless partition may take a long time to recover: librdkafka fails to fetch
- * committed offsets for 45 s. Responses about such partitions are therefore delayed, for a limited time per broker. A
- * partition whose replicas are gone causes no delay.
+ * about 100 ms. A client that sees a leaderless partition may take a long time to recover. For example, librdkafka
+ * fails to fetch committed offsets for 45 s. Responses that include such partitions are therefore delayed, up to a time
+ * limit for each broker. A partition whose replicas are gone causes no delay.
  */
 export class StartingBrokers {
   readonly #ports: StartingBrokersPorts
@@ -45,9 +45,9 @@ export class StartingBrokers {
     })
   }
 
-  /** Resolves once this broker is serving and each partition has a leader or is not expected to get one soon. */
+  /** Resolves once this broker is serving and no partition is still expecting a leader. */
   async awaitLeaders(partitions: () => Iterable<PartitionImage>): Promise<void> {
-    // During the wait, more partitions may turn out to have lost their leaders.
+    // More partitions may lose their leaders during the wait.
     while (await this.#awaitMissing(partitions));
   }
 

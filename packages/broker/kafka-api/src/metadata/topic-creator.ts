@@ -13,14 +13,14 @@ import { awaitImage, topicServes } from './await-image.ts'
 /** The maximum number of topics created at once. The rest are created when the client retries. */
 const CREATIONS_MAX = 1000
 
-/** How long to wait for the leaders of a new topic before the client has to retry. */
+/** How long to wait for the leaders of a new topic. After that, the client has to retry. */
 const LEADER_WAIT_MS = 3000
 
 const CREATE_TOPICS_VERSION = 7
 
 export type TopicUser = Pick<RequestContext, 'connection' | 'clientId'>
 
-/** Creates topics automatically: those that clients request, and the internal topics when they are first needed. */
+/** Auto-creates the topics that clients request. Also creates internal topics when they are first needed. */
 export interface TopicCreator {
   /**
    * Resolves when the topics have leaders, or after a few seconds. The result has an error code for each topic that

@@ -3,8 +3,8 @@ import type { MetadataSource } from '../ports.ts'
 
 /**
  * The maximum time that a response waits for the controller's decision. Fencing a dead broker and electing new leaders
- * takes about 50 ms, or about 300 ms if the active controller died too. Waiting pays off, because a client that finds
- * no leader may not retry for a second.
+ * takes about 50 ms, or about 300 ms if the active controller died too. The wait is worthwhile, because a client that
+ * finds no leader may not retry for a second.
  */
 const DECISION_MS_MAX = 600
 
@@ -18,8 +18,8 @@ export interface UnreachableBrokersPorts {
   readonly clock: Clock
   readonly scheduler: Scheduler
   /**
-   * The minimum delay for a response about other brokers. The operating system closes a dying process's connections one
-   * by one, so a client may request the new leader before this broker notices the failure. Defaults to 0.
+   * The minimum delay for a response that names other brokers. The kernel closes a dying process's connections one by
+   * one, so a client may request the new leader before this broker notices the failure. Defaults to 0.
    */
   readonly noticeMs?: number
 }
@@ -30,10 +30,10 @@ interface LostConnection {
 }
 
 /**
- * Tracks brokers that this broker can no longer reach, until the controller decides whether they are alive. When a
- * leader dies, its clients request metadata in the same millisecond that the other brokers notice the failure. If the
- * response still named the dead leader, the clients would keep using it for a second or more. Responses about an
- * unreachable broker therefore wait for the decision. If no decision arrives in time, they report no leader.
+ * Tracks unreachable brokers until the controller decides whether they are alive. When a leader dies, its clients
+ * request metadata in the same millisecond that the other brokers notice the failure. If the response still named the
+ * dead leader, the clients would keep using it for a second or more. Responses that involve an unreachable broker
+ * therefore wait for the decision. If no decision arrives in time, they report no leader.
  */
 export class UnreachableBrokers {
   readonly #ports: UnreachableBrokersPorts
@@ -76,7 +76,7 @@ export class UnreachableBrokers {
     return this.#lost.size > 0
   }
 
-  /** Resolves once the controller has decided on all unreachable brokers among these, or after `DECISION_MS_MAX`. */
+  /** Resolves once the controller has a verdict on each unreachable broker in the set, or after `DECISION_MS_MAX`. */
   async awaitDecision(brokers: ReadonlySet<BrokerId>): Promise<void> {
     const { self, scheduler, noticeMs = 0 } = this.#ports
     const others = Array.from(brokers).filter((broker) => broker !== self && broker !== NO_BROKER)

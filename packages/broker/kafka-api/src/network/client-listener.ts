@@ -33,7 +33,7 @@ export interface ClientListenerOptions {
   readonly metrics: Metrics
   readonly quota: ListenerQuota
   readonly memory: BrokerMemory
-  /** The node's HTTP endpoint, if any, to which stray HTTP clients are referred. An empty host means all interfaces. */
+  /** The node's HTTP endpoint, if any. Stray HTTP clients are pointed to it. An empty host means all interfaces. */
   readonly admin?: HostPort | undefined
   /** Undefined for a plaintext listener. */
   readonly tls?: ListenerTls | undefined
@@ -48,7 +48,7 @@ export interface ClientListener {
   readonly connectionCount: number
   /** Resolves once connections are being accepted. Rejects with Node's error (such as EADDRINUSE). */
   start(): Promise<void>
-  /** Closes the listener. Each connection is closed once its requests complete, or forcibly after `graceMs`. */
+  /** Closes the listener. Each connection is closed once its requests complete, but no later than after `graceMs`. */
   stop(options: { readonly graceMs: number }): Promise<void>
 }
 

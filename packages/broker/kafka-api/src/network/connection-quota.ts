@@ -11,7 +11,7 @@ export interface Delay {
   readonly held?: true
 }
 
-/** The decision on a new connection: either the limit that rejects it, or the delay before it is admitted. */
+/** The decision on a new connection. It names either the exceeded limit or the delay before admission. */
 export type Admission =
   | { readonly refusedBy: keyof ConnectionLimits | 'max.connections of this listener' | 'open files' }
   | Delay
@@ -31,7 +31,7 @@ export class CreationRate {
   }
 }
 
-/** Counts the connections of all listeners of a broker, and decides whether another one is accepted. */
+/** Counts the connections across all of a broker's listeners, and decides whether to accept a new one. */
 export class ConnectionQuota {
   readonly #limits: () => ConnectionLimits
   readonly #descriptors: number
@@ -43,7 +43,7 @@ export class ConnectionQuota {
   /**
    * `limits` is called for each connection, because the limits are dynamic. `descriptors` is the number of file
    * descriptors available for connections. `holdMs` counts a connection against the rate limit of its address. If that
-   * limit is exceeded, it returns how long to hold the connection.
+   * limit is exceeded, `holdMs` returns how long to hold the connection.
    */
   constructor(limits: () => ConnectionLimits, descriptors = Infinity, holdMs: (address: string) => number = () => 0) {
     this.#limits = limits
@@ -56,7 +56,7 @@ export class ConnectionQuota {
     return this.#count >= this.#descriptors
   }
 
-  /** Admits or refuses a connection, and counts it until `release` if admitted. `isExempt` skips broker-wide limits. */
+  /** Admits or refuses a connection. An admitted one counts until `release`. `isExempt` skips broker-wide limits. */
   admit(address: string, nowMs: number, isExempt = false): Admission {
     const limits = this.#limits()
     if (!isExempt && this.#count >= limits['max.connections']) return { refusedBy: 'max.connections' }

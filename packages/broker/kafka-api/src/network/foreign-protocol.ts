@@ -1,10 +1,10 @@
 import type { TlsRefusal } from '@gregor/tls'
 
-/** The protocol that a client appears to be using instead of Kafka's, detected from its first bytes. */
+/** A non-Kafka protocol that a client appears to be using. It is detected from the client's first bytes. */
 export interface ForeignProtocol {
   /** A log message that says what was received and what to do. */
   readonly what: string
-  /** Sent before closing the connection, or undefined if the client would not understand any reply. */
+  /** The reply to send before closing the connection. Undefined if the client would not understand any reply. */
   readonly answer: Buffer | undefined
 }
 
@@ -45,7 +45,7 @@ export function foreignProtocol(firstBytes: Buffer, adminUrl: string | undefined
   }
 }
 
-/** Describes a client that does not start with a TLS handshake on a TLS listener. */
+/** Describes a client that connects to a TLS listener but does not start with a TLS handshake. */
 export function plaintextRejection(firstBytes: Buffer): TlsRefusal {
   const isHttp = HTTP_METHODS.includes(firstBytes.toString('latin1', 0, 4))
   return {

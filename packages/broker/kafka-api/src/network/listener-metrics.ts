@@ -39,7 +39,7 @@ export interface ListenerLoad {
   readonly requestsQueued: number
   readonly responsesQueued: number
   readonly bufferedBytes: number
-  /** The average delay of new connections, from the listener or broker limit and from the per-address limit. */
+  /** The average delay of new connections, both for the listener or broker limit and for the per-address limit. */
   readonly waitMs: number
   readonly addressWaitMs: number
 }

@@ -2,7 +2,7 @@ import { type Admission, type ConnectionLimits, type ConnectionQuota, CreationRa
 
 export type ListenerLimits = Partial<Pick<ConnectionLimits, 'max.connections' | 'max.connection.creation.rate'>>
 
-/** Counts the connections of one listener, which has its own limits in addition to the broker's (KIP-402, KIP-612). */
+/** Counts one listener's connections. A listener has its own limits on top of the broker's (KIP-402, KIP-612). */
 export class ListenerQuota {
   readonly #all: ConnectionQuota
   readonly #limits: () => ListenerLimits

@@ -1,8 +1,8 @@
 import type { ClientConnection } from '../requests/request-context.ts'
 
-/** Keeps a connection's appends in order, even if one waits for a transaction coordinator or the schema registry. */
+/** Keeps a connection's appends in order, even if one of them waits for a coordinator or the schema registry. */
 export class AppendOrder {
-  /** Resolves when the last waiting request of a connection has appended. */
+  /** For each connection, a promise that resolves when the last waiting request has appended its batches. */
   readonly #tails = new WeakMap<ClientConnection, Promise<void>>()
 
   /**

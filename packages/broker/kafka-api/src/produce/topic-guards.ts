@@ -34,7 +34,7 @@ export class TopicGuards {
     return this.#superUsers.has(principal) ? { ...guard, isProtected: false } : guard
   }
 
-  /** Returns an error if the request would modify a protected topic that this client may not change. */
+  /** Returns an error if the topic is protected and this client is not allowed to change it. */
   refusal(topic: TopicImage | undefined, { connection }: RequestContext): ProduceFault | undefined {
     return topic && this.of(topic, connection.principal).isProtected ? protectedFault(topic.name) : undefined
   }

@@ -12,7 +12,7 @@ export interface AccountState {
   /** See `ClientQuota`. */
   readonly sharedBy: string
   readonly perSecond: number
-  /** The average of recent waits, in milliseconds. */
+  /** The average of recent throttle times, in milliseconds. */
   readonly waitMs: number
 }
 
@@ -76,7 +76,7 @@ export class ClientLimits {
     this.#accountOf(quota.sharedBy, nowMs).waits.add(waitMs, nowMs)
   }
 
-  /** Returns how much a client with no recent usage can use without being throttled. */
+  /** Returns the amount that a previously idle client can use before it is throttled. */
   most(client: QuotaClient): number {
     const quota = this.#rules.find(client)
     return quota === undefined ? Infinity : this.#burst(quota.limit)
@@ -111,7 +111,7 @@ export class ClientLimits {
     return account
   }
 
-  /** Drops idle accounts, because clients can use any number of client ids. An idle account equals a new one. */
+  /** Drops idle accounts, as clients can use any number of client ids. An idle account is the same as a new one. */
   #sweep(nowMs: number): void {
     this.#sweptMs = nowMs
     for (const [sharedBy, { used, waits }] of this.#accounts) {

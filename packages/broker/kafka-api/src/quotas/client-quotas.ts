@@ -19,10 +19,10 @@ export interface CountedRequest {
   readonly waitMs: number
 }
 
-/** For these APIs, the active controller counts the partitions created and deleted (KIP-599). */
+/** For these APIs, the active controller counts how many partitions are created and deleted (KIP-599). */
 const mutationKeys: ReadonlySet<number> = new Set([ApiKey.CreateTopics, ApiKey.DeleteTopics, ApiKey.CreatePartitions])
 
-/** Login and cluster-internal requests are exempt from quotas. */
+/** Login requests and cluster-internal requests are exempt from quotas. */
 const exemptKeys: ReadonlySet<number> = new Set([ApiKey.SaslHandshake, ApiKey.SaslAuthenticate, ApiKey.WriteTxnMarkers])
 
 /** Converts milliseconds of work per second to a percentage. */
@@ -40,7 +40,7 @@ const clientOf = ({ connection, clientId }: Requester): QuotaClient => ({
   clientId
 })
 
-/** The quotas of users and client ids (KIP-13, KIP-55, KIP-124), as this broker enforces them. */
+/** Enforces the quotas of users and client ids on this broker (KIP-13, KIP-55, KIP-124). */
 export class ClientQuotas {
   /** The quota on the bytes that clients fetch. */
   readonly fetched: ClientLimits
@@ -73,7 +73,7 @@ export class ClientQuotas {
     return this.#isSet
   }
 
-  /** The maximum bytes of records that a client may get in one response. */
+  /** The maximum number of record bytes that a client may get in one response. */
   fetchBytesMax(requester: Requester): number {
     return this.fetched.isSet && isClient(requester) ? this.fetched.most(clientOf(requester)) : Infinity
   }
@@ -84,7 +84,7 @@ export class ClientQuotas {
     return this.fetched.tryUse(clientOf(requester), bytesOf(outcomes))
   }
 
-  /** Charges a client for acquired records, which it receives regardless of its quota. Returns the throttle time. */
+  /** Charges a client for acquired records, which are delivered even over quota. Returns the throttle time. */
   chargeAcquired(requester: Requester, outcomes: readonly { readonly records: Buffer }[]): number {
     return this.fetched.isSet && isClient(requester) ? this.fetched.use(clientOf(requester), bytesOf(outcomes)) : 0
   }
@@ -101,7 +101,7 @@ export class ClientQuotas {
     return Math.max(forBytes, Math.min(this.worked.use(client, percentOf(workMs)), this.#windows.lengthMs))
   }
 
-  /** Charges for a new connection. Returns 0 if it is allowed, otherwise how long to hold it before closing, in ms. */
+  /** Charges for a new connection. Returns 0 if it is allowed, or else the delay in ms before closing it. */
   chargeConnection(address: string): number {
     if (!this.connected.isSet) return 0
     return Math.min(this.connected.tryUse({ user: normalHost(address), clientId: '' }, 1), this.#windows.lengthMs)

@@ -8,7 +8,7 @@ const MatchType = { exact: 0, default: 1, specified: 2 } as const
 
 const entityTypes: ReadonlySet<string> = new Set<QuotaEntityType>(['user', 'client-id', 'ip'])
 
-/** Whether an entity matches the filter. A strict filter matches only entities that have no other entity types. */
+/** Whether an entity matches the filter. A strict filter excludes entities that have additional entity types. */
 export function findsQuotas({ components, strict }: DescribeClientQuotasRequest, entity: QuotaEntity): boolean {
   if (strict && entity.size !== components.length) return false
   return components.every(({ entityType, matchType, match }) =>

@@ -15,7 +15,7 @@ export const quotaWindows = (settings: QuotaSettings): QuotaWindows => ({
   lengthMs: settings['quota.window.size.seconds'] * SECOND_MS
 })
 
-/** The usage recorded in one window, starting at its first measurement. */
+/** The usage recorded in one window. The window starts at the first measurement. */
 interface Sample {
   readonly startMs: number
   lastMs: number
@@ -23,8 +23,8 @@ interface Sample {
 }
 
 /**
- * Recent quota usage, measured like Kafka's rates. Each sample covers one window, and is dropped once it has been idle
- * for the length of all windows combined. The rate is averaged over at least (`quota.window.num` - 1) windows, so a
+ * Recent quota usage, measured like Kafka's rates. Each sample covers one window. It is dropped once it has been idle
+ * for as long as all windows together. The rate is averaged over at least (`quota.window.num` - 1) windows, so a
  * previously idle client can use ten seconds of quota in one burst.
  */
 export class RecentUse {
@@ -47,7 +47,7 @@ export class RecentUse {
     }
   }
 
-  /** Returns how long the client would have to pause after using `more`, to bring its rate back down to `perSecond`. */
+  /** Returns the pause that would bring the client's rate back down to `perSecond` after it has used `more`. */
   waitMs(perSecond: number, nowMs: number, more = 0): number {
     return Math.max(Math.round(((this.#sum(nowMs) + more) / perSecond) * SECOND_MS - this.#spanMs(nowMs)), 0)
   }

@@ -1,7 +1,7 @@
 import { type QuotaWindows, RecentUse } from './recent-use.ts'
 
 export class RecentWaits {
-  /** The total throttle time in milliseconds, and how many times clients were throttled. */
+  /** The total throttle time in milliseconds, and the number of times that clients were throttled. */
   readonly #waited: RecentUse
   readonly #count: RecentUse
 
@@ -10,7 +10,7 @@ export class RecentWaits {
     this.#count = new RecentUse(windows)
   }
 
-  /** A wait of 0 is not recorded. */
+  /** A throttle time of 0 is not recorded. */
   add(waitMs: number, nowMs: number): void {
     if (waitMs <= 0) return
     this.#waited.add(waitMs, nowMs)

@@ -24,7 +24,7 @@ export function serve<Request, RequestInput, Response, ResponseInput, Ports>(
 export interface ApiRow<Ports> {
   readonly handler: ApiHandler<Ports>
   readonly access: Access<unknown, unknown>
-  /** True if brokers also send this request, for example coordinators to leaders, or a migrated node to either. */
+  /** True if brokers also send this request. For example, coordinators and migrated nodes send requests to leaders. */
   readonly betweenBrokers?: boolean
 }
 
@@ -49,7 +49,7 @@ export interface ServedApi extends Omit<ApiRow<never>, 'handler'> {
   readonly handler: Handler<unknown, unknown>
 }
 
-/** The APIs of a broker by their keys, for the dispatcher. */
+/** A broker's APIs, indexed by key for the dispatcher. */
 export class ApiRegistry {
   private readonly byKey: ReadonlyMap<number, ServedApi>
 

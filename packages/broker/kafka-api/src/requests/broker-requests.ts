@@ -2,14 +2,14 @@ import { ErrorCode, ProtocolError, Reader, Writer } from '@gregor/protocol'
 import type { ApiRegistry, ServedApi } from './api-registry.ts'
 import { brokerConnection, type RequestContext } from './request-context.ts'
 
-/** A request that one broker sends to another, in Kafka's format, without headers. */
+/** A request from one broker to another. It uses Kafka's format but has no header. */
 export interface BrokerRequest {
   readonly apiKey: number
   readonly apiVersion: number
   readonly body: Uint8Array
 }
 
-/** Serves requests from other brokers with the same handlers as for clients. Resolves with the response body. */
+/** Serves a request from another broker, using the same handlers as for clients. Resolves with the response body. */
 export type ServeBrokerRequest = (request: BrokerRequest) => Promise<Buffer>
 
 export type BrokerApi = Pick<ServedApi, 'api' | 'handler'>

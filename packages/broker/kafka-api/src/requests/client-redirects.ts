@@ -7,8 +7,8 @@ import { type ClientConnection, CloseConnection } from './request-context.ts'
 const stayMs = { least: 500, most: 30_000 }
 
 /**
- * How long to refuse a client that was looking for a leader. Java clients reconnect after 50 ms, but take up to 1.2 s
- * to retry a Metadata request. Without this delay, the retry would reach this broker again.
+ * How long to keep refusing a client that was looking for a leader. Java clients reconnect after 50 ms, but take up to
+ * 1.2 s to retry a Metadata request. Without this delay, the retry would reach this broker again.
  */
 const REFUSAL_MS = 1500
 const REFUSED_CLIENTS_MAX = 10_000
@@ -41,10 +41,10 @@ interface Stay {
 }
 
 /**
- * Makes producers and consumers get their metadata from other brokers while this broker may have lost leadership
- * without knowing it. An error code would not work, because a client with one open connection simply retries on that
- * connection. Instead, producer and consumer connections are closed periodically. Other connections stay open and new
- * ones are accepted, because this broker might be the only one left.
+ * An isolated broker may have lost leadership without knowing it. This class then steers producers and consumers to
+ * other brokers for their metadata. An error code would not work, because a client with one open connection simply
+ * retries on that connection. Instead, producer and consumer connections are closed periodically. Other connections
+ * stay open and new ones are accepted, because this broker might be the only one left.
  */
 export class ClientRedirects {
   readonly #replicas: Pick<Replicas, 'isolation'>

@@ -4,11 +4,11 @@ import type { RequestContext } from './request-context.ts'
 
 export interface ForwardPorts {
   readonly controller: AdminForwarder
-  /** `request.timeout.ms`, which caps the time for a forwarded request regardless of the client's timeout. */
+  /** The value of `request.timeout.ms`. It caps the time for a forwarded request, whatever the client's timeout. */
   readonly timeoutMsMax: number
 }
 
-/** Returns how long a client's request may take at the controller: `timeoutMsMax` if the request has no timeout. */
+/** Returns how long a request may take at the controller. A request without a timeout gets `timeoutMsMax`. */
 export function forwardTimeoutMs(timeoutMs: number | undefined, timeoutMsMax: number): number {
   return timeoutMs === undefined || timeoutMs <= 0 ? timeoutMsMax : Math.min(timeoutMs, timeoutMsMax)
 }
@@ -18,15 +18,15 @@ export function forwardedFrom(client: Pick<RequestContext, 'connection' | 'clien
 }
 
 /**
- * Forwards a request to the active controller, in the version that the client used. Rejects with a ProtocolError that
- * carries the controller's error, or REQUEST_TIMED_OUT if no controller responded.
+ * Forwards a request to the active controller, using the same version as the client. On failure, rejects with a
+ * ProtocolError. Its code is the controller's error, or REQUEST_TIMED_OUT if no controller responded.
  */
 export async function forwardRequest<Request, RequestInput, Response, ResponseInput>(
   { controller, timeoutMsMax }: ForwardPorts,
   api: Api<Request, RequestInput, Response, ResponseInput>,
   request: RequestInput & { readonly timeoutMs?: number | undefined },
   context: RequestContext,
-  /** Adapts the response of a request that was sent more than once, because an earlier attempt may have taken effect. */
+  /** Adjusts the response if the request was sent more than once, because an earlier attempt may have taken effect. */
   afterEarlierAttempt: (response: Response) => Response | Promise<Response> = (response) => response
 ): Promise<Response> {
   const timeoutMs = forwardTimeoutMs(request.timeoutMs, timeoutMsMax)

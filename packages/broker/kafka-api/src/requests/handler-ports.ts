@@ -19,7 +19,7 @@ import { createTransactionVerifier } from '../transactions/transaction-verifier.
 import { createTxnMarkerWriter, type OffsetsMarkers } from '../transactions/txn-marker-writer.ts'
 import type { AdvertisedApi } from './api-registry.ts'
 
-/** A coordinator that takes longer than this may be hung. The producer then retries and reaches its successor. */
+/** A coordinator that takes longer than this may be hung. The producer then retries and reaches the new coordinator. */
 const VERIFY_MS_MAX = 3_000
 
 export interface HandlerPortOptions {
@@ -46,7 +46,7 @@ export function createHandlerPorts(options: HandlerPortOptions) {
   const software = new ClientSoftwareNames()
   const sessions = new FetchSessionCache(values['max.incremental.fetch.session.cache.slots'])
   registerFetchSessionGauges(ports.metrics, sessions)
-  // The group coordinator writes the markers of its own partitions, in order with its other records.
+  // The group coordinator writes the markers for its own partitions, to keep them in order with its other records.
   const offsetsMarkers: OffsetsMarkers = {
     complete: ({ partition, ...end }) => ports.groups.endTransaction(partition, end)
   }

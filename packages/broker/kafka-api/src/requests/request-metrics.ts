@@ -37,7 +37,7 @@ export class RequestMetrics {
     if (fine > 0) this.errors(served, instruments, 0).inc(fine)
   }
 
-  /** Called when the response was sent at `sentMs`, or when the request has no response. */
+  /** Called after the response is sent at `sentMs`. Also called for a request that has no response. */
   sent(
     served: ServedApi,
     times: RequestTimes,

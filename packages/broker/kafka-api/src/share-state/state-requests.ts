@@ -2,7 +2,7 @@ import { groupBy } from '@gregor/base'
 import type { SharePartitionKey, StateChange, StateOutcome } from '@gregor/coordinator'
 import type { Api } from '@gregor/protocol'
 
-/** A message is full once its states have this many batches (10 MB), as inter-broker messages have a size limit. */
+/** Inter-broker messages have a size limit, so a message is full once its states total this many batches (10 MB). */
 export const MESSAGE_BATCHES_MAX = 500_000
 
 /** The shape shared by API keys 83 to 87: one group, with fields for each partition. */
@@ -47,7 +47,7 @@ export function* perRequest<Item extends Query>(queries: readonly Item[]): Gener
   }
 }
 
-/** Builds the request for queries about one group. Also returns the queries in the order of the response. */
+/** Builds one request from a group's queries. Also returns the queries in response order. */
 export function stateRequest<Item extends Query>(
   queries: readonly Item[]
 ): { readonly request: StateRequest<object>; readonly order: readonly Item[] } {

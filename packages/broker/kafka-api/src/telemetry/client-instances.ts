@@ -2,7 +2,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { RequestedMetrics } from './subscription.ts'
 
 interface Instance {
-  /** The version of the subscriptions. `requested` is recomputed when it is out of date. */
+  /** The version of the subscriptions. `requested` is recomputed when this version is out of date. */
   readonly epoch: number
   readonly requested: RequestedMetrics
   requestedMs: number
@@ -27,9 +27,9 @@ const MISSED_PUSHES_MAX = 3
 const EXPIRY_MS_MIN = 60_000
 
 /**
- * Tracks the clients that use KIP-714, and when each may send its next request. A client must wait one interval between
- * requests. There are two exceptions: the first push after getting a subscription, and the first request after a
- * rejected push. The least recently seen clients are evicted.
+ * Tracks when each KIP-714 client may send its next request. A client must wait one interval between requests. There
+ * are two exceptions: the first push after getting a subscription, and the first request after a rejected push. The
+ * least recently seen clients are evicted.
  */
 export class ClientInstances {
   readonly #instances = new Map<string, Instance>()
@@ -75,7 +75,7 @@ export class ClientInstances {
     return ErrorCode.UNKNOWN_SUBSCRIPTION_ID
   }
 
-  /** Records a rejected push, after which the client may request its subscription again immediately. */
+  /** Records a rejected push. The client may then request its subscription again immediately. */
   refused(instanceId: string): void {
     const instance = this.#instances.get(instanceId)
     if (instance !== undefined) instance.mustResubscribe = true

@@ -38,7 +38,7 @@ interface Series {
   readonly labels: Readonly<Record<string, string>>
   readonly counter?: Counter
   readonly gauge?: Gauge
-  /** The current value of the counter, for clients that report totals since their start. */
+  /** The counter's current value, if the client reports cumulative totals. */
   value: number
 }
 
@@ -65,7 +65,7 @@ export class ClientSeries {
     return this.#size
   }
 
-  /** Data points dropped because of the series limit, or because another client uses the name with another type. */
+  /** The number of dropped data points. The cause is the series limit or a type conflict with another client. */
   get dropped(): number {
     return this.#dropped
   }

@@ -30,11 +30,11 @@ export interface ClientTelemetryOptions {
   readonly settings: Pick<BrokerConfigValues, 'telemetry.max.bytes' | 'metrics.client.series.max'>
 }
 
-/** In Kafka's order of preference. */
+/** The order matches Kafka's order of preference. */
 const compressionTypes = [CompressionCodec.ZSTD, CompressionCodec.LZ4, CompressionCodec.GZIP, CompressionCodec.SNAPPY]
 /** How many clients are remembered, as in Kafka. */
 const CLIENTS_MAX = 16_384
-/** How much larger than `telemetry.max.bytes` a push may be after decompression. */
+/** A decompressed push may be up to this many times the size of `telemetry.max.bytes`. */
 const EXPANSION_MAX = 4
 
 /** Receives the metrics that clients push (KIP-714), and exports them along with this broker's metrics. */

@@ -18,8 +18,8 @@ type ReadField = (field: number, reader: Reader) => boolean
 const DELTA = 1
 
 /**
- * Reads the gauges and sums of OTLP MetricsData, the format of KIP-714. Histograms are skipped; no Kafka client sends them.
- * Throws an Error when the bytes are malformed.
+ * Reads the gauges and sums of OTLP MetricsData, the format of KIP-714. Histograms are skipped because no Kafka client
+ * sends them. Throws an Error when the bytes are malformed.
  */
 export function decodeMetricsData(bytes: Uint8Array): MetricSample[] {
   const samples: MetricSample[] = []

@@ -14,7 +14,7 @@ export interface RequestedMetrics {
 /** How often clients without a subscription check for one. */
 const DEFAULT_INTERVAL_MS = 300_000
 
-/** Merges the subscriptions that match a client, taking the union of their metrics and the shortest interval. */
+/** Merges the subscriptions that match a client. The result has all their metrics and their shortest interval. */
 export function requestedMetrics(
   subscriptions: readonly ClientMetricsSubscription[],
   client: ClientAttributes

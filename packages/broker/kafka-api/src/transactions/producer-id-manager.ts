@@ -6,7 +6,7 @@ export class ProducerIdManager {
   private readonly allocator: ProducerIdAllocator
   private next = 0
   private end = 0
-  /** The request for the next block, which all callers share. */
+  /** The pending request for the next block. All callers share this request. */
   private allocating: Promise<void> | undefined
 
   constructor(allocator: ProducerIdAllocator) {

@@ -165,7 +165,7 @@ function codesOf(topicResults: readonly AddPartitionsToTxnTopicResult[]): Readon
   return codes
 }
 
-/** Maps an error for the producer. Temporary errors become NOT_ENOUGH_REPLICAS, which every producer retries. */
+/** Maps an error to a producer error. Temporary errors become NOT_ENOUGH_REPLICAS, which every producer retries. */
 function clientCode(errorCode: number, adds: boolean): number {
   switch (errorCode) {
     case ErrorCode.COORDINATOR_NOT_AVAILABLE:

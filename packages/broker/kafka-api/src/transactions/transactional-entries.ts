@@ -34,7 +34,7 @@ export function transactionOfBatch(
 
 export interface TransactionalAppend {
   readonly transactionalId: string
-  /** Whether the coordinator adds the partitions, or only checks that they were added. */
+  /** If true, the coordinator adds the partitions. If false, it only checks that they were added. */
   readonly adds: boolean
   readonly entries: readonly AppendEntry[]
   readonly transactional: readonly TransactionalEntry[]
@@ -54,7 +54,7 @@ const NONE_REFUSED: ReadonlyMap<number, AppendOutcome> = new Map()
 /** For batches outside of transactions, which need no verification. */
 export const unverified = (entries: readonly AppendEntry[]): VerifiedEntries => ({ entries, refused: NONE_REFUSED })
 
-/** Verifies entries with the coordinator if necessary, and returns a promise only in that case. */
+/** Verifies entries with the coordinator if necessary. Returns a promise only if the coordinator is queried. */
 export function verifyEntries(
   ports: VerificationPorts,
   append: TransactionalAppend
@@ -123,7 +123,7 @@ export function refusedOutcome(errorCode: number): AppendOutcome {
   }
 }
 
-/** Merges the outcomes of the appended and the rejected entries back into their original order. */
+/** Merges the outcomes of appended and rejected entries, restoring the original order. */
 export function withRefused(
   outcomes: readonly AppendOutcome[],
   { refused }: VerifiedEntries

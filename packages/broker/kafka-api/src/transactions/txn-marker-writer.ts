@@ -33,7 +33,7 @@ export interface PartitionMarker {
  * marker decides what happens to the transaction's offsets, so it must stay in order with the other records.
  */
 export interface OffsetsMarkers {
-  /** Resolves with an error code, 0 when the marker is committed. Never rejects. */
+  /** Resolves with 0 once the marker is committed, or with an error code. Never rejects. */
   complete(marker: PartitionMarker): Promise<number>
 }
 
@@ -48,16 +48,16 @@ export interface TxnMarkerPorts {
   readonly offsetsMarkers?: OffsetsMarkers
 }
 
-/** A request may end thousands of transactions, so markers are written in chunks to let other traffic through. */
+/** A request may end thousands of transactions. Markers are written in chunks, so other traffic is not blocked. */
 const MARKERS_PER_TURN = 32
 
 /** Handles a WriteTxnMarkers request (key 27) from a client or from one of the cluster's coordinators. */
 export type WriteTxnMarkers = (request: WriteTxnMarkersRequest) => Promise<WriteTxnMarkersResponse>
 
 /**
- * Appends transaction end markers to partitions that this broker leads, and responds once all in-sync replicas have the
+ * Appends transaction markers to partitions that this broker leads. Responds once all in-sync replicas have the
  * markers. Each partition has its own error code. The coordinator retries temporary errors (not the leader, too few
- * replicas, a timeout), which is safe because a duplicate marker is harmless. The coordinator gives up if another
+ * replicas, a timeout). Retrying is safe because a duplicate marker is harmless. The coordinator gives up if another
  * coordinator or a later producer epoch has taken over.
  */
 export function createTxnMarkerWriter(ports: TxnMarkerPorts): WriteTxnMarkers {

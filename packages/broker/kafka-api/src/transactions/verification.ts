@@ -42,11 +42,11 @@ interface PendingQuery {
 
 /**
  * Verifies that a producer's transaction includes these partitions. Returns a promise only if the coordinator must be
- * queried, which happens once per partition and transaction (KIP-890).
+ * queried, which happens once for each partition in a transaction (KIP-890).
  *
- * A partition led by another broker normally passes, because the append will reject it with a leader hint. However, if
- * other partitions need verification, that partition is rejected right away. This broker might become its leader during
- * the wait, and would then append the batch unverified.
+ * A partition led by another broker normally passes this check, because the append will fail with a leader hint.
+ * However, if other partitions need verification, that partition is rejected right away. Otherwise this broker might
+ * become its leader during the wait and append the batch unverified.
  *
  * The previous transaction's marker may arrive while the query is in flight. The result could then refer to either
  * transaction, so the query is repeated. The query is also retried for a while if the previous transaction is still

@@ -1,4 +1,4 @@
-// Tests that responses omit information that the client is not authorized to see.
+// Tests that a response omits any information that the client is not authorized to see.
 import { describe, expect, test } from '@jest/globals'
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'

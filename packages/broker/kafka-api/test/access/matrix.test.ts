@@ -23,7 +23,7 @@ function refusalsIn(value: unknown): readonly number[] {
   const search = (inner: unknown): void => {
     if (inner === null || typeof inner !== 'object' || Buffer.isBuffer(inner)) return
     for (const [key, part] of Object.entries(inner)) {
-      // This error only hides part of the response, which left-out.test.ts covers.
+      // This error only hides part of the response. See left-out.test.ts for that case.
       if (key === 'topicConfigErrorCode') continue
       if (/errorcode$/i.test(key) && refusals.has(part as number)) codes.add(part as number)
       else search(part)

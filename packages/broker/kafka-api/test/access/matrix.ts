@@ -1,5 +1,4 @@
-// The permissions that each API needs under Kafka's rules. This list is independent of the table that the broker
-// enforces.
+// The permissions that each API needs under Kafka's rules. This list is kept separately from the broker's own table.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import {
   cluster,
@@ -23,7 +22,7 @@ export interface Case {
    */
   readonly needs: readonly (Permission | readonly Permission[])[]
   readonly ask?: (message: Message) => Message
-  /** Sets up the state that the request needs in order to reach the topic checks. */
+  /** Sets up enough state for the request to reach the topic checks. */
   readonly before?: (harness: Harness) => void | Promise<void>
   readonly versions?: { readonly min?: number; readonly max?: number }
 }
@@ -185,7 +184,7 @@ const matrix: Readonly<Record<string, readonly Case[]>> = {
   RemoveRaftVoter: only(cluster.alter)
 }
 
-/** An API that is not in the matrix needs all the permissions in its row in `handlers/all.ts`. */
+/** If an API is not in the matrix, it needs all the permissions listed for it in `handlers/all.ts`. */
 export const casesFor = ({ key, name }: { readonly key: number; readonly name: string }): readonly Case[] =>
   matrix[name] ?? [
     { needs: (neededAccess.get(key) ?? []).filter(({ hides }) => hides !== true).map(({ permissions }) => permissions) }
@@ -199,7 +198,7 @@ export function* waysOf({ needs }: Case): Generator<readonly Permission[]> {
   }
 }
 
-/** Returns each case of an API for its oldest and newest version, within the case's version range if it has one. */
+/** Returns each of an API's cases for the oldest and newest version. A case may limit the version range. */
 export function casesOf(
   api: Pick<Api<unknown, unknown, unknown, unknown>, 'key' | 'name' | 'versions'>,
   versions = api.versions
@@ -211,7 +210,7 @@ export function casesOf(
   })
 }
 
-/** Permissions whose absence only hides part of a response. Each is covered by a test. */
+/** If one of these permissions is missing, part of the response is hidden. Each is covered by a test. */
 export const leftOut: Readonly<Record<string, readonly Permission[]>> = {
   Metadata: [cluster.describe],
   ListGroups: [cluster.describe, group.describe],

@@ -119,7 +119,7 @@ describe('follower fetching (KIP-392)', () => {
   test("replica.selector.class: selects live, reachable brokers in the client's rack", async () => {
     expect(await nearTo('b', byRack)).toEqual([2])
     expect(await nearTo('b', byRack, 11)).toEqual([2])
-    // The client is in this broker's rack, sent no rack, or is in a rack without a usable broker.
+    // Three cases: the client is in this broker's rack, it sent no rack, or its rack has no usable broker.
     for (const rackId of ['a', '', 'c']) expect(await nearTo(rackId, byRack)).toEqual([])
   })
 

@@ -34,7 +34,7 @@ describe('FindCoordinator', () => {
     const harness = new Harness()
     harness.cluster.addTopic({ name: '__consumer_offsets', leaders: [1, 2, 3] })
     const { coordinators } = await harness.call(FindCoordinatorApi, 4, { coordinatorKeys: ['a', 'b', 'c'] })
-    // Java: "a".hashCode() is 97, 97 mod 3 is 1.
+    // In Java, "a".hashCode() is 97, and 97 mod 3 is 1.
     expect(coordinators.map(({ nodeId }) => nodeId)).toEqual([2, 3, 1])
   })
 

@@ -12,8 +12,8 @@ const later = (): Promise<void> => new Promise(setImmediate)
 
 /**
  * Creates broker 1 just after a restart. Before the restart, brokers 1 and 2 were alive and broker 3 was down. The new
- * active controller has fenced them, and broker 1 has registered again. Topic `of-2` has its replica on broker 2, and
- * `of-3` on broker 3.
+ * active controller has fenced the brokers, and broker 1 has registered again. Topic `of-2` has its replica on broker
+ * 2. Topic `of-3` has its replica on broker 3.
  */
 function restarted(): Harness {
   const harness = new Harness({ brokers: [{ id: 1 }, { id: 2 }, { id: 3, fenced: true }] })
@@ -44,7 +44,7 @@ function broker2Serves(harness: Harness): void {
   harness.cluster.replay(led.map((partition) => ({ ...partition, type: 'partition', leader: BrokerId(2) })))
 }
 
-/** For each API, a function that returns the leader reported by that API. */
+/** For each API, a function that calls the API and returns the reported leader. */
 const queries = {
   Metadata: async (harness: Harness, name: string) => {
     const { topics } = await harness.call(MetadataApi, 13, { topics: [{ name, topicId: ZERO }] })

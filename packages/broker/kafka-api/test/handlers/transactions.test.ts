@@ -283,7 +283,7 @@ test("AddOffsetsToTxn adds the group's offsets partition, creating the topic if 
   const request = { transactionalId: 'tx', groupId: 'a', ...producer }
   expect((await harness.call(AddOffsetsToTxnApi, 4, request)).errorCode).toBe(0)
   const { transactionStates } = await harness.call(DescribeTransactionsApi, 0, { transactionalIds: ['tx'] })
-  // Java: "a".hashCode() is 97, 97 mod 5 is 2.
+  // In Java, "a".hashCode() is 97, and 97 mod 5 is 2.
   expect(transactionStates[0]).toMatchObject({
     transactionState: 'Ongoing',
     topics: [{ topic: '__consumer_offsets', partitions: [2] }]

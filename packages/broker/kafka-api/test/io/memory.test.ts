@@ -1,4 +1,4 @@
-// Tests connections that share a small memory budget, over real sockets.
+// Uses real sockets to test connections that share a small memory budget.
 import { afterEach, expect, test } from '@jest/globals'
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
 import { ProduceApi } from '@gregor/protocol/messages/produce'

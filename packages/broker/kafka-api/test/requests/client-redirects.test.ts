@@ -5,8 +5,8 @@ import { ClientRedirects } from '../../src/requests/client-redirects.ts'
 import { brokerConnection, CloseConnection } from '../../src/requests/request-context.ts'
 
 /**
- * Simulates a client that sends these requests every 100 ms for a minute and reconnects immediately. Returns the times
- * at which its connections were closed.
+ * Simulates a client that sends these requests every 100 ms for a minute. If it is disconnected, it reconnects
+ * immediately. Returns the times at which its connections were closed.
  */
 function closingTimes(isolation: Isolation | undefined, apiKeys: readonly number[]): number[] {
   let nowMs = 0

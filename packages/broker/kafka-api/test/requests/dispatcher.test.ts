@@ -17,7 +17,7 @@ const apiVersions = served(ApiVersionsApi, {
   handle: () => ({ errorCode: 0, apiKeys: [] })
 })
 
-/** Counts by name and labels. */
+/** Keeps a count for each name and set of labels. */
 class CountingMetrics {
   readonly counts = new Map<string, number>()
   readonly port: Metrics = {

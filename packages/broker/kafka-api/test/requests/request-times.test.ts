@@ -87,7 +87,7 @@ test('request time is reported per stage, and the stages add up to the total', a
   await settled()
   sent.shift()!()
   const second = Object.fromEntries(observed)
-  // The second request arrived after the first handler had returned, and waited for the first response.
+  // The second request arrived after the first handler had returned. It then waited for the first response.
   expect(second).toMatchObject({ requestqueuetimems: 20, localtimems: 3, remotetimems: 5, responsesendtimems: 0 })
   expect(pipeline.load).toEqual({ requestsQueued: 0, responsesQueued: 0, bytes: 0 })
 })

@@ -2,10 +2,7 @@ import { Reader, Writer, type Api } from '@gregor/protocol'
 import type { ServeBrokerRequest } from '../../src/requests/broker-requests.ts'
 import type { BrokerPort } from '../../src/ports.ts'
 
-/**
- * A cluster in which only the first broker exists. Requests to it go through the codecs, as they would between
- * processes.
- */
+/** A cluster in which only the first broker exists. Requests are encoded and decoded, as they are between processes. */
 export class FakeBrokers implements BrokerPort {
   /** The requests received: broker, API key and version. */
   readonly asked: { readonly broker: number; readonly apiKey: number; readonly version: number }[] = []

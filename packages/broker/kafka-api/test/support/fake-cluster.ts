@@ -113,7 +113,7 @@ export class FakeCluster implements MetadataSource {
     return topicId
   }
 
-  /** Fences a broker and moves the partitions it led to `leader`. */
+  /** Fences a broker and makes `leader` the leader of that broker's partitions. */
   fence(id: number, leader: number): void {
     const { epoch } = this.store.brokers.get(BrokerId(id))!
     const led = [...this.store.partitionsOf(BrokerId(id))].filter((partition) => partition.leader === id)

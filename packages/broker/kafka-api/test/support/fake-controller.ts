@@ -12,7 +12,7 @@ export interface Forwarded {
   readonly timeoutMs: number
 }
 
-/** A fake active controller. It creates topics in the fake cluster and returns canned responses to other requests. */
+/** A fake active controller. It creates topics in the fake cluster. Other requests get canned responses. */
 export class FakeController implements AdminForwarder, ProducerIdAllocator {
   readonly forwarded: Forwarded[] = []
   /** Canned responses by API key. An Error is thrown instead of returned. */

@@ -33,7 +33,7 @@ interface WaitingFetch {
   readonly done: (outcomes: readonly FetchOutcome[]) => void
 }
 
-/** In-memory logs for partitions that this broker leads, unless a test says otherwise. */
+/** In-memory logs. This broker leads every partition unless a test says otherwise. */
 export class FakeReplicas implements Replicas {
   readonly isolation: Replicas['isolation'] = () => undefined
   private readonly scheduler: Scheduler | undefined
@@ -132,7 +132,7 @@ export class FakeReplicas implements Replicas {
     ]
   })
 
-  /** A transaction is open from a producer's first transactional batch until a marker. */
+  /** A transaction is open from a producer's first transactional batch until the next marker. */
   transactionOf: Replicas['transactionOf'] = (topicId, partition, { producerId, producerEpoch }) => {
     const refusal = this.refusals.get(`${topicId}-${partition}`)
     const open = this.openTransactions.get(`${topicId}-${partition} ${producerId}`) === producerEpoch

@@ -65,15 +65,15 @@ export class Harness {
   readonly ports: BrokerPorts
   readonly shares: ReturnType<typeof createShares>
   logDirs: LogDirDescription[] = []
-  /** The requested replica moves, and the error codes to return for some of them. */
+  /** The replica moves that were requested, and the error codes that some of them should get. */
   readonly moves: string[] = []
   readonly moveAnswers = new Map<string, number>()
   readonly unreachableBrokers: UnreachableBrokers
   readonly registry: ApiRegistry
   dispatcher: Dispatcher
-  /** The length in milliseconds of each pause of the connection. */
+  /** The duration of each connection pause, in milliseconds. */
   readonly pauses: number[] = []
-  /** The tasks that handlers registered to run when the connection closes. */
+  /** Tasks that run when the connection closes. Handlers register them. */
   readonly goneTasks = new Set<() => void>()
   private readonly options: HarnessOptions
   private readonly quotas: ClientQuotas
@@ -216,10 +216,7 @@ export class Harness {
     return parseBrokerConfig(new Map(Object.entries(this.options.config ?? {}))).config
   }
 
-  /**
-   * Sends a request and returns the decoded response, or undefined if there is none. Rejects if the connection is
-   * closed.
-   */
+  /** Sends a request and returns the decoded response, if there is one. Rejects if the connection is closed. */
   async call<Request, RequestInput, Response, ResponseInput>(
     api: Api<Request, RequestInput, Response, ResponseInput>,
     version: number,

@@ -95,7 +95,7 @@ function subscribe(values: Readonly<Record<string, string>>, name = 'all'): void
 
 const ask = (clientInstanceId: string = ZERO_TOPIC_ID) => telemetry.subscription({ clientInstanceId }, context)
 
-/** Creates a client that has requested its subscription, and returns a helper for pushing metrics. */
+/** Creates a client that has requested its subscription. Returns a helper for pushing metrics. */
 function client() {
   const { clientInstanceId, subscriptionId } = ask()
   const push = (told: readonly Told[], more?: Partial<PushTelemetryRequest>): string => {

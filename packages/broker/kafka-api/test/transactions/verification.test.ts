@@ -9,7 +9,7 @@ const topicId = TopicId('AAAAAAAAAAAAAAAAAAAAAQ')
 const writer = { transactionalId: 'tx', producerId: ProducerId(7), producerEpoch: ProducerEpoch(1), adds: true }
 const target = (partition: number) => ({ topicId, topic: 'flights', partition: PartitionIndex(partition) })
 
-/** A coordinator with scripted responses, and partitions whose transactions the test opens and ends. */
+/** A coordinator with scripted responses, plus some partitions. The test opens and ends their transactions. */
 class Verifying {
   readonly time = new ManualTime()
   readonly asked: TransactionWrite[] = []

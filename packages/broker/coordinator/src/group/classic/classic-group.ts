@@ -31,14 +31,14 @@ export interface Member {
   assignment: Buffer
   awaitingJoin: RequestId<JoinGroupResponse> | undefined
   awaitingSync: RequestId<SyncGroupResponse> | undefined
-  /** True until the first JoinGroup completes. The client may be gone, so waiting does not keep a new member alive. */
+  /** True until the first JoinGroup completes. A new member can expire while it waits, as its client may be gone. */
   isNew: boolean
   /**
    * The epoch that the member had before a downgrade from a consumer group, if that epoch differs from the generation.
    * Until the member rejoins, it keeps using this epoch and no other member gets its partitions.
    */
   epochBefore: number | undefined
-  /** The time at which the session expires if the member stays silent. A timer that fires earlier is rescheduled. */
+  /** The session expires at this time if the member stays silent. If the timer fires earlier, it is rescheduled. */
   sessionDeadlineMs: number
   sessionTimer: { readonly timer: number; readonly atMs: number } | undefined
 }
@@ -69,8 +69,8 @@ export function createMember(facts: MemberFacts): Member {
 }
 
 /**
- * A classic group (KIP-62, KIP-345) with members, or with members that are about to join. This is soft state, built
- * from the group's record when its partition is loaded. A group without members has only its records.
+ * A classic group (KIP-62, KIP-345) that has members or is about to get some. This is soft state, built from the
+ * group's record when its partition is loaded. A group without members has only its records.
  *
  * Invariants: `leaderId` is a member, or undefined if there are none. `awaitingJoinCount` is the number of members with
  * awaitingJoin, and `protocolCounts` is the number of members that support each protocol. `staticMembers` has exactly
@@ -90,7 +90,7 @@ export interface ClassicGroup {
   readonly members: Map<string, Member>
   /** Member ids by group.instance.id. */
   readonly staticMembers: Map<string, string>
-  /** Expiry timers for member ids that were returned with MEMBER_ID_REQUIRED (KIP-394) and have not joined yet. */
+  /** Expiry timers for pending members, which got an id with MEMBER_ID_REQUIRED (KIP-394) but have not joined yet. */
   readonly pendingMembers: Map<string, number>
   /** Members that have joined the current generation and have not sent SyncGroup yet. */
   readonly pendingSync: Set<string>
@@ -140,7 +140,7 @@ export function rebalanceTimeoutOf(group: ClassicGroup): number {
   return longest
 }
 
-/** Returns the member's metadata for the selected protocol, which the leader uses to assign partitions. */
+/** Returns the member's metadata for the selected protocol. The leader uses this metadata to assign partitions. */
 export function metadataOf(member: Member, protocolName: string | null): Buffer {
   return member.protocols.find(({ name }) => name === protocolName)?.metadata ?? NO_ASSIGNMENT
 }

@@ -79,7 +79,7 @@ export function disconnect(context: GroupContext, group: ClassicGroup, member: M
   cancelSession(context, member)
 }
 
-/** Holds the member's JoinGroup until the next generation, and fails any earlier one, which the client abandoned. */
+/** Holds the member's JoinGroup until the next generation. Any earlier JoinGroup was abandoned, so it fails. */
 export function awaitJoin(
   context: GroupContext,
   group: ClassicGroup,

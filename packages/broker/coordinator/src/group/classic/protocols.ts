@@ -12,7 +12,7 @@ export function supportsProtocols(
   return protocols.some(({ name }) => (group.protocolCounts.get(name) ?? 0) === group.members.size)
 }
 
-/** Each member votes for its favorite among the common protocols. On a tie, the protocol that got a vote first wins. */
+/** Each member votes for its favorite among the common protocols. A tie goes to the one that got a vote first. */
 export function selectProtocol(group: ClassicGroup): string {
   const votes = new Map<string, number>()
   for (const { protocols } of group.members.values()) {

@@ -13,14 +13,14 @@ import { cancelSession, extendSession } from './session.ts'
 /** From this version on, the response can instruct a leader to skip the assignment (KIP-814). */
 const SKIP_ASSIGNMENT_VERSION = 9
 
-/** A static member that has rejoined under a new member id that is not committed yet. */
+/** A static member that has rejoined under a new member id. The new id is not committed yet. */
 interface Replacement {
   readonly groupId: string
   readonly memberId: string
   readonly requestId: JoinInput['requestId']
-  /** The replaced member, which is restored if the log rejects the change. */
+  /** The old member. It is restored if the log rejects the change. */
   readonly replaced: Pick<Member, 'memberId' | 'protocols' | 'sessionTimeoutMs' | 'rebalanceTimeoutMs'>
-  /** The previous leader's id. A client that cannot skip the assignment gets it and acts as a follower (KIP-814). */
+  /** The previous leader's id. Clients that cannot skip the assignment see it and act as followers (KIP-814). */
   readonly leaderBefore: string
   readonly canSkipAssignment: boolean
 }

@@ -33,7 +33,7 @@ export function sync(context: GroupContext, input: SyncInput): void {
   if (group.leaderId === member.memberId) storeAssignment(context, group, request)
 }
 
-/** Returns NONE if the member may get its assignment, now or when the leader sends it. */
+/** Returns NONE if the member may receive its assignment, either now or once the leader has sent it. */
 function validateSync(group: ClassicGroup, request: SyncGroupRequest): ErrorCode {
   const member = validateMember(group, request)
   if (member !== ErrorCode.NONE) return member

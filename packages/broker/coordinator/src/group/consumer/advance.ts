@@ -20,7 +20,7 @@ interface MemberUpdate {
   readonly known: KnownMember
   /** The member as described by the request. */
   readonly member: ConsumerMember
-  /** The partitions that the member reports as owned, or null if they are unchanged. */
+  /** The partitions that the member says it owns, or null if they are unchanged. */
   readonly owned: Assignment | null
   readonly records: GroupRecord[]
   /** Whether regular expressions are allowed to match a topic. If undefined, all topics are allowed. */
@@ -42,7 +42,7 @@ export function advanceMember(
   return 'rejection' in target ? target : { current: reconcileMember(group, update, target) }
 }
 
-/** Whether at most the member's own partitions have changed. Most heartbeats can therefore skip the other members. */
+/** Whether everything except the member's own partitions is unchanged. If so, the other members can be skipped. */
 function isQuiet(context: GroupContext, group: ConsumerGroup, { known, member }: MemberUpdate): boolean {
   return (
     known.member !== undefined &&
@@ -95,7 +95,7 @@ function membersAfter(group: ConsumerGroup, { memberId, known, member }: MemberU
   return members
 }
 
-/** Returns the group epoch, bumped if members, subscriptions or the topics themselves have changed. */
+/** Returns the group epoch. Bumps it first if members, subscriptions or topics have changed. */
 function updateEpoch(
   context: GroupContext,
   group: ConsumerGroup,

@@ -28,7 +28,7 @@ function groupSetting({ settings, cluster }: GroupContext, groupId: string, name
 
 type Direction = 'upgrade' | 'downgrade'
 
-/** Whether group.consumer.migration.policy allows groups with members to be converted in this direction. */
+/** Whether group.consumer.migration.policy allows converting a non-empty group in this direction. */
 export function allowsMigration(settings: GroupSettings, direction: Direction): boolean {
   const policy = settings['group.consumer.migration.policy']
   return policy === 'bidirectional' || policy === direction

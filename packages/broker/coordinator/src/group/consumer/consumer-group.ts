@@ -31,8 +31,8 @@ export const NEW_ASSIGNMENT: MemberAssignment = {
 /**
  * The hard state of one consumer group (KIP-848). Only `replay` changes it.
  *
- * Invariants: `owners` has exactly the partitions that members own or have yet to revoke, each mapped to its single
- * owner. `instances` has exactly the members with an instance id.
+ * Invariants: `owners` maps each partition that a member owns or has yet to revoke to that one member. It has no other
+ * entries. `instances` has exactly the members with an instance id.
  */
 export class ConsumerGroup {
   readonly groupId: string
@@ -66,7 +66,7 @@ export class ConsumerGroup {
     return this.value.committed(ONLY) !== undefined
   }
 
-  /** Whether the group is deleted and would remain so after a rollback. */
+  /** Whether the group is deleted and a rollback would not restore it. */
   get isVacant(): boolean {
     return [this.value, this.targetEpochs, this.members, this.current, this.target, this.regexes].every(
       (map) => map.isVacant

@@ -105,7 +105,7 @@ function stay(context: GroupContext, input: ConsumerGroupHeartbeatInput): Reject
 interface OpenedGroup {
   readonly group: ConsumerGroup
   readonly records: readonly GroupRecord[]
-  /** The classic group that is converted into this one. */
+  /** The classic group that is being converted into this consumer group. */
   readonly classic?: ClassicGroup
 }
 
@@ -137,7 +137,7 @@ function openGroup(
 const classicTombstone = ({ state }: GroupContext, groupId: string): readonly GroupRecord[] =>
   state.groupMetadata.has(groupId) ? [{ type: 'group', group: groupId, value: null }] : []
 
-/** Returns the member updated with the request's values. Null fields keep their previous values. */
+/** Applies the request's values to the member and returns the result. A null field leaves the value unchanged. */
 function updatedMember(
   before: ConsumerMember | undefined,
   { request, clientId, clientHost }: ConsumerGroupHeartbeatInput

@@ -12,7 +12,7 @@ export const memberTombstones = (group: string, member: string): readonly Consum
   { type: 'consumer-member', group, member, value: null }
 ]
 
-/** Returns the records that give a static member's current and target assignments to its new instance. */
+/** Returns the records that transfer a static member's assignments (current and target) to its new instance. */
 export function replacementRecords(
   group: ConsumerGroup,
   replacement: {

@@ -6,7 +6,7 @@ interface ReconcileInput {
   readonly current: MemberAssignment
   readonly target: Assignment
   readonly targetEpoch: number
-  /** The partitions that the member reports as owned, or null if they are unchanged. */
+  /** The partitions that the member says it owns, or null if they are unchanged. */
   readonly owned: Assignment | null
   /** Whether another member owns a partition or has yet to revoke it. */
   readonly isTaken: (topicId: string, partition: number) => boolean
@@ -45,7 +45,7 @@ function nextStep({ current, target, targetEpoch, owned, isTaken }: ReconcileInp
   }
 }
 
-/** A member that does not list its partitions may own any of them. */
+/** If a member does not list its partitions, assume that it still owns them. */
 function ownsAny(owned: Assignment | null, partitions: Assignment): boolean {
   return owned === null || intersect(partitions, owned).size > 0
 }

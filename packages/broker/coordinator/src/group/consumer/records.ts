@@ -12,7 +12,7 @@ export interface ConsumerGroupValue {
 
 export type ConsumerMember = ConsumerGroupMemberMetadataValue
 
-/** How far a member has been reconciled with its target assignment. The values are the ones stored in records. */
+/** A member's progress towards its target assignment. These values are stored in records. */
 export const MemberState = {
   /** The member has the complete target assignment for its epoch. */
   stable: 0,

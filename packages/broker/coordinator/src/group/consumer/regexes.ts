@@ -13,8 +13,8 @@ interface UpdatedRegexes {
 
 /**
  * Updates the topics that match the group's regular expressions after `member` has changed. A new expression is matched
- * against all topics. An existing expression is matched only against topics that were created or deleted. Expressions
- * match only topics that this member is authorized to see. Unused expressions are deleted.
+ * against all topics. An existing expression is matched only against topics that were created or deleted. Only topics
+ * that this member is authorized to see can match. Unused expressions are deleted.
  */
 export function updateRegexes(
   context: GroupContext,

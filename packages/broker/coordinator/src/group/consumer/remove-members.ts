@@ -10,8 +10,8 @@ import { fenceMembers } from './leave.ts'
 
 /**
  * LeaveGroup (key 13) for a consumer group. Classic members use it to leave, and administrators use it to remove static
- * members by instance id. Consumer protocol members leave with a heartbeat, so their member ids are treated as unknown
- * here.
+ * members by instance id. Members that use the consumer protocol leave by sending a heartbeat, so their member ids are
+ * treated as unknown here.
  */
 export function removeFromConsumerGroup(context: GroupContext, group: ConsumerGroup, input: LeaveInput): void {
   const removed = new Set<string>()

@@ -30,7 +30,7 @@ export interface ConsumerSoftState {
   topicChangesSeen: number
   /** Topics created or deleted since the regular expressions were last matched, or undefined if that is unknown. */
   changedTopics: Set<string> | undefined
-  /** Responses that wait for the group's latest change to commit, or undefined if all changes are committed. */
+  /** Responses that are held until the group's latest change is committed. Undefined if all changes are committed. */
   pendingResponses: CommittedResponse[] | undefined
 }
 

@@ -7,7 +7,7 @@ export type Members = ReadonlyMap<string, ConsumerMember>
 /** The topics that match each regular expression of a group. */
 export type Regexes = ReadonlyMap<string, readonly string[]>
 
-/** The names of the topics that a member subscribes to, whether they exist or not. */
+/** The names of the topics that a member subscribes to, including topics that do not exist. */
 export function* topicsOf(
   { subscribedTopicNames, subscribedTopicRegex }: ConsumerMember,
   regexes: Regexes
@@ -24,7 +24,7 @@ export function subscribedTopics(members: Members, regexes: Regexes): ReadonlySe
   const names = new Set<string>()
   let last: ConsumerMember | undefined
   for (const member of members.values()) {
-    // Usually all members subscribe to the same topics, and there may be thousands of them.
+    // Skip repeats. A group may have thousands of members, and they usually subscribe to the same topics.
     if (last !== undefined && sameSubscription(last, member)) continue
     last = member
     for (const name of topicsOf(member, regexes)) names.add(name)
@@ -50,7 +50,7 @@ export function hashTopics(topics: TopicsView, names: ReadonlySet<string>): numb
 
 const TWO_TO_32 = 2 ** 32
 
-/** Combines two 32-bit multiplicative hashes into 53 bits, the largest integer that a number holds exactly. */
+/** Combines two 32-bit multiplicative hashes into 53 bits, the most that a number can hold exactly. */
 export function hash53(text: string): number {
   let low = 0x811c9dc5
   let high = 0x9e3779b9

@@ -50,7 +50,7 @@ export function chooseAssignor(members: Iterable<ConsumerMember>, configured: re
   return chosen
 }
 
-/** Describes the members to the assignor, and fills `partitionCounts` with the topics that they subscribe to. */
+/** Builds the assignor's view of the members. Also adds their subscribed topics to `partitionCounts`. */
 function describeMembers(
   { members, regexes, previous, topics }: TargetInput,
   partitionCounts: Map<string, number>

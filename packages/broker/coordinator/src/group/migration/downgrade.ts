@@ -24,7 +24,7 @@ import { cancelMemberTimers } from '../consumer/sessions.ts'
 import type { Members } from '../consumer/subscriptions.ts'
 import type { GroupContext } from '../context.ts'
 
-/** Whether to convert the group to a classic group because all `remaining` members use the classic protocol. */
+/** Whether the group should become a classic group. All `remaining` members must use the classic protocol. */
 export function shouldDowngrade({ settings }: GroupContext, remaining: Members): boolean {
   if (remaining.size === 0 || remaining.size > settings['group.max.size']) return false
   for (const { classicMemberMetadata } of remaining.values()) if (classicMemberMetadata === null) return false

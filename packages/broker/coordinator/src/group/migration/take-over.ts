@@ -10,7 +10,7 @@ import type { GroupContext } from '../context.ts'
 import { dissolveClassicGroup } from './dissolve.ts'
 import { downgradeGroup, shouldDowngrade } from './downgrade.ts'
 
-/** Whether a static classic member is replacing the last consumer protocol member, which downgrades the group. */
+/** Whether a static classic member replaces the last member on the consumer protocol. This downgrades the group. */
 export function takesOverFromLast(context: GroupContext, group: ConsumerGroup, request: JoinGroupRequest): boolean {
   const owner = ownerOf(group, request)
   if (owner === undefined || group.members.get(owner)!.classicMemberMetadata !== null) return false
@@ -19,7 +19,7 @@ export function takesOverFromLast(context: GroupContext, group: ConsumerGroup, r
 }
 
 /**
- * Converts the consumer group into a classic group without the replaced member. If no other members remain, the
+ * Drops the replaced member and converts the consumer group into a classic group. If no other members remain, the
  * consumer group is deleted instead. The joining member enters the classic group as a new member.
  */
 export function takeOverFromLast(context: GroupContext, group: ConsumerGroup, request: JoinGroupRequest): void {

@@ -27,9 +27,9 @@ interface ConvertedMember {
 }
 
 /**
- * Returns the records that convert a classic group into a consumer group, or an error. Called when a consumer protocol
- * member joins. The existing members keep their assignments and continue to use the classic protocol. The generation
- * becomes their epoch.
+ * Returns either an error or the records that convert a classic group into a consumer group. Called when a member joins
+ * with the consumer protocol. The existing members keep their assignments and continue to use the classic protocol. The
+ * generation becomes their epoch.
  */
 export function convertClassicGroup(
   context: GroupContext,
@@ -123,7 +123,7 @@ function convertMember(context: GroupContext, classic: ClassicGroup, member: Mem
   }
 }
 
-/** Runs just before the upgrade is written. Every member gets a session, and waiting members must rejoin. */
+/** Runs just before the upgrade is written. Every member gets a session. Members with a pending request must rejoin. */
 export function becomeConsumerGroup(context: GroupContext, classic: ClassicGroup): void {
   const { groupId, members, generation } = classic
   for (const member of members.values()) {

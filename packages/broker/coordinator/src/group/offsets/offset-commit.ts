@@ -26,9 +26,9 @@ export function commitOffsets(context: GroupContext, { request, requestId, versi
 }
 
 /**
- * Checks whether the client may commit. Members need the current generation, and cannot commit between joining and
- * receiving the assignment. If the group is empty, any client may commit with generation -1, such as a consumer without
- * group management or an admin client. Members of consumer groups (KIP-848) need their member epoch.
+ * Checks whether the client may commit. Members need the current generation. They cannot commit after joining until
+ * they have received the assignment. If the group is empty, any client may commit with generation -1. Admin clients and
+ * consumers without group management do this. Members of consumer groups (KIP-848) need their member epoch.
  */
 function validateCommit(context: GroupContext, request: OffsetCommitRequest, version: number): ErrorCode {
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = request
@@ -49,7 +49,7 @@ function validateCommit(context: GroupContext, request: OffsetCommitRequest, ver
   return group.state === GroupStateName.completingRebalance ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE
 }
 
-/** In the classic protocol a commit extends the member's session. */
+/** In the classic protocol, an offset commit extends the member's session. */
 function extendMemberSession(context: GroupContext, { groupId, memberId }: OffsetCommitRequest): void {
   const group = context.state.classicGroups.get(groupId)
   const member = group?.members.get(memberId)

@@ -9,7 +9,7 @@ import { classicStateOf, groupTypeOf } from '../groups.ts'
 import type { OffsetDeleteInput } from '../inputs.ts'
 import type { GroupRecord } from '../records.ts'
 
-/** OffsetDelete (key 47): deletes offsets of topics that the group's members do not subscribe to (KIP-496). */
+/** OffsetDelete (key 47, KIP-496): deletes a topic's offsets, provided that no member subscribes to the topic. */
 export function deleteOffsets(context: GroupContext, { request, requestId }: OffsetDeleteInput): void {
   const { groupId } = request
   const rejection = validate(context, groupId)

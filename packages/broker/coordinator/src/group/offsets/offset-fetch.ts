@@ -10,7 +10,7 @@ import { offsetFetchFailure } from './offset-fetch-versions.ts'
 
 /**
  * OffsetFetch (key 9) for one group. It uses committed state, because an uncommitted offset might be rolled back. With
- * requireStable, offsets that an open transaction may still change return UNSTABLE_OFFSET_COMMIT (KIP-447).
+ * requireStable, it returns UNSTABLE_OFFSET_COMMIT if an open transaction may still change an offset (KIP-447).
  */
 export function fetchOffsets(context: GroupContext, { group, requestId, requireStable }: OffsetFetchInput): void {
   const consumerGroup = context.state.consumerGroups.get(group.groupId)

@@ -45,9 +45,9 @@ export class PendingOffsets {
   }
 
   /**
-   * Whether a partition's committed offset may still change. That is the case while an offset is pending, and until the
-   * marker of its transaction is committed to the log. The producer may learn that its transaction committed before the
-   * marker is committed.
+   * Whether a partition's committed offset may still change. It may change from the time an offset becomes pending
+   * until the transaction marker is committed to the log. The producer may learn that its transaction succeeded before
+   * the marker is committed.
    */
   isUndecided(key: OffsetKey): boolean {
     return this.has(key) || this.counts.committed(key.group)?.has(partitionText(key)) === true
@@ -81,7 +81,7 @@ export class PendingOffsets {
     return pending.map(({ record }) => record)
   }
 
-  /** Like `take`, for a committed transaction. Drops other producers' pending offsets that are older in the log. */
+  /** Like `take`, but for a committed transaction. Also drops older pending offsets of other producers. */
   takeCommitted(producerId: number): readonly OffsetRecord[] {
     const orders = new Map(this.byProducer.get(producerId)?.map(({ record, order }) => [record, order]))
     const records = this.take(producerId)
@@ -89,7 +89,7 @@ export class PendingOffsets {
     return records
   }
 
-  /** Drops the pending offsets of a partition, because its offset was committed outside a transaction or deleted. */
+  /** Drops a partition's pending offsets. Called when its offset is deleted, or committed outside a transaction. */
   drop(key: OffsetKey): void {
     this.dropBefore(key, this.nextOrder)
   }

@@ -61,7 +61,7 @@ function pair({ members, partitions: topics }: Pool): (readonly [ShareAssignorMe
   return spread(holders, members.length).map((member, partition) => [members[member]!, partitions[partition]!])
 }
 
-/** Each member gets all partitions of its topics, so an idle member can take over work from slow or dead ones. */
+/** Assigns every partition to every subscriber, so that an idle member can take over work from slow or dead ones. */
 const assignAll: ShareAssignor = (members, partitions) =>
   new Map(
     members.map(({ memberId, topicIds }) => [memberId, new Map([...partitions].filter(([id]) => topicIds.has(id)))])

@@ -49,7 +49,7 @@ function split(records: readonly ShareRecord[]): readonly (readonly ShareRecord[
   return parts
 }
 
-/** The rollback may have restored members that need sessions, and states that must be initialized or deleted. */
+/** The rollback may have restored members and states. The members need sessions, and the states may need upkeep. */
 function onRejected(context: GroupContext, groupId: string, errorCode: number): void {
   const group = context.state.shareGroups.get(groupId)
   if (group === undefined) return

@@ -45,7 +45,7 @@ export function isOutdated(context: GroupContext, group: ShareGroup): boolean {
   if (group.targetEpoch < group.epoch) return true
   const soft = context.shareSoftStateOf(group.groupId)
   const assignor = assignorOf(shareConfigOf(context, group.groupId))
-  // For most heartbeats, this check avoids looking at the other members.
+  // This check lets most heartbeats skip the other members.
   const inputs = `${group.epoch} ${context.state.topicChanges} ${assignor}`
   if (soft.checkedInputs === inputs) return false
   if (hashOf(assignor, assignorInput(context, group, {}).partitions) !== group.metadataHash) return true
@@ -64,7 +64,7 @@ function changeRecords({ cluster }: GroupContext, group: string, { member: chang
   return [...records, { type: 'share-member', group, member, value }]
 }
 
-/** Returns the members after a change, and the assignable (initialized) partitions of their topics. */
+/** Returns the members as they are after a change, and the assignable (initialized) partitions of their topics. */
 function assignorInput(
   { cluster: { topics } }: GroupContext,
   group: ShareGroup,

@@ -61,7 +61,7 @@ function admit(
   return nextEpoch(context, group, { member })
 }
 
-/** Returns the member updated with the request's values. Null fields keep their previous values. */
+/** Applies the request's values to the member and returns the result. A null field leaves the value unchanged. */
 function updatedMember(before: ShareMember | undefined, input: ShareHeartbeatInput): ShareMember {
   const { rackId, subscribedTopicNames: names } = input.request
   return {

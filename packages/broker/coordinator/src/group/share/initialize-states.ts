@@ -7,7 +7,7 @@ import type { ShareGroup } from './share-group.ts'
 import type { CallOutcome, StateCall } from './state-calls.ts'
 import { markInitialized, addNewTopics, namesOf, partitionsOfTopics } from './state-partitions.ts'
 
-/** This start offset tells the partition leader to choose one according to share.auto.offset.reset. */
+/** This value tells the partition leader to choose a start offset according to share.auto.offset.reset. */
 export const UNINITIALIZED_OFFSET = -1
 
 export interface PartitionStart {
@@ -17,8 +17,8 @@ export interface PartitionStart {
 }
 
 /**
- * Returns the records and calls that create or replace states. Each attempt uses a new group epoch as its state epoch.
- * The new epoch fences earlier attempts that were delayed, as well as leaders that read the old state.
+ * Returns the records and calls needed to create or replace states. Each attempt uses a new group epoch as its state
+ * epoch. The new epoch fences delayed earlier attempts. It also fences leaders that have read the old state.
  */
 export function initializationOf(
   context: GroupContext,
@@ -32,7 +32,7 @@ export function initializationOf(
   return { records, calls: starts.map(({ startOffset, ...key }) => ({ ...key, start: { stateEpoch, startOffset } })) }
 }
 
-/** Marks the partitions whose state now exists as initialized, and assigns them. */
+/** Marks a partition as initialized if its state now exists, and then assigns it. */
 export function recordsAfterInitialization(
   context: GroupContext,
   group: ShareGroup,

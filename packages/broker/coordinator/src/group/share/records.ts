@@ -14,7 +14,7 @@ export interface ShareAssignment {
 
 /** The partitions for which a group has state on the share coordinators. The three sets are disjoint. */
 export interface StatePartitions {
-  /** Partitions whose state may not exist yet. Partitions added after the group first subscribed are not included. */
+  /** Partitions whose state may not exist yet. Excludes partitions that were added after the group subscribed. */
   readonly initializing: Assignment
   /** Partitions whose state exists. Only these partitions are assigned to members. */
   readonly initialized: Assignment

@@ -15,7 +15,7 @@ import type { ShareGroup } from './share-group.ts'
 
 /** The maximum time that a response is held while the member's partitions are initialized. */
 const HOLD_MS_MAX = 2000
-/** The heartbeat interval sent in a held response if the member's partitions are still not initialized. */
+/** The heartbeat interval to return if the member's partitions are still not initialized when the hold ends. */
 const WAITING_INTERVAL_MS = 500
 
 /** Whether any of the member's topics has partitions that cannot be assigned yet. */

@@ -29,9 +29,9 @@ export interface ShareSoftState {
   upkeepTimer: number | undefined
   /** The number of consecutive failed jobs, and the last error message. */
   failure: { readonly count: number; readonly message: string } | undefined
-  /** The highest state epoch left behind by an earlier group with the same name. */
+  /** The highest state epoch of any earlier group with the same name. */
   foreignStateEpoch: number
-  /** The inputs that the target assignment was last checked against. */
+  /** The inputs as of the last check of the target assignment. */
   checkedInputs: string
 }
 

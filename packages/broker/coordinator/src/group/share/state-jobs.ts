@@ -73,7 +73,7 @@ function noteFailure(context: GroupContext, groupId: string, failed: Rejection |
   context.emit({ type: 'share-states-failed', group: groupId, reason: soft.failure.message })
 }
 
-/** Waiting requests resume through timers, so that each one sees the records written by the previous ones. */
+/** Each waiting request resumes on its own timer, so that it sees the records written by the previous ones. */
 function endJob(context: GroupContext, groupId: string): void {
   const soft = context.shareSoftStateOf(groupId)
   soft.job = undefined

@@ -26,13 +26,13 @@ export function partitionsOfTopics(topics: TopicsView, names: Iterable<string>):
 export const namesOf = (topics: TopicsView, topicIds: Iterable<string>): readonly string[] =>
   [...topicIds].flatMap((topicId) => topics.nameOf(topicId) ?? [])
 
-/** Whether the group has started initializing the topic and has not deleted its states since. */
+/** Whether the group has started to initialize the topic and has not deleted the topic's states since then. */
 export const knowsTopic = ({ initializing, initialized }: StatePartitions, topicId: string): boolean =>
   initializing.has(topicId) || initialized.has(topicId)
 
 /**
- * Marks all partitions of topics that are new to the group as initializing. Partitions added to a topic later never get
- * this mark, so they can be told apart even after a coordinator change.
+ * If a topic is new to the group, marks all its partitions as initializing. Partitions that are added to the topic
+ * later never get this mark, so they can be recognized even after a coordinator change.
  */
 export function addNewTopics(states: StatePartitions, topics: Assignment): StatePartitions {
   const met = filterPartitions(topics, (topicId) => () => !knowsTopic(states, topicId))

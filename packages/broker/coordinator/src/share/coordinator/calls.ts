@@ -120,8 +120,8 @@ const whyMissing = (shard: ShareShard, key: SharePartitionKey): Rejection =>
   shard.partitionExists(key) ? notInitialized : unknownPartition
 
 /**
- * A leader may write only to the state that it has read. The epochs of a group start over when it is deleted and
- * recreated, so a higher or equal state epoch does not prove that the leader has read this state.
+ * A leader may write only to the state that it has read. A group's epochs start over when the group is recreated. An
+ * equal or higher state epoch therefore does not prove that the leader has read this state.
  */
 function checkChange(state: StoredState, change: StateChange): Rejection | undefined {
   if (change.leaderEpoch < state.leaderEpoch) return newerLeader

@@ -14,8 +14,8 @@ export type ShareCoordinatorSettings = Pick<
 export interface ShareCoreOptions {
   readonly settings: ShareCoordinatorSettings
   /**
-   * Whether the partition is in this broker's metadata. A missing partition that has state must have been deleted, for
-   * the reason given at `MarkerPorts.leaderOf`.
+   * Whether the partition is in this broker's metadata. If it is missing but has state, it must have been deleted. See
+   * `MarkerPorts.leaderOf` for the reason.
    */
   readonly partitionExists: (key: SharePartitionKey) => boolean
 }
@@ -58,12 +58,12 @@ export interface Pruning {
 export interface ShareShard extends ShareCoreOptions {
   /** Keyed by `shareKeyName`. */
   readonly states: VersionedMap<string, StoredState>
-  /** States whose snapshot the log rejected in this round. They continue to be written as updates. */
+  /** States whose snapshot was rejected by the log in this round. Their changes are still written as updates. */
   readonly oversized: Set<string>
   /** The states with a tombstone in the log. Undefined unless the partition may adopt states from another partition. */
   deletedStates: VersionedMap<string, true> | undefined
   round: number
-  /** The log position up to which the next round prunes. */
+  /** The next round prunes the log up to this position. */
   mark: Mark | undefined
   /** True if the log has obsolete records after the mark. */
   hasObsolete: boolean

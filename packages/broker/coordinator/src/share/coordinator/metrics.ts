@@ -42,7 +42,7 @@ export const shareCoordinatorMetrics = defineMetrics({
 export function createShareObserver(logger: Logger, metrics: Metrics): RuntimeObserver<never> {
   const records = metrics.counter(shareCoordinatorMetrics.records)
   const loadSeconds = metrics.histogram(shareCoordinatorMetrics.loadSeconds)
-  /** Callers retry many times per second, so only the first of consecutive failures is logged. */
+  /** Callers retry many times per second, so only the first failure in a series is logged. */
   const failing = new Set<number>()
   return {
     event() {},

@@ -9,9 +9,9 @@ const STEP_WEIGHT = 10_000
 const STEP_TIMER = 1
 
 /**
- * Starts a pruning round, which sets a mark at the end of the log. The round then writes a new snapshot for each state
- * whose last snapshot is below the previous round's mark. This makes all records below that mark obsolete. If the log
- * has not changed, no mark is set and nothing is rewritten.
+ * Starts a pruning round and sets a mark at the end of the log. The round then writes a new snapshot for each state
+ * whose last snapshot is below the previous round's mark. All records below the previous mark then become obsolete. If
+ * the log has not changed, no mark is set and nothing is rewritten.
  */
 export function beginPruning(context: ShareContext, { requestId, highWatermark }: InputOf<'prune'>): ShareEffect[] {
   const { shard } = context

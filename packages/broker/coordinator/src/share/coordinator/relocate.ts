@@ -1,4 +1,4 @@
-// Moves a share partition's state from the partition where Kafka left it to the correct partition.
+// Moves share state that Kafka stored in the wrong partition of __share_group_state to the correct one.
 import { ErrorCode } from '@gregor/protocol'
 import { type Adoption, COPIED } from '../../relocation/inputs.ts'
 import { committedResponse } from '../../runtime/core.ts'

@@ -7,7 +7,7 @@ import type { ShareStateRecord } from './record-codec.ts'
 /** An update without batches takes as much space in the log as this many batches. */
 const UPDATE_WEIGHT = 4
 
-/** A snapshot is written once the updates contain this many batches (about 1 MB), even if there are few updates. */
+/** A snapshot is written once the updates total this many batches (about 1 MB), however few updates there are. */
 const UPDATES_WEIGHT_MAX = 50_000
 
 /** Changes that are not merged into the ranges yet, newest first. */
@@ -18,7 +18,7 @@ interface Unmerged {
   readonly earlier: Unmerged | undefined
 }
 
-/** The fields from a state's last snapshot that updates never change. */
+/** The snapshot fields that an update never changes. */
 interface Origin extends Pick<ShareSnapshotValue, 'snapshotEpoch' | 'stateEpoch' | 'createTimestamp'> {
   readonly key: SharePartitionKey
   /** The pruning round in which the snapshot was written, or 0 if it was loaded from the log. */
@@ -26,8 +26,8 @@ interface Origin extends Pick<ShareSnapshotValue, 'snapshotEpoch' | 'stateEpoch'
 }
 
 /**
- * The state of one share partition. It is immutable and shares its ranges with the previous version, so an update costs
- * only about its own size and the undo log can keep every version.
+ * The state of one share partition. It is immutable and shares its ranges with the previous version. An update
+ * therefore adds only about its own size, so the undo log can keep every version.
  */
 export interface StoredState extends Pick<ShareUpdateValue, 'leaderEpoch' | 'startOffset' | 'deliveryCompleteCount'> {
   readonly origin: Origin
@@ -52,7 +52,7 @@ export function fromSnapshot(key: SharePartitionKey, snapshot: ShareSnapshotValu
   }
 }
 
-/** Applies an update. Changes are merged only once they are as large as the ranges, which is rare for large states. */
+/** Applies an update. Changes are merged once they are as large as the ranges, so large states rarely merge. */
 export function withUpdate(state: StoredState, update: ShareUpdateValue): StoredState {
   const weight = UPDATE_WEIGHT + update.stateBatches.length
   const startOffset = Math.max(state.startOffset, update.startOffset)

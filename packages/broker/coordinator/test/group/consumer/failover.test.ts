@@ -49,7 +49,7 @@ describe('after a failover', () => {
   })
 })
 
-/** A client that receives responses when the log commits. It may be slow to revoke partitions. */
+/** A client that receives its responses once the log has committed. It may be slow to revoke partitions. */
 class Client extends StoryConsumer {
   waiting: { readonly answer: Answer<ConsumerGroupHeartbeatResponse>; readonly joins: boolean } | undefined
   joined = false

@@ -21,7 +21,7 @@ const topicsAccess: Access<OffsetCommitRequest, OffsetCommitResponseInput> = {
       )
     const { topics } = ports.metadata.image
     if (!byId || request.topics.every(({ topicId }) => topics.has(TopicId(topicId)))) return commit()
-    // Authorization needs the topic name, and this broker may not have heard of a new topic yet.
+    // Authorization needs the topic name, but a new topic may not be in this broker's metadata yet.
     return findCommittedTopics(ports, request.topics, { byId }).then(commit)
   }
 }

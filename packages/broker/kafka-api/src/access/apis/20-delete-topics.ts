@@ -10,7 +10,7 @@ type Call = GuardedCall<DeleteTopicsRequest, DeleteTopicsResponseInput>
 
 const TOPIC_IDS_VERSION = 6
 
-/** Describe permission alone lets a client learn whether a topic exists and which name belongs to a topic id. */
+/** With only Describe permission, a client can learn whether a topic exists and can resolve its id to a name. */
 export const deleteTopicsAccess: Access<DeleteTopicsRequest, DeleteTopicsResponseInput> = {
   needs: [{ permissions: [cluster.delete, topic.delete] }],
   guard: (call) => {

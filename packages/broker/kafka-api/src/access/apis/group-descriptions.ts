@@ -51,7 +51,7 @@ interface AssignedGroup {
   readonly members: readonly { readonly assignment: Assignment; readonly targetAssignment?: Assignment }[]
 }
 
-/** Hides any group that uses a topic the client may not describe. */
+/** Hides a group if the client is not allowed to describe one of the group's topics. */
 function withVisibleTopics<Request, ResponseInput extends { readonly groups: readonly AssignedGroup[] }>(
   eachOne: Access<Request, ResponseInput>
 ): Access<Request, ResponseInput> {
@@ -82,7 +82,7 @@ const hiddenTopics = {
 /** Indicates that authorized operations were not requested. Versions without the field allow no other value. */
 const NOT_REQUESTED = -2147483648
 
-/** If authorized operations were requested, removes those that the client may not perform (KIP-430). */
+/** If the client requested its authorized operations, removes the ones that it may not perform (KIP-430). */
 function withOperations<
   Described extends { readonly groupId: string; readonly authorizedOperations?: number | undefined }
 >(described: Described, client: ClientPermissions): Described {

@@ -11,13 +11,13 @@ export interface AssignorMember {
 
 export interface AssignorInput {
   readonly members: readonly AssignorMember[]
-  /** The number of partitions of each topic that a member subscribes to. */
+  /** The partition count of each subscribed topic. */
   readonly partitionCounts: ReadonlyMap<string, number>
 }
 
 /**
- * Assigns each partition of a subscribed topic to exactly one member that subscribes to it. The result does not depend
- * on the order of the input, so another broker computes the same target.
+ * Assigns each partition to exactly one member that subscribes to its topic. The result does not depend on the order of
+ * the input, so another broker computes the same target.
  */
 export type Assignor = (input: AssignorInput) => ReadonlyMap<string, Assignment>
 

@@ -19,7 +19,7 @@ export const assignRanges: Assignor = ({ members, partitionCounts }) => {
   return assignments satisfies ReadonlyMap<string, Assignment>
 }
 
-/** Splits the partitions into ranges whose lengths differ by at most one, the longer ones first. */
+/** Splits the partitions into ranges whose lengths differ by at most one. The longer ranges come first. */
 function cut(partitionCount: number, rangeCount: number): readonly (readonly number[])[] {
   const shortest = Math.floor(partitionCount / rangeCount)
   const longerCount = partitionCount % rangeCount

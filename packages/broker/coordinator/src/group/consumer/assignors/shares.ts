@@ -27,13 +27,13 @@ export function take(share: Share, topicId: string, partition: number): void {
   share.changed = true
 }
 
-/** Marks the assigned partitions of each topic id, with one byte per partition. */
+/** Records which partitions are assigned. Each topic id maps to an array with one byte per partition. */
 export type Taken = ReadonlyMap<string, Uint8Array>
 
 export const createTaken = (partitionCounts: ReadonlyMap<string, number>): Taken =>
   new Map(Array.from(partitionCounts, ([topicId, count]) => [topicId, new Uint8Array(count)]))
 
-/** Interleaves the unassigned partitions by topic, so that a member that takes several gets some of each topic. */
+/** Lists the unassigned partitions, alternating between topics so that each member gets a mix of topics. */
 export function unassigned(taken: Taken): readonly [topicId: string, partition: number][] {
   const free: [string, number][] = []
   for (const [topicId, marks] of [...taken].sort(([left], [right]) => compareText(left, right))) {

@@ -18,7 +18,7 @@ export const assignUniformly: Assignor = (input) => {
   )
 }
 
-/** Members keep their partitions of existing, subscribed topics. If two members claim one, the first member wins. */
+/** Members keep their partitions if the topic exists and they still subscribe to it. On a conflict, the first wins. */
 function keepPrevious({ members }: AssignorInput, taken: Taken): readonly Share[] {
   const ordered = [...members].sort((left, right) => compareText(left.memberId, right.memberId))
   return ordered.map((member) => {
@@ -60,7 +60,7 @@ function balanceEqual({ partitionCounts }: AssignorInput, shares: readonly Share
   }
 }
 
-/** Releases a partition from the topic where the member owns the most, so that topics stay spread across members. */
+/** Releases a partition of the topic in which the member owns the most partitions. This keeps topics spread out. */
 function giveBack(share: Share, taken: Taken): void {
   let most: number[] | undefined
   let mostTopic = ''

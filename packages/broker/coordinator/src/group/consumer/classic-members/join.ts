@@ -68,7 +68,7 @@ function join(context: GroupContext, group: ConsumerGroup, input: JoinInput): Jo
   return undefined
 }
 
-/** The classic members must have a protocol in common, because the group may become a classic one again. */
+/** The classic members must have a protocol in common, because the group may be downgraded to a classic group. */
 function supportsProtocols(group: ConsumerGroup, { protocolType, protocols, memberId }: JoinGroupRequest): boolean {
   if (protocolType !== CONSUMER_PROTOCOL_TYPE || protocols.length === 0) return false
   const common = new Set(protocols.map(({ name }) => name))

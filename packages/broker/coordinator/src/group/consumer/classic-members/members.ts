@@ -32,8 +32,8 @@ export function findClassicMember(
 
 /**
  * Whether a request's generation is the member's current epoch. Between JoinGroup and SyncGroup, the previous epoch is
- * also valid, because the member may not have received the JoinGroup response yet. At that point the member has already
- * revoked the partitions that it no longer owns.
+ * also valid, because the member may not have received the JoinGroup response yet. By then, the member has already
+ * revoked the partitions that it lost.
  */
 export function isCurrentEpoch(
   context: GroupContext,
@@ -47,7 +47,7 @@ export function isCurrentEpoch(
   return generation === previousMemberEpoch && classicDeadlines.get(memberId)?.step === 'sync'
 }
 
-/** Whether the member must rejoin for a newer group epoch. A member that is revoking partitions finishes that first. */
+/** Whether the member must rejoin to get a newer group epoch. It first finishes revoking any partitions. */
 export const isBehind = (group: ConsumerGroup, memberId: string): boolean => {
   const { memberEpoch, state } = group.currentOf(memberId)
   return group.epoch > memberEpoch && state !== MemberState.unrevoked
@@ -74,7 +74,7 @@ function haveTopicsChanged(context: GroupContext, group: ConsumerGroup): boolean
   const soft = context.softStateOf(group.groupId)
   if (soft.topicChangesSeen === context.state.topicChanges) return false
   if (hashTopics(context.cluster.topics, topicsOfGroup(group)) !== group.metadataHash) return true
-  // Regular expressions are checked only by heartbeats from the members that use them.
+  // A regular expression is checked only when a member that uses it sends a heartbeat.
   if (group.regexes.size === 0) soft.topicChangesSeen = context.state.topicChanges
   return false
 }

@@ -41,7 +41,7 @@ function respond(context: GroupContext, group: ConsumerGroup, request: SyncGroup
   return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, protocolType, protocolName, assignment }
 }
 
-/** SyncGroup must name the member's first protocol, which JoinGroup returned. Before v5 it names none (KIP-559). */
+/** From v5 on, SyncGroup must name the member's first protocol, which JoinGroup returned (KIP-559). */
 function contradicts(
   { classicMemberMetadata }: ClassicMember,
   { protocolType, protocolName }: SyncGroupRequest
