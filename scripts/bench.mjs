@@ -1,32 +1,32 @@
-// `npm run bench`: measures the cost of the record paths and of startup, and compares the results with the stored
-// baseline. Results from different or busy machines are not comparable, so the baseline records its machine. The parts
-// are:
+// `npm run bench`: measures the cost of startup and of the record paths. It compares the results with the stored
+// baseline. Results from different or busy machines are not comparable, so the baseline says which machine it came
+// from. The parts are:
 //   micro     individual steps, in microseconds
-//   macro     three brokers with very cheap clients: throughput, broker CPU time per record, throughput relative to no-op
-//             brokers, and latency with one record in flight and at a steady rate
+//   macro     three brokers with lightweight clients: throughput, broker CPU time per record, throughput relative to
+//             no-op brokers, and latency (both with one record in flight and at a steady rate)
 //   tests     a gregor/testing cluster: time until ready, and memory
 //   dev       `npx gregor dev`: time until a client has written a record, and memory
 //   copy      producer latency before and during a full-speed reassignment
 //   plan      the balancer's planner on 100,000 partitions
 //   security  the CPU cost of TLS and ACLs; needs openssl
 //   host      throughput of two brokers on two cores relative to one broker on one core; needs Linux
-//   cores     the same for more cores than this machine has, by simulation
+//   cores     like host, but simulates more cores than this machine has
 //   console   producer p99 during a console search, and the time to list 5,000 topics
 //   queue     share group throughput with and without key ordering, and the cost of 100,000 delayed records
-//   tier      CPU time and memory of uploads, and bucket reads relative to disk reads; installs SeaweedFS
+//   tier      the CPU and memory cost of uploads, and read speed from the bucket versus disk; installs SeaweedFS
 //
 //   npm run bench -- [PART]… [--seconds 10] [--save] [--profile DIRECTORY]
 //   --save               store the results as the baseline (scripts/bench/baseline.json)
-//   --profile DIRECTORY  write CPU profiles of the brokers in macro, queue and tier, for speedscope or browser developer tools
+//   --profile DIRECTORY  write broker CPU profiles for speedscope or browser developer tools (macro, queue and tier)
 //
 //   npm run bench -- --compare COMMIT [--pairs 5] [--limit 220]
-// runs another build and this one alternately, and reports changes that exceed the noise. --compare-node FILE compares
-// with another Node executable. It stops after --limit seconds.
+// This form alternates between another build and this one, and reports changes that exceed the noise. It stops after
+// --limit seconds. Use --compare-node FILE to compare with another Node executable.
 //
 // These commands have their own options, which are described in scripts/bench/NAME/main.mjs:
 //   npm run bench -- kafka [--only NAME,…]  compares Gregor with Apache Kafka
 //   npm run bench -- scale [--only NAME]    measures how Gregor behaves as the load and the cluster grow
-//   npm run bench -- soak [--minutes 30]    checks the data and reports memory growth under a long mixed load
+//   npm run bench -- soak [--minutes 30]    runs a long mixed load, verifies the data and reports memory growth
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'

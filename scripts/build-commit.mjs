@@ -1,4 +1,4 @@
-// Builds another commit from this clone's history, caches the build, and prints the path of that build's `gregor`
+// Builds another commit from this clone's history and caches the result. Prints the path of that build's `gregor`
 // command. The build uses this clone's libraries, so only Gregor's own code differs.
 //   node scripts/build-commit.mjs COMMIT
 import { execFileSync, spawnSync } from 'node:child_process'
@@ -21,7 +21,7 @@ const folder = join(root, '.tmp', 'builds', commit.slice(0, 12))
 if (!existsSync(folder)) build()
 console.log(join(folder, packagesOf(folder).get('@gregor/server'), 'bin/gregor.cjs'))
 
-/** Builds in a staging directory and renames it, so that other processes never see a partial build. */
+/** Builds in a staging directory and then renames that directory, so that other processes never see a partial build. */
 function build() {
   const staging = `${folder}-${process.pid}`
   mkdirSync(staging, { recursive: true })

@@ -1,6 +1,6 @@
 // Bundles the compiled packages and their dependencies into dist, for the published package `gregor`.
-// scripts/bundle/groups.mjs defines the chunks. Bundling saves time because each file takes about a millisecond for
-// Node to load, and about as long for npm to install. Functions and classes keep their names, and source maps point to
+// scripts/bundle/groups.mjs defines the chunks. Bundling saves time, because Node needs about a millisecond to load
+// each file, and npm needs about as long to install it. Functions and classes keep their names. Source maps point to
 // the TypeScript sources (`node --enable-source-maps`). packages/apps/server/bin/gregor.cjs also uses the bundle.
 import { cpSync, readFileSync, renameSync, rmSync, utimesSync } from 'node:fs'
 import { createRequire, isBuiltin } from 'node:module'
@@ -27,7 +27,7 @@ const compiled = (path) => join(root, 'packages', path)
 const beside = Object.keys(require('../package.json').dependencies)
 /** Needed only by grpc-js features that Gregor does not use. */
 const unused = ['@grpc/proto-loader']
-/** node-forge loads all its modules, but reading key stores needs none of the following. */
+/** node-forge loads all its modules, but the following ones are not needed for reading key stores. */
 const unusedOfForge = /\/node-forge\/lib\/(?:aesCipherSuites|ed25519|kem|log|pkcs7|ssh|tls)\.js$/
 
 await merge({
@@ -42,10 +42,10 @@ await merge({
 })
 copyBinaries()
 await bundleConsole(join(staging, 'console'))
-// Date the bundle to the time when bundling started. If a build ran in the meantime, the bundle is then considered
-// stale.
+// Set the bundle's timestamp to the time when bundling started. If a build ran in the meantime, the bundle then counts
+// as stale.
 utimesSync(join(staging, 'cli.cjs'), startedAt, startedAt)
-// Brokers may be starting right now, so swap in the new bundle with a rename.
+// Brokers may be starting right now, so use a rename to install the new bundle.
 const old = `${staging}-old`
 let isThere = false
 while (!isThere) {
@@ -72,7 +72,7 @@ async function merge(input) {
     cwd: root,
     input,
     platform: 'node',
-    // Otherwise a constant shared by two files, such as the version, would get its own chunk.
+    // Without this option, a constant that two files share, such as the version, would get its own chunk.
     optimization: { inlineConst: { mode: 'all' } },
     // The packages' modules have no side effects, so unused ones can be dropped.
     treeshake: { moduleSideEffects: [{ test: /\/packages\/[^/]+\/[^/]+\/dist\//, sideEffects: false }] },
@@ -94,8 +94,8 @@ async function merge(input) {
     // Mangling variable names reduces the compressed size by a seventh. Line breaks are kept, so stack traces stay
     // readable.
     minify: { mangle: { keepNames: true }, compress: false, codegen: { removeWhitespace: false } },
-    // V8 keeps each file's source in memory. A single non-Latin-1 character makes V8 store the whole file with two
-    // bytes per character.
+    // V8 keeps each file's source in memory. If a file has even one non-Latin-1 character, V8 uses two bytes for every
+    // character.
     charset: 'ascii',
     entryFileNames: '[name].cjs',
     chunkFileNames: '[name].cjs',
@@ -124,8 +124,8 @@ function withMap(id) {
 }
 
 /**
- * Copies the binaries that bundled libraries load at run time. These are LevelDB for each platform that Node supports,
- * and zstd for Node versions without built-in zstd.
+ * Copies the binaries that bundled libraries load at run time. LevelDB has a binary for each platform that Node
+ * supports. The zstd binary is for Node versions that lack built-in zstd.
  */
 function copyBinaries() {
   const level = dirname(resolveFrom(resolveFrom(compiled('broker/log/package.json'), 'level'), 'classic-level'))

@@ -1,6 +1,7 @@
 // `npm run demo`: streams flight and weather data (npm package vega-datasets) through a cluster to a consumer group. It
-// kills one broker midway, and checks that every record arrived once and in order per key. The demo uses the `npm
-// start` cluster if one is running with the same GREGOR_PORT and GREGOR_DATA. Otherwise it starts its own cluster.
+// kills one broker midway. At the end, it checks that every record arrived exactly once and that each key's records are
+// in order. If `npm start` is running with the same GREGOR_PORT and GREGOR_DATA, the demo uses that cluster. Otherwise
+// it starts its own.
 import { createHash } from 'node:crypto'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -60,8 +61,8 @@ async function loadData() {
 }
 
 /**
- * Connects to the running cluster or starts a new cluster. Returns the bootstrap address, and functions that kill and
- * restart a broker.
+ * Connects to the running cluster or starts a new one. Returns the bootstrap address, along with functions for killing
+ * and restarting a broker.
  */
 async function connect() {
   if ((await portProblem(host, ports.kafka)) !== undefined) {
@@ -194,8 +195,9 @@ async function stream({ bootstrap, kill, restart }) {
 }
 
 /**
- * Sends to each partition separately, to avoid a bug in kafkajs 2.2.4. If a send spans several brokers and a leader
- * dies partway, the retry omits any partition whose new leader has already responded. The send still reports success.
+ * Sends to each partition separately, to avoid a bug in kafkajs 2.2.4. The bug occurs if a leader dies during a send
+ * that spans several brokers. The retry then omits any partition whose new leader has already responded, but the send
+ * still reports success.
  */
 async function sendByPartition(producer, topic, messages) {
   const groups = new Map()

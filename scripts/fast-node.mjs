@@ -1,7 +1,7 @@
 // Chooses the Node executable for this clone's brokers. GREGOR_NODE takes precedence. Otherwise the running Node is
-// used, unless its version is known to be slower (docs/reference/performance.md). In that case, a newer Node is
-// installed once from the npm registry into scripts/node/node_modules, and verified against the lock file in
-// scripts/node. If the installation fails, the running Node is used.
+// used, unless its version is known to be slower (docs/reference/performance.md). In that case, the script installs a
+// newer Node from the npm registry into scripts/node/node_modules. It does this only once, and verifies the download
+// against the lock file in scripts/node. If the installation fails, the running Node is used.
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,7 +10,7 @@ import { isFastNode } from '../packages/apps/server/dist/node-advice.js'
 
 const directory = fileURLToPath(new URL('node', import.meta.url))
 const modules = join(directory, 'node_modules')
-/** This file records the lock file from which Node was installed. */
+/** This file records which lock file was used to install Node. */
 const stamp = join(modules, '.installed')
 
 /** Returns the value to use for GREGOR_NODE. */
@@ -22,9 +22,7 @@ export function fastNode() {
   return installed() ?? process.execPath
 }
 
-/**
- * The installation is attempted only once, so that it does not delay every start on a machine without network access.
- */
+/** Tries to install only once. Otherwise every start would be delayed on a machine that has no network access. */
 function install(lock) {
   console.error('Installing a faster Node for the brokers (one time, 60 MB; set GREGOR_NODE=node to skip) …')
   const options = ['--ignore-scripts', '--no-bin-links', '--no-audit', '--no-fund', '--fetch-retries=0']

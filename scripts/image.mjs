@@ -1,6 +1,6 @@
 // `npm run image`: installs the published package outside Docker, and builds an image from that installation. The first
-// argument sets the tag, which defaults to gregor:local. GREGOR_BASE_IMAGE selects another base image. With --stage,
-// the script stops before running Docker.
+// argument is the tag (default gregor:local). GREGOR_BASE_IMAGE selects a different base image. With --stage, the
+// script stops before running Docker.
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,5 +1,5 @@
-// `npm test [-- SUITE] [jest options]`: installs what a test suite needs and runs it. The default suite is the unit
-// tests.
+// `npm test [-- SUITE] [jest options]`: installs a test suite's dependencies and runs the suite. By default, it runs
+// the unit tests.
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,8 +10,8 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 const oneByOne = { maxWorkers: 1 }
 
 /**
- * `npm test` runs a few seeds of each randomized test, and `npm test -- search` runs all seeds.
- * test/support/short-searches.mjs reduces fast-check's cases to a tenth.
+ * `npm test` runs each randomized test with a few seeds. `npm test -- search` uses all seeds.
+ * test/support/short-searches.mjs makes fast-check run a tenth of its usual cases.
  */
 const fewSeeds = {
   CHAOS_SEEDS: '8',
@@ -23,7 +23,9 @@ const fewSeeds = {
   RAFT_RUNS: '60'
 }
 
-/** Each suite lists its overrides of jest.config.mjs and the scripts that install its non-npm dependencies. */
+/**
+ * Each suite lists its overrides for jest.config.mjs. It also lists the scripts that install its non-npm dependencies.
+ */
 const suites = {
   /** Fast tests that need only Node. */
   unit: {
@@ -34,20 +36,20 @@ const suites = {
     },
     environment: fewSeeds
   },
-  /** Clusters of real processes, and the files in deploy/. */
+  /** Tests clusters of real processes, and the files in deploy/. */
   cluster: { config: { testMatch: ['<rootDir>/test/{cluster,deploy}/**/*.test.ts'] } },
   /** Randomized tests and power-cut tests, at full length. */
   search: { config: { testMatch: searches() } },
   /** Kills brokers under load. */
   chaos: { config: { ...oneByOne, testTimeout: 180_000 } },
   /**
-   * Checks the consistency that clients observe while faults are injected into three brokers. CONSISTENCY_MINUTES sets
-   * the duration.
+   * Injects faults into three brokers and checks that clients see consistent data. CONSISTENCY_MINUTES sets the
+   * duration.
    */
   consistency: { config: oneByOne },
   /** Injects faults into the cluster from docker-compose.yml. COMPOSE_MINUTES sets the duration. */
   compose: { config: oneByOne, before: [['node', 'scripts/image.mjs']] },
-  /** deploy/kubernetes in a real single-node Kubernetes cluster. It needs root, Docker and micromamba. */
+  /** Runs deploy/kubernetes in a real single-node Kubernetes cluster. It needs root, Docker and micromamba. */
   kubernetes: {
     config: { ...oneByOne, testTimeout: 600_000 },
     before: [['scripts/install/kubernetes.sh'], ['node', 'scripts/image.mjs']]
@@ -58,21 +60,22 @@ const suites = {
   docs: { config: { ...oneByOne, testTimeout: 420_000 } },
   /** Checks that the tests detect planted bugs. This suite is a simulator command with its own options. */
   mutants: { command: ['packages/testing/simulator/dist/io/mutant-command.js'] },
-  /** The examples, run as their READMEs describe. */
+  /** Runs the examples by following their READMEs. */
   examples: { config: oneByOne },
-  /** Real Kafka clients against real brokers. `scripts/install/interop.sh` installs them. */
+  /** Runs real Kafka clients against real brokers. `scripts/install/interop.sh` installs the clients. */
   interop: { config: { testTimeout: 180_000 } },
-  /** The published packages, installed outside the repository and run on several Node versions. */
+  /** Installs the published packages outside the repository and runs them on several Node versions. */
   package: { config: { ...oneByOne, testTimeout: 60_000 } },
   /** A real Prometheus that scrapes real brokers. */
   observability: { config: { ...oneByOne, testTimeout: 90_000 }, before: [['scripts/install/prometheus.sh']] },
   /**
-   * Tiered storage on a real S3 server, with fault injection and the Kafka clients from `scripts/install/interop.sh`.
+   * Tests tiered storage against a real S3 server. Uses fault injection and the Kafka clients from
+   * `scripts/install/interop.sh`.
    */
   tier: { config: { testTimeout: 180_000 }, before: [['scripts/install/seaweedfs.sh']] },
-  /** The procedures of docs/operate and the runbooks, with Kafka's tools and a real S3 server. */
+  /** Runs the runbooks and the procedures in docs/operate, using Kafka's tools and a real S3 server. */
   procedures: { config: { testTimeout: 600_000 }, before: [['scripts/install/seaweedfs.sh']] },
-  /** Every combination of partition state and event, in clusters migrated from a real Kafka. */
+  /** Tests every combination of partition state and event, on clusters that were migrated from real Kafka. */
   crossed: { config: { ...oneByOne, testTimeout: 600_000 }, before: [['scripts/install/seaweedfs.sh']] },
   /** Compares Gregor's message schemas with Kafka's, which are in the directory given by GREGOR_KAFKA_MESSAGES. */
   schemas: { config: { testMatch: ['<rootDir>/packages/shared/protocol/test/reference/**/*.reference.ts'] } }
@@ -102,7 +105,7 @@ function run(command, ...args) {
   if (status !== 0) process.exit(status ?? 1)
 }
 
-/** Returns the packages' test files that are randomized or that simulate a power cut at every point. */
+/** Returns the packages' randomized test files, and those that simulate a power cut at every point. */
 function searches() {
   const drawn = new RegExp(`'fast-check'|\\b(?:${Object.keys(fewSeeds).join('|')})\\b`)
   return readdirSync(join(root, 'packages'), { recursive: true, encoding: 'utf8' })

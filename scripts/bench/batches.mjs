@@ -1,12 +1,12 @@
 import { buildRecordBatch, NO_PRODUCER_ID } from '../../packages/shared/protocol/dist/index.js'
 
-/** Builds a batch of about `batchBytes` from records of `recordBytes`. It has at least one record. */
+/** Builds a batch of about `batchBytes` bytes. It has one or more records, each of `recordBytes` bytes. */
 export function batchOf(recordBytes, batchBytes = 16_384) {
   const count = Math.max(1, Math.floor((batchBytes - 61) / (recordBytes + 9)))
   return { records: batchOfCount(recordBytes, count), count }
 }
 
-/** A batch of `count` records of `recordBytes`. */
+/** Builds a batch of `count` records, each of `recordBytes` bytes. */
 export function batchOfCount(recordBytes, count) {
   const value = Buffer.from(Array.from({ length: recordBytes }, (_, index) => (index * 31 + 7) & 255))
   const timestamp = Date.now()

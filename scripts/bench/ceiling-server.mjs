@@ -1,7 +1,7 @@
-// A no-op broker that acknowledges immediately and stores nothing. A client's throughput against it is the upper bound
-// for any broker on the same machine. It accepts Gregor's and Kafka's server.properties, runs one process per broker,
-// and supports only the requests that producers need. Every topic is treated as existing, and has six partitions unless
-// it was created with another count.
+// A no-op broker that acknowledges immediately and stores nothing. No real broker on the same machine can give a client
+// more throughput than this one. It accepts a server.properties file for Gregor or Kafka, and runs one process per
+// broker. It supports only the requests that producers need. It pretends that every topic exists. A topic has six
+// partitions unless it was created with a different count.
 //   node scripts/bench/ceiling-server.mjs server FILE
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
@@ -26,7 +26,7 @@ import { ProduceApi } from '../../packages/shared/protocol/dist/messages/produce
 import { readNodeConfig } from '../../packages/apps/server/dist/config/node-config.js'
 
 const PARTITIONS = 6
-/** The number of connection attempts while the other processes start. */
+/** How many times to try to connect while the other processes are starting. */
 const TRIES = 600
 
 const file = process.argv.at(-1)
@@ -88,7 +88,7 @@ function answer(frame) {
   if (handler === undefined) throw new Error(`unexpected API key ${apiKey} from a client that should only produce`)
   const { api, handle } = handler
   if (version > api.versions.max) {
-    // A newer client then retries with a supported version (KIP-511).
+    // This error makes a newer client retry with a supported version (KIP-511).
     const message = { errorCode: ErrorCode.UNSUPPORTED_VERSION, apiKeys: apiKeys() }
     return encodeResponse(ApiVersionsApi, { correlationId, version: 0, message })
   }

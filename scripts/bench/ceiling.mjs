@@ -5,10 +5,10 @@ import { measured } from './measured.mjs'
 import { produceLoop } from './produce.mjs'
 import { createTopic } from './topics.mjs'
 
-/** Used in place of the `gregor` command. */
+/** This script stands in for the `gregor` command. */
 export const ceilingServer = fileURLToPath(new URL('ceiling-server.mjs', import.meta.url))
 
-/** Measures the throughput of runMacro's clients against no-op brokers. */
+/** Runs the clients from `runMacro` against no-op brokers and measures their throughput. */
 export async function runCeiling({ seconds }) {
   const cluster = await startCluster({ command: ceilingServer })
   try {

@@ -12,15 +12,15 @@ const READY_MS_MAX = 60_000
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1))
 
 /**
- * Starts brokers (three by default) with their own directory and ports, and waits until they are ready. Options:
+ * Starts brokers (three by default), each with its own directory and ports, and waits until they are ready. Options:
  * - `profileDirectory`: each broker writes a CPU profile there on exit.
  * - `settings`: additional broker configs.
  * - `onLine`: called with the broker id and each log line.
- * - `command`, `compileCacheDirectory`, `node`: another build's `gregor` command, its compile cache, and another Node
- *   executable.
- * - `prepare`: called with the layout and each broker before the start.
- * - `waits`: if false, readiness is not awaited and the brokers need no admin port.
- * - `imports`: files in this directory that the brokers preload.
+ * - `command`, `compileCacheDirectory`: another build's `gregor` command and its compile cache.
+ * - `node`: another Node executable.
+ * - `prepare`: called for each broker before it starts. It receives the layout and the broker.
+ * - `waits`: if false, this function does not wait for the brokers, so they need no admin port.
+ * - `imports`: the brokers preload these files from this directory.
  */
 export async function startCluster({
   brokers: count = 3,
@@ -56,7 +56,7 @@ export async function startCluster({
   await Promise.all(brokers.map((broker) => prepare(layout, broker)))
   const startMs = performance.now()
   const cluster = await startLocalCluster({ layout, settings, environment, onLine, commandOf: () => command })
-  // The brokers have their own process groups, so they survive both Ctrl-C and the exit of this process.
+  // The brokers have their own process groups, so neither Ctrl-C nor the exit of this process would stop them.
   const endAtExit = () => {
     for (const { id } of brokers) cluster.process(id).signal('SIGKILL')
     rmSync(folder, { recursive: true, force: true })
@@ -109,15 +109,13 @@ export async function startCluster({
       for (const process of processes()) process.signal(signal)
       await Promise.all(processes().map(({ ended }) => ended))
     },
-    /**
-     * Restarts all stopped brokers without waiting for readiness. Rejects after `stop`, so that no broker is leaked.
-     */
+    /** Restarts all stopped brokers but does not wait for them. Rejects after `stop`, so that no broker is leaked. */
     startAgain,
     /** Resolves when every broker reports ready. */
     ready: () => cluster.ready(READY_MS_MAX),
     /** Stops the brokers and removes their directory. */
     stop: () => stop(),
-    /** Like `stop`, but skips the clean shutdown, in which Kafka's last broker would wait for a quorum. */
+    /** Like `stop`, but skips the clean shutdown, because Kafka's last broker would wait for a quorum. */
     discard: () => stop(0)
   }
 }

@@ -12,16 +12,16 @@ import { createTopic } from './topics.mjs'
 
 /** For each load, the builds run in this order, so that drift in machine speed affects both equally. */
 const TURNS = [0, 1, 1, 0]
-/** How many turns' worth of time a pair takes, including the warm-ups and the startup of its six brokers. */
+/** The duration of a pair, measured in turns. It includes the warm-ups and the startup of six brokers. */
 const TURNS_OF_PAIR = 60
 
 /**
  * Compares this build with another commit or another Node executable. Each pair of measurements starts three brokers
- * per side, and this build's clients put load on the two sides in turn. The side that goes first alternates. The output
- * shows each metric's median, the median and range of the ratios, and whether the change exceeds the noise (see
+ * per side. This build's clients then run against each side in turn. The sides take turns going first. For each metric,
+ * the output shows the median value, the median and range of the ratios, and whether the change exceeds the noise (see
  * hasMoved).
  *
- * A pair is not started if it would finish more than `limitSeconds` after this process started.
+ * A pair is skipped if it would finish more than `limitSeconds` after this process started.
  */
 export async function runComparison({ commit, node, pairs, limitSeconds }) {
   const sides = [{ name: 'before' }, { name: 'now' }]

@@ -8,7 +8,7 @@ import {
   FrameSplitter
 } from '../../packages/shared/protocol/dist/index.js'
 
-/** The certificates of listeners with TLS, by port. */
+/** The certificates of the TLS listeners, keyed by port. */
 export const certificates = new Map()
 
 /** Opens a connection that pipelines requests and receives the responses in order. */
@@ -52,8 +52,8 @@ export async function openConnection(port) {
 }
 
 /**
- * Opens a connection that reads every response into the same buffer, so that large fetches cost the client no
- * allocations or copies. Only one request may be in flight, and its response is valid until the next request.
+ * Opens a connection that reads every response into the same buffer, so that the client does not allocate or copy
+ * memory for large fetches. Only one request may be in flight. Its response is valid until the next request.
  */
 export async function openFetchConnection(port, responseBytesMax) {
   const buffer = Buffer.alloc(responseBytesMax)
@@ -86,7 +86,7 @@ const requestsThrough = (send) => async (api, version, message) => {
   return decodeResponse(api, frame, version).message
 }
 
-/** Runs `work` with a connection, and closes it. */
+/** Opens a connection, passes it to `work`, and then closes it. */
 export async function withConnection(port, work) {
   const connection = await openConnection(port)
   try {

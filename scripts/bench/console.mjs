@@ -14,7 +14,10 @@ import { createTopic } from './topics.mjs'
 /** Many rounds are needed, because p99 often halves or doubles from one phase to the next. */
 const ROUNDS = 31
 const PHASE_SECONDS = 1
-/** The delay before each phase. In such short phases, opening or closing an HTTP connection would dominate the p99. */
+/**
+ * The delay before each phase. The phases are so short that opening or closing an HTTP connection would otherwise
+ * dominate the p99.
+ */
 const SETTLE_SECONDS = 0.2
 const LONE_SCAN_SECONDS = 5
 /** At 60 records per batch, this is 128 MB. */
@@ -38,8 +41,8 @@ export async function runConsole() {
 }
 
 /**
- * Produces 20,000 records per second in alternating phases with and without a scan, so that drift in machine speed
- * affects both. A second phase without a scan is the control: its deviation from 100% shows the noise.
+ * Produces 20,000 records per second. Phases with and without a scan alternate, so that drift in machine speed affects
+ * both equally. A second phase without a scan serves as the control. Its deviation from 100% shows the noise.
  */
 async function besideScan(cluster, connection, url) {
   const recordBytes = await fill(
@@ -87,7 +90,7 @@ async function fill(connection, { topicId }) {
   return records.length / RECORDS_PER_BATCH
 }
 
-/** Searches for a text that matches no record while `work` runs. */
+/** Keeps a search running for the duration of `work`. The search text matches no record. */
 async function duringScan(url, work) {
   const over = new AbortController()
   const scan = {
@@ -131,7 +134,7 @@ async function createManyTopics(connection) {
   }
 }
 
-/** Measures the time since navigation, by the page's clock, in a tab with an empty cache. */
+/** Opens the topic list in a tab with an empty cache. The page's clock measures the time since navigation. */
 async function topicList(url) {
   const browser = await launchChromium()
   try {
@@ -151,7 +154,7 @@ async function topicList(url) {
   }
 }
 
-/** Runs in the page, and returns the time at which the first cell of a column showed content. */
+/** Runs in the page. Returns the time at which a column's first cell showed content. */
 async function paintedMs(column) {
   const nextFrame = () => new Promise(requestAnimationFrame)
   while (!/\w/.test(document.querySelector(`td[data-title="${column}"]`)?.textContent ?? '')) {

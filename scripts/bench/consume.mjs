@@ -9,7 +9,7 @@ import { FetchApi } from '../../packages/shared/protocol/dist/messages/fetch.js'
 const FETCH_VERSION = 17
 
 /**
- * Reads the broker's partitions with sequential fetches, until the end or until `over()` is true. Returns the record
+ * Reads the broker's partitions, one fetch at a time. Stops at the end or when `over()` is true. Returns the record
  * count.
  */
 export async function readAll(connection, { topicId, partitions, partitionBytesMax = 1 << 20, over = () => false }) {

@@ -13,15 +13,16 @@ const GIBIBYTES = 0.5
 /** The number of 16 KiB batches sent per second, evenly spaced. */
 const BATCHES_PER_SECOND = 100
 /**
- * Brokers throttle copying based on the last 30 seconds of latencies. That window must not include filling the topic.
+ * Brokers throttle copying based on the latencies of the last 30 seconds. The writes that fill the topic must stay out
+ * of that window.
  */
 const SETTLE_MS = 12_000
 const COPY_SECONDS_MAX = 900
 
 /**
- * Measures the latency of a steady acks=all producer on three brokers, before and while another topic gets its third
- * replica at full speed. Latency is measured from each batch's scheduled time, so a stall affects every batch that
- * it delays.
+ * Measures the latency of a steady acks=all producer on three brokers, before and during a full-speed reassignment. The
+ * reassignment adds a third replica to another topic. Latency is measured from each batch's scheduled time, so a stall
+ * shows up in every batch that it delays.
  */
 export async function runCopy({ seconds, gibibytes = GIBIBYTES, settings = {} }) {
   const cluster = await startCluster({ settings })
@@ -118,7 +119,7 @@ async function move(cluster, topic, assignments) {
   )
   const refused = responses[0].partitions.find(({ errorCode }) => errorCode !== 0)
   if (refused !== undefined) throw new Error(`${topic.name} cannot move: ${refused.errorMessage}`)
-  // The queried broker has to learn about the reassignment first.
+  // Give the broker that we query time to learn about the reassignment.
   await pause(500)
   const deadline = performance.now() + COPY_SECONDS_MAX * 1000
   // oxlint-disable-next-line no-await-in-loop -- until it holds

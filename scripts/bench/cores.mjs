@@ -12,10 +12,10 @@ const PARTITIONS_OF_BROKER = 4
 const REQUESTS_OF_BROKER = 600
 
 /**
- * Simulates three hosts with more cores than this machine has. One real broker runs per simulated core and receives 100
- * B records with three replicas. If each broker had its own core, the run would end when the busiest broker finishes.
- * That broker's CPU time is therefore used as the elapsed time. Disks and networks are assumed not to be the
- * bottleneck.
+ * Simulates three hosts with more cores than this machine has. Each simulated core runs one real broker. The records
+ * are 100 B and have three replicas. If each broker had its own core, the run would end when the busiest broker
+ * finished. That broker's CPU time is therefore used as the elapsed time. The simulation assumes that disks and
+ * networks are not the bottleneck.
  */
 export async function runCores() {
   const results = {}

@@ -15,8 +15,8 @@ const ROUNDS = 3
 const PHASE_SECONDS_MAX = 3
 
 /**
- * Measures the cost of 100,000 records that wait for their `deliver-at` time in one partition. It reports broker memory
- * and the end-to-end latency of another group.
+ * Measures the cost of holding 100,000 records in one partition until their `deliver-at` time. Reports the brokers'
+ * memory and another group's end-to-end latency.
  */
 export async function runDelayed({ seconds }) {
   const told = []

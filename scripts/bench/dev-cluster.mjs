@@ -15,8 +15,8 @@ const runs = 7
 const command = fileURLToPath(new URL('../../bin/gregor.cjs', import.meta.url))
 
 /**
- * Runs `npx gregor dev` as if the package were installed. Returns the median cost of a start, measured until a client
- * has created a topic and written a record.
+ * Runs `npx gregor dev` as if the package were installed. Returns the median cost of starting it. A start is complete
+ * when a client has created a topic and written a record.
  */
 export async function runDevCluster() {
   const measured = []

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 
 const SECONDS_MAX = 120
 
-/** Retries until `attempt` resolves with a truthy value, ignoring errors. Rejects after two minutes. */
+/** Retries `attempt` until it resolves with a truthy value. Errors are ignored. Rejects after two minutes. */
 export async function eventually(attempt) {
   let reason = 'the condition was never true'
   for (const deadline = performance.now() + SECONDS_MAX * 1000; performance.now() < deadline; await pause(10)) {

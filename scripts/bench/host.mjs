@@ -17,10 +17,11 @@ const PAIRS = 5
 const PARTITIONS_OF_BROKER = 6
 
 /**
- * Measures how throughput scales with cores. It alternates between one broker on one core and a `gregor server` with
- * two brokers on two cores. Each broker shares its core with its client, so the ratio needs no estimate of client cost.
- * The ratio is also derived from CPU time, which is independent of other load on the machine. Records are 100 B with
- * acks=all. The last ratio is for a topic with a replica on each broker, so every record is written twice.
+ * Measures how throughput scales with cores. It alternates between two setups: one broker on one core, and a `gregor
+ * server` that runs two brokers on two cores. Each broker shares its core with its client, so the ratio does not depend
+ * on an estimate of the client's cost. A second ratio is derived from CPU time, which other load on the machine does
+ * not affect. Records are 100 B and use acks=all. The last ratio is for a topic with a replica on each broker, where
+ * every record is written twice.
  */
 export async function runHost({ seconds }) {
   if (process.platform !== 'linux' || availableParallelism() < 2) throw new Error('host needs Linux and two cores')
@@ -80,7 +81,7 @@ function childrenOf(pid) {
   return pids.trim().split(/\s+/).map(Number)
 }
 
-/** Runs one client per core against that core's broker. Returns the throughput, and the client and broker CPU time. */
+/** Runs one client per core against that core's broker. Returns the throughput and the CPU time of both sides. */
 async function produced({ pids, ports }, { replicas, seconds }) {
   const ids = pids.map((_, index) => index + 1)
   const assignments = ids.flatMap((id) => {

@@ -10,14 +10,16 @@ const WARM_RECORDS = 10_000
 const WARM_AT_ONCE = 20
 const RECORDS = 3000
 
-/** A rate-limited producer sends in bursts. One burst every 2 ms gives 2,000 requests of ten records per second. */
+/**
+ * A rate-limited producer sends in bursts. One burst every 2 ms gives 2,000 requests per second, with ten records each.
+ */
 const BURST_MS = 2
 const REQUESTS_PER_BURST = 4
 const RECORDS_PER_REQUEST = 10
-/** A producer switches partition after it has filled a batch. */
+/** A producer switches to another partition after it has filled a batch. */
 const BURSTS_PER_PARTITION = 4
 
-/** Measures acks=all latency and broker cost with one record in flight on a single connection. */
+/** Measures acks=all latency and broker cost on a single connection, with one record in flight at a time. */
 export async function oneInFlight(cluster) {
   const { topicId, byLeader } = await createTopic(cluster, { name: 'one-in-flight', partitions: 1 })
   const [port] = Array.from(byLeader).find(([, partitions]) => partitions.length > 0)
@@ -38,7 +40,7 @@ export async function oneInFlight(cluster) {
   })
 }
 
-/** Measures latency at 20,000 records of 100 B per second, from each request's scheduled time. */
+/** Sends 20,000 records per second, each of 100 B. Latency is measured from each request's scheduled time. */
 export async function steadyRate(cluster, seconds) {
   const { topicId, byLeader } = await createTopic(cluster, { name: 'steady-rate' })
   const connections = []

@@ -1,5 +1,5 @@
-// Preloaded into a process whose memory is measured. On SIGUSR2 it runs garbage collection and prints the size of live
-// objects and buffers.
+// Preload this file into a process to measure its memory. On SIGUSR2, it runs garbage collection and prints the size of
+// live objects and buffers.
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
@@ -7,7 +7,7 @@ setFlagsFromString('--expose-gc')
 const collectGarbage = runInNewContext('gc')
 
 process.on('SIGUSR2', () => {
-  // Buffers are freed in the background, and the second collection waits for that.
+  // Buffers are freed in the background. A second collection waits until that has finished.
   collectGarbage()
   collectGarbage()
   const { heapUsed, arrayBuffers } = process.memoryUsage()

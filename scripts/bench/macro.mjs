@@ -9,9 +9,9 @@ import { produceLoop } from './produce.mjs'
 import { createTopic } from './topics.mjs'
 
 /**
- * Measures the CPU time of three brokers under very cheap clients. The clients send pre-encoded acks=all requests, five
- * in flight per broker, with one batch for each partition that the broker leads. Throughput is also reported relative
- * to what the same clients reach against no-op brokers.
+ * Measures the CPU time of three brokers that serve lightweight clients. The clients send pre-encoded acks=all requests
+ * and keep five in flight per broker. Each request has one batch for each partition that the broker leads. Throughput
+ * is also compared with a run of the same clients against no-op brokers.
  */
 export async function runMacro({ seconds, profileDirectory }) {
   const results = await measureBrokers({ seconds, profileDirectory })
@@ -42,7 +42,7 @@ async function measureBrokers({ seconds, profileDirectory }) {
   }
 }
 
-/** Reads every partition from start to end, with sequential fetches on each connection. */
+/** Reads every partition from start to end. Each connection sends one fetch at a time. */
 function consumed(cluster, { topicId, byLeader }, countPerBatch) {
   return costOf(cluster, async () => {
     const reads = Array.from(byLeader, ([port, partitions]) =>

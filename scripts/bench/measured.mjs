@@ -2,9 +2,9 @@ import { openConnection } from './connection.mjs'
 import { median } from './moved.mjs'
 
 /**
- * Runs `loop` on one connection (or `clients` connections) per leader, first as a warm-up and then for the measurement.
- * A loop receives the connection, the broker's partitions and a stop condition, and returns a count. Multiplying that
- * count by `countEach` gives the number of records.
+ * Runs `loop` twice: once to warm up, and once to measure. Each leader gets one connection, or `clients` connections if
+ * that option is set. A loop receives the connection, the broker's partitions and a stop condition. It returns a count,
+ * which is multiplied by `countEach` to get the number of records.
  */
 export async function measured(
   cluster,
@@ -26,7 +26,7 @@ export async function measured(
   }
 }
 
-/** Runs `work`, which returns a record count, and reports records per second and the brokers' CPU time per record. */
+/** Runs `work`, which must return a record count. Reports records per second and broker CPU time per record. */
 export async function costOf(cluster, work) {
   const cpuBefore = await cluster.cpuSeconds()
   const start = performance.now()

@@ -66,7 +66,7 @@ function addPushes(bench, records) {
   bench.add('decode two pushes from a leader', () => LeaderMessage.decode(bytes))
 }
 
-/** Opens one log, and returns it with a function that waits until all appends are durable. */
+/** Opens one log. Returns the log and a function that waits until all appends are durable. */
 async function openLog() {
   const {
     logs: [log],

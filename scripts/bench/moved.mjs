@@ -1,10 +1,10 @@
-/** With fewer pairs, all results would too often agree by chance. */
+/** With fewer pairs, the results would agree by chance too often. */
 export const PAIRS_MIN = 5
 
 /**
  * Decides whether a metric changed, based on the ratios of alternating pairs. Two conditions must hold. First, nearly
- * all pairs agree on the direction: one of nine may disagree, two of thirteen, and so on. Second, the median differs
- * from 1 by more than the interquartile range. With pure noise, 1 to 4% of metrics meet both conditions.
+ * all pairs must agree on the direction: one of nine may disagree, two of thirteen, and so on. Second, the median must
+ * differ from 1 by more than the interquartile range. Noise alone makes 1 to 4% of metrics meet both conditions.
  */
 export function hasMoved(ratios) {
   if (ratios.length < PAIRS_MIN) return false

@@ -6,8 +6,8 @@ import { encodeProduce, REQUESTS_AHEAD, sendProduce } from './produce.mjs'
 
 /**
  * Opens `clients` producers that do not linger. Each producer has a connection to every leader. `write(records, rate)`
- * sends records to random partitions at `rate` per second, and returns their sorted latencies in milliseconds. A
- * latency starts when the record is due, so it includes any wait in the client, such as up to 1 ms for Node's timers.
+ * sends `rate` records per second to random partitions. It returns the latencies in milliseconds, sorted. Latency is
+ * measured from when a record is due, so it includes any wait in the client. For example, Node's timers add up to 1 ms.
  */
 export async function openPacedProducers({ topicId, partitions, byLeader }, { clients, recordBytes }) {
   const countMax = batchOf(recordBytes).count

@@ -9,8 +9,8 @@ const RACKS = 5
 const ROUNDS = 3
 
 /**
- * Measures the balancer's planner on 100,000 partitions: the time to plan the next moves, and the longest step that
- * blocks the event loop. Step times include garbage collection.
+ * Measures the balancer's planner on 100,000 partitions. Reports how long it takes to plan the next moves, and the
+ * longest time for which one step blocks the event loop. Step times include garbage collection.
  */
 export function runPlan() {
   return { ...plansFor(5), ...plansFor(100) }
@@ -55,7 +55,7 @@ const brokerOf = (id) => ({
   usedBytes: 0
 })
 
-/** Sizes and rates are skewed, and identical in every run. */
+/** Sizes and rates are skewed. They are the same in every run. */
 function partitionOf(index, brokers) {
   const topic = `topic-${Math.floor(index / 10)}`
   const bytes = Math.floor(1e6 * Math.exp(4 * ((index * Math.SQRT2) % 1)))

@@ -7,8 +7,8 @@ const HIGHEST = 32_000
 const given = new Set()
 
 /**
- * Returns the first ports for `processes` brokers of one `gregor server`. The ranges are kept far apart, because with
- * nearby ranges the processes would use every second or third port.
+ * Returns the starting ports for a `gregor server` that runs `processes` brokers. The port ranges are kept far apart.
+ * If they were close together, the processes would use every second or third port.
  */
 export async function freePortsOfHost(processes) {
   for (;;) {
@@ -33,7 +33,7 @@ export async function freePortRange(count) {
   }
 }
 
-/** Returns ports on 127.0.0.1 that are currently free and that this process has not returned before. */
+/** Returns free ports on 127.0.0.1. It never returns the same port twice in one process. */
 export async function freePorts(count) {
   const found = []
   for (let tries = 0; found.length < count && tries < 10_000; tries++) {

@@ -6,8 +6,8 @@ import { promisify } from 'node:util'
 const TICKS_PER_SECOND = 100
 
 /**
- * Reads a process's CPU seconds and memory from the operating system. Scraping the metrics of a broker with thousands
- * of partitions would distort the measurement.
+ * Reads a process's CPU seconds and memory from the operating system. The broker's metrics are not used, because
+ * scraping thousands of partitions would distort the measurement.
  */
 export async function processUsage(pid) {
   return process.platform === 'linux' ? usageByProc(pid) : usageByPs(pid)

@@ -24,9 +24,10 @@ export async function sendProduce(connection, chunks) {
 }
 
 /**
- * Sends pre-encoded requests until `over()` is true, with `ahead` requests in flight. Returns the number of
- * acknowledged batches. Each request has one batch per partition that the broker leads. Batches beyond the request size
- * limit or `batchesMax` go into the next request. `onAcknowledged` receives the batch count of each response.
+ * Sends pre-encoded requests until `over()` is true, keeping `ahead` requests in flight. Returns the number of
+ * acknowledged batches. Each request has one batch per partition that the broker leads. If a request would exceed the
+ * size limit or `batchesMax`, the remaining batches go into the next request. `onAcknowledged` receives the batch count
+ * of each response.
  */
 export function produceLoop(
   { topicId },

@@ -9,7 +9,7 @@ import { createTopic } from './topics.mjs'
 
 const PARTITIONS = 64
 const MEMBERS = 4
-/** The topic is filled with enough records to last the given time at this rate. */
+/** The assumed consumption rate. The topic is filled with enough records to sustain it for the whole run. */
 const RECORDS_PER_SECOND = 100_000
 /** At 100 B each, this many records fill a 16 KiB batch. */
 const RECORDS_PER_BATCH = 125
@@ -61,8 +61,8 @@ function batchFrom(firstKey) {
 }
 
 /**
- * Runs members until they have accepted at least `records` records, and returns the actual number. Each member reads
- * some of every leader's partitions.
+ * Runs group members until they have accepted at least `records` records. Returns the actual number. Each member reads
+ * some partitions from every leader.
  */
 async function drain({ topicId, byLeader }, groupId, { records, maxRecords }) {
   let acquired = 0

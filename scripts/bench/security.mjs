@@ -17,8 +17,8 @@ const TOPIC = 'secured'
 const RECORD_BYTES = 1024
 
 /**
- * Measures broker CPU time with client TLS, with inter-broker TLS and with ACLs, relative to an unsecured cluster. The
- * results are medians over rounds in which each cluster writes and reads large batches in turn.
+ * Measures broker CPU time in three setups, relative to an unsecured cluster: client TLS, inter-broker TLS and ACLs. In
+ * each round, the clusters take turns writing and reading large batches. The results are medians over all rounds.
  */
 export async function runSecurity({ seconds }) {
   const directory = await mkdtemp(join(tmpdir(), 'gregor-bench-tls-'))
@@ -83,7 +83,7 @@ async function costs1KiB(settings, { seconds, withAcls }) {
   }
 }
 
-/** Creates a file with a private key and its certificate. */
+/** Creates a file that contains a private key and its certificate. */
 function createCertificate(directory) {
   const file = join(directory, 'broker.pem')
   const names = ['-subj=/CN=broker', '-addext=subjectAltName=IP:127.0.0.1']

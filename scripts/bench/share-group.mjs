@@ -14,7 +14,7 @@ const FINAL_EPOCH = -1
 /** The default of Java's `max.poll.records`. */
 const RECORDS_PER_FETCH = 500
 
-/** Creates a share group at the start of a topic in advance, so that its creation is not measured. */
+/** Creates a share group that starts at the beginning of a topic. Call it in advance, so that it is not measured. */
 export async function createShareGroup({ ports }, topic, configs = {}) {
   const groupId = `workers-${randomUUID()}`
   if (Object.keys(configs).length > 0) await configure(ports, groupId, configs)
@@ -47,8 +47,8 @@ async function configure(ports, resourceName, wanted) {
 }
 
 /**
- * Opens a share session that accepts all records in its next fetch, without decoding them. It sends no heartbeats,
- * because leaders do not check group membership.
+ * Opens a share session. Each fetch accepts all records from the previous fetch, without decoding them. The session
+ * sends no heartbeats, because leaders do not check group membership.
  */
 export async function openShareSession(port, { groupId, topicId, partitions, maxRecords = RECORDS_PER_FETCH }) {
   const connection = await openConnection(port)
@@ -67,7 +67,7 @@ export async function openShareSession(port, { groupId, topicId, partitions, max
     return named.flatMap(({ acknowledgementBatches }) => acknowledgementBatches).reduce(addLength, 0)
   }
   return {
-    /** Resolves with the number of records that it acquired. */
+    /** Resolves with the number of records that the fetch acquired. */
     fetch: (maxWaitMs = 100) => fetch(epoch++, maxWaitMs),
     /** Accepts the last records. */
     close: () => fetch(FINAL_EPOCH, 0).finally(connection.close)

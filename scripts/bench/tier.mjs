@@ -24,8 +24,8 @@ const brokers = { resourceType: 4, resourceName: '' }
 const specs = { localStart: -4, lastTiered: -5 }
 
 /**
- * Runs one broker and SeaweedFS on this machine. Measures the broker's CPU time and memory for uploads, and one
- * consumer's sequential read speed from disk and from the bucket.
+ * Runs one broker and SeaweedFS on this machine. Measures the CPU time and memory that the broker needs for uploads.
+ * Also measures how fast one consumer reads sequentially from disk and from the bucket.
  */
 export async function runTier({ profileDirectory }) {
   execFileSync(fileURLToPath(new URL('../install-seaweedfs.sh', import.meta.url)), { stdio: 'inherit' })
@@ -114,7 +114,7 @@ async function upload(topic, meanwhile = async () => {}) {
   })
 }
 
-/** Polling also costs broker CPU time, so it is infrequent, and the baseline broker is polled equally often. */
+/** Polls are infrequent, because they also cost broker CPU time. The baseline broker is polled just as often. */
 async function isUploaded(topic) {
   await pause(500)
   return (await topic.offset('lastTiered')) === topic.closedEnd - 1

@@ -17,9 +17,9 @@ export const promptDeletion = {
 }
 
 /**
- * Creates a topic (6 partitions, three replicas, `min.insync.replicas` 2) and waits until its leaders serve it.
- * `byLeader` maps each broker's port to the partitions that it leads. `assignments` optionally sets each partition's
- * replicas.
+ * Creates a topic and waits until its leaders serve it. By default, it has six partitions, three replicas and
+ * `min.insync.replicas=2`. `byLeader` maps each broker's port to the partitions that it leads. `assignments` optionally
+ * sets each partition's replicas.
  */
 export function createTopic(
   cluster,
@@ -36,8 +36,8 @@ export function createTopic(
     }
     const asked = { topics: [topic], timeoutMs: 60_000, validateOnly: false }
     const { errorCode, errorMessage } = (await connection.request(CreateTopicsApi, 7, asked)).topics[0]
-    // This request may have created the topic itself, because a broker retries at the next controller if the first one
-    // dies.
+    // Even if the topic already exists, this request may have created it. A broker resends the request to the next
+    // controller if the first one dies.
     const exists = errorCode === 0 || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS
     if (!exists) throw new Error(`cannot create ${name}: ${errorMessage}`)
     for (const deadline = performance.now() + LEADERS_MS_MAX; performance.now() < deadline; await pause(50)) {
@@ -57,13 +57,11 @@ export function deleteTopic({ ports }, { topicId, name }) {
   })
 }
 
-/** Returns `{ port, partition }` for each partition of the topic, with the port of its leader. */
+/** Returns `{ port, partition }` for each partition of the topic. `port` is the leader's port. */
 export const leadersOf = ({ byLeader }) =>
   Array.from(byLeader).flatMap(([port, partitions]) => partitions.map((partition) => ({ port, partition })))
 
-/**
- * Returns whether every leader serves its partitions. A broker may learn of its leadership later than other brokers do.
- */
+/** Returns whether every leader serves its partitions. A broker may be the last to learn that it is the leader. */
 async function allLead(name, byLeader) {
   const responses = await Promise.all(
     Array.from(byLeader, ([port, partitions]) =>
@@ -77,7 +75,7 @@ async function allLead(name, byLeader) {
   return responses.flatMap(({ topics }) => topics[0]?.partitions ?? []).every(({ errorCode }) => errorCode === 0)
 }
 
-/** Describes a topic as seen by the connected broker. `byLeader` omits partitions without a leader. */
+/** Describes a topic as the connected broker sees it. `byLeader` omits leaderless partitions. */
 async function topicOf(connection, name) {
   const asked = { topics: [{ topicId: ZERO_TOPIC_ID, name }], allowAutoTopicCreation: false }
   const { brokers, topics } = await connection.request(MetadataApi, 12, asked)

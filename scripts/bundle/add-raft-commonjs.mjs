@@ -1,4 +1,4 @@
-// Adds a CommonJS build and its type declarations to raft-ts, which is compiled as an ES module. npm runs this script
+// raft-ts is compiled as an ES module. This script adds a CommonJS build with its own type declarations. npm runs it
 // before packing.
 import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'

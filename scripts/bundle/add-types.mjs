@@ -1,4 +1,4 @@
-// Adds type declarations to the bundle from scripts/bundle.mjs. Only the published package needs them.
+// Adds type declarations to the bundle that scripts/bundle.mjs builds. Only the published package needs them.
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { libraries } from './libraries.mjs'

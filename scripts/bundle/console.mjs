@@ -96,7 +96,7 @@ function hashed(name, extension, code) {
   return { fileName: `${name}-${createHash('sha256').update(code).digest('hex').slice(0, 8)}.${extension}`, code }
 }
 
-/** Returns the file names together with all their static imports. */
+/** Returns the given files and all files that they import statically. */
 function withImports(files, chunks) {
   const names = new Set(files.map(({ fileName }) => fileName))
   for (const name of names) {

@@ -24,12 +24,12 @@ export const groups = [
   { name: 'basics', test: compiled('base/(?:address|format/)', 'server/dev/(?:layout|io/broker-process)') },
   // Used by brokers, their threads and the commands. The schema workers share the Protobuf reader with gRPC.
   { name: 'core', test: new RegExp(`${core.source}|protobufjs/minimal`) },
-  // The code for the supervisor process, which starts brokers but is not a broker itself.
+  // The code of the supervisor process. That process starts brokers but is not a broker itself.
   { name: 'host', test: compiled('server/(?:host|server-command)') },
   // The Parquet library is excluded, so that only the export command loads it.
   { name: 'operator', test: compiled('(?:cli|client|admin)/(?!program/|index|commands/export/)') },
-  // A node without gRPC, LevelDB and Prometheus. In-process test clusters need only this chunk, which halves their load
-  // time.
+  // The code of a node, minus gRPC, LevelDB and Prometheus. In-process test clusters need only this chunk, so they load
+  // in half the time.
   {
     name: 'node',
     test: compiled('server/node/node.js', 'kafka-api/io/kafka-listener', 'rpc/(?:generated|raft-codec)')

@@ -1,5 +1,5 @@
 // Takes the screenshots for docs/operate/console.md. Three brokers stream flight data (npm package vega-datasets) for a
-// few minutes, and one consumer stops early, so that the overview shows a finding.
+// few minutes. One consumer stops early, so that the overview has a problem to show.
 //   npm run build && node scripts/generate/screenshots.mjs [MINUTES]
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -5,8 +5,7 @@ import { chromium } from 'playwright-core'
 const names = ['chromium', 'chromium-browser', 'google-chrome']
 
 const unwanted = [
-  // Unless this feature is disabled, each window loads extra pages for the address bar, which takes longer than most
-  // tests.
+  // This feature makes each window load extra pages for the address bar. That takes longer than most tests.
   'WebUIOmniboxPopup',
   'WebUIOmniboxAimPopup',
   'WebUIOmniboxFullPopup',
@@ -26,7 +25,7 @@ const unwanted = [
   'PaintHolding'
 ]
 
-/** Starts the browser given by CHROMIUM, or Chromium from the PATH. The browser cannot reach other hosts. */
+/** Starts the browser that CHROMIUM names, or else the Chromium on the PATH. The browser cannot reach other hosts. */
 export function launchChromium() {
   const directories = (process.env.PATH ?? '').split(delimiter)
   const executablePath =

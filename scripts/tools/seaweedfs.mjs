@@ -1,4 +1,4 @@
-// A real S3 server for the tests and the benchmark of tiered storage. scripts/install/seaweedfs.sh installs it.
+// A real S3 server for the tiered storage tests and benchmark. scripts/install/seaweedfs.sh installs it.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'

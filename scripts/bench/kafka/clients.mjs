@@ -14,7 +14,7 @@ function installed(variable) {
   return path
 }
 
-/** Switches all later brokers and tools to Kafka 4.4. */
+/** Uses Kafka 4.4 for all brokers and tools that start after this call. */
 export function useKafka44() {
   process.env.KAFKA_HOME = fileURLToPath(new URL('../../../.tmp/kafka-4.4', import.meta.url))
 }
@@ -36,7 +36,7 @@ export async function produce(cluster, { topic, records, recordBytes, rate = -1 
   return { records: sent, perSecond, p99Ms }
 }
 
-/** Runs kafka-consumer-perf-test. The rate excludes the time to join the group. */
+/** Runs kafka-consumer-perf-test. The rate excludes the time spent joining the group. */
 export async function consume(cluster, { topic, records }) {
   const load = [
     '--bootstrap-server',

@@ -1,5 +1,5 @@
-// Scenarios whose client neither encodes nor decodes records, so that most of the CPU time goes to the brokers. Topics
-// have three replicas, and producers use acks=all without idempotence.
+// In these scenarios, the client neither encodes nor decodes records, so the brokers use most of the CPU time. Topics
+// have three replicas. Producers use acks=all without idempotence.
 import { execFile } from 'node:child_process'
 import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
@@ -15,14 +15,14 @@ import { createTopic, deleteTopic, isInSync, leadersOf } from '../topics.mjs'
 const LARGE_BATCH_BYTES = 256 << 10
 const FETCH_RESPONSE_BYTES_MAX = 2 << 20
 const WINDOW_SECONDS = 10
-/** The time that brokers with the `promptDeletion` configs need to remove a deleted topic's files. */
+/** How long a broker takes to remove a deleted topic's files when it uses the `promptDeletion` configs. */
 const DELETION_MS = 2000
 
 /**
  * `run(cluster, topic, scale)` returns metrics by name. The other fields are optional:
  * - `topic`: options for `createTopic`.
- * - `fill`: writes the data that the runs read.
- * - `fillsDisk`: the topic is deleted after every run. Otherwise all runs share one topic.
+ * - `fill`: writes the data that each run will read.
+ * - `fillsDisk`: if true, the topic is deleted after every run. Otherwise all runs share one topic.
  * - `warmUpScale`: the size of the warm-up relative to a run.
  */
 export const lightLoads = {
@@ -36,7 +36,7 @@ export const lightLoads = {
   minute: sustained({ seconds: 60 })
 }
 
-/** The runs of one scenario on one cluster. */
+/** Runs one scenario repeatedly on one cluster. */
 export class LightRuns {
   #cluster
   #name
@@ -76,7 +76,7 @@ export class LightRuns {
   async #createTopic() {
     const name = `${this.#name}-${++this.#topicsCreated}`
     const topic = await createTopic(this.#cluster, { name, ...this.#load.topic })
-    // Once a write to every partition is acknowledged, the followers have started to replicate.
+    // An acknowledged write to each partition proves that its followers have started to replicate.
     const records = batchOfCount(100, 1)
     await onEachLeader(topic, (connection, partitions) => {
       const partitionData = partitions.map((index) => ({ index, records }))
@@ -101,7 +101,7 @@ function fullSpeed({ records, recordBytes, batchBytes }) {
   }
 }
 
-/** Reads each partition `passes` times on its own connection. Only the batch headers are parsed. */
+/** Reads each partition `passes` times, using one connection per partition. Only the batch headers are parsed. */
 function backlog({ records, passes }) {
   const readPartition = async ({ topicId }, { port, partition }) => {
     const connection = await openFetchConnection(port, FETCH_RESPONSE_BYTES_MAX)
@@ -164,7 +164,7 @@ function sustained({ seconds }) {
   }
 }
 
-/** Writes the batch to all partitions repeatedly until `over(recordsWritten)` is true. Returns the record count. */
+/** Keeps writing the batch to all partitions until `over(recordsWritten)` is true. Returns the record count. */
 async function writeBatches(topic, { records, count }, { over, onWritten }) {
   let written = 0
   const onAcknowledged = (batches) => {

@@ -1,12 +1,12 @@
-// `npm run bench -- kafka`: runs three Apache Kafka brokers and three Gregor brokers alternately on this machine, with
-// the same settings and clients. It prints the table in docs/reference/performance.md, and needs the same tools as the
-// interop suite:
+// `npm run bench -- kafka` compares three Apache Kafka brokers with three Gregor brokers. The clusters take turns on
+// this machine, with the same settings and clients. The command prints the table for docs/reference/performance.md. It
+// needs the same tools as the interop suite:
 //   eval "$(scripts/install/interop.sh)"
 //   npm run bench -- kafka [--rounds 5] [--only NAME,…] [--scale 1]
 // These scenarios use Kafka's Java tools, librdkafka or single requests:
 //   start, failover, produce100, produce1k, consume, rate, ack, share
-// These use a lightweight client, so that the brokers are the bottleneck. --scale multiplies their record counts and
-// durations:
+// The following scenarios use a lightweight client, so that the brokers are the bottleneck. --scale multiplies their
+// record counts and durations:
 //   batch16k, batch256k, backlog, bulk1k, trickle, services, wide
 //   minute (runs only if --only names it)
 import { parseArgs } from 'node:util'

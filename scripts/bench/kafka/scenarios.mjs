@@ -11,12 +11,13 @@ const small = { topic: 'small', records: 1_000_000, recordBytes: 100 }
 const large = { topic: 'large', records: 100_000, recordBytes: 1024 }
 const steady = { topic: 'steady', records: 300_000, recordBytes: 100, rate: 20_000 }
 const single = { topic: 'single', records: 2000 }
-/** The data that `warmUp` writes and the consumers read. */
+/** `warmUp` writes this data, and the consumers read it. */
 const stored = { ...small, records: 3_000_000 }
 const jobs = { ...small, topic: 'jobs', partitions: 64, members: 4 }
 
 /**
- * Each `measure` function returns metrics by name. It receives the result of running `ceiling` against no-op brokers.
+ * Each `measure` function returns metrics by name. It receives the result of `ceiling`, which runs against no-op
+ * brokers.
  */
 export const loads = {
   produce100: fullSpeed('100 B', small),
@@ -94,8 +95,8 @@ export async function warmUpShare({ kafka, gregor }) {
 }
 
 /**
- * Measures a new cluster's startup time and idle memory. With `failover`, also measures the pause after a leader is
- * killed.
+ * Measures a new cluster's startup time and idle memory. With `failover`, it also kills a leader and measures how long
+ * writes pause.
  */
 export async function lifeOfCluster(start, failover) {
   const cluster = await start()

@@ -6,7 +6,7 @@ import { ceilingServer } from '../ceiling.mjs'
 import { startCluster } from '../cluster.mjs'
 import { kafkaScript, run } from './clients.mjs'
 
-/** Each entry starts three brokers without waiting until they are ready. `settings` are additional broker configs. */
+/** Each entry starts three brokers but does not wait until they are ready. `settings` are additional broker configs. */
 export const systems = {
   kafka: (settings) => startCluster({ settings, node: 'bash', command: kafkaScript, prepare: format, waits: false }),
   gregor: (settings) => startCluster({ settings, node: fastNode(), waits: false }),

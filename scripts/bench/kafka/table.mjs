@@ -12,7 +12,9 @@ export class Table {
     }
   }
 
-  /** Returns a Markdown table with the medians, and the median and range of the per-round ratios. */
+  /**
+   * Returns a Markdown table. It shows each system's median, as well as the median and range of the per-round ratios.
+   */
   text() {
     const lines = Array.from(this.#rows, ([name, { kafka, gregor }]) => {
       const ratios = gregor.map((value, round) => value / kafka[round])

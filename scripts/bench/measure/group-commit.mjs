@@ -1,7 +1,7 @@
-// Measures the cost of making batches in many partitions durable: `node scripts/bench/measure/group-commit.mjs
-// [--partitions 1,10,100]`. In each round every partition gets one batch, and the round ends when all batches are
-// durable. The script compares two approaches: one sync per partition file, and a single sync of the journal. The
-// segment files are written after the journal. Rounds run back to back, so the round time includes those writes.
+// Measures the cost of flushing batches to many partitions: `node scripts/bench/measure/group-commit.mjs [--partitions
+// 1,10,100]`. In each round, every partition gets one batch. The round ends when all batches are durable. The script
+// compares two approaches: one sync per partition file, and a single sync of the journal. The segment files are written
+// after the journal. Rounds run back to back, so the round time includes those writes.
 import { parseArgs } from 'node:util'
 import { LeaderEpoch } from '../../../packages/shared/base/dist/index.js'
 import { buildRecordBatch } from '../../../packages/shared/protocol/dist/index.js'

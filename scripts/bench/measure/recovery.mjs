@@ -1,6 +1,6 @@
-// Measures recovery time after SIGKILL with large logs: `node scripts/bench/measure/recovery.mjs`. It fills a topic, kills
-// all brokers during writes and restarts them. The time runs from launching the processes until the last record of
-// every partition has been read and a new acks=all write succeeds.
+// Measures how long brokers with large logs take to recover from SIGKILL: `node scripts/bench/measure/recovery.mjs`. It
+// fills a topic, kills all brokers while writes are in flight, and restarts them. Timing starts when the processes are
+// launched. It stops once the last record of every partition has been read and a new acks=all write has succeeded.
 import { setTimeout as pause } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { buildRecordBatch, lastOffsetOf } from '../../../packages/shared/protocol/dist/index.js'

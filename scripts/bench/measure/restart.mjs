@@ -1,7 +1,7 @@
 // Measures how soon a cluster accepts writes after all its brokers were down: `node scripts/bench/measure/restart.mjs`.
-// Each round uses a new cluster and times four cases: the first start, a restart after SIGTERM, a restart after
-// SIGKILL, and a restart after SIGKILL with one broker left down. The time runs from launching the processes until an
-// acks=all write succeeds.
+// Each round uses a new cluster. It measures four cases: the first start, a restart after SIGTERM, a restart after
+// SIGKILL, and a restart after SIGKILL in which one broker stays down. Timing starts when the processes are launched
+// and stops when an acks=all write succeeds.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

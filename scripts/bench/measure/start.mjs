@@ -1,8 +1,8 @@
-// Measures process startup for `gregor --version`, and for `gregor server FILE` on an empty disk until its first log
-// line and until it serves clients. On a shared machine, CPU time (all threads, user and system) is more reliable than
-// wall time. It prints the median and the range.
+// Measures the startup time of `gregor --version`, and of `gregor server FILE` on an empty disk. For the server, it
+// measures the time to the first log line and the time until clients are served. It prints the median and the range. On
+// a shared machine, CPU time (all threads, user and system) is more reliable than wall time.
 //   node scripts/bench/measure/start.mjs [--rounds 15] [--bin packages/apps/server/bin/gregor.cjs] [--port 31092]
-// GREGOR_BUNDLE=off measures the unbundled packages.
+// Set GREGOR_BUNDLE=off to measure the unbundled packages.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises'
@@ -80,7 +80,8 @@ try {
 }
 
 async function measure(args) {
-  // Redirect to a file, because the probe sees synchronous writes immediately. Writes to a pipe would be deferred.
+  // Redirect to a file, because file writes are synchronous and the probe sees them at once. Writes to a pipe would be
+  // deferred.
   const output = await open(join(directory, 'output'), 'w+')
   const child = spawn(process.execPath, ['--require', probe, resolve(options.bin), ...args], {
     stdio: ['ignore', output.fd, 'inherit', 'pipe'],

@@ -5,7 +5,7 @@ import { restart } from './restart.mjs'
 
 /** Larger partition counts are split over several topics. */
 const TOPIC_PARTITIONS_MAX = 500
-/** Work and garbage left over from startup must not count as the cost of an idle partition. */
+/** Wait at least this long, so that leftover startup work and garbage are not attributed to idle partitions. */
 const SETTLE_SECONDS_MIN = 45
 const SETTLE_SECONDS_MAX = 100
 const SETTLE_STEP_SECONDS = 3
@@ -29,7 +29,7 @@ export async function* partitionsAtRest({ startCluster, pick, idleSeconds }) {
   }
 }
 
-/** Resolves when all brokers are ready and their CPU use has stopped falling. */
+/** Resolves when all brokers are ready and their CPU usage has stopped falling. */
 async function settled(cluster) {
   await cluster.ready()
   await pause(SETTLE_SECONDS_MIN * 1000)
@@ -41,7 +41,7 @@ async function settled(cluster) {
   }
 }
 
-/** Returns the mean CPU use per broker over the next `seconds`, as a percentage of one core. */
+/** Returns the mean CPU usage per broker over the next `seconds`, as a percentage of one core. */
 async function cpuPercentOver(cluster, seconds) {
   const before = await cluster.cpuSeconds()
   const start = performance.now()

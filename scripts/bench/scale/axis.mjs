@@ -10,18 +10,18 @@ function linearAxis(values) {
   const step = niceStep((top === 0 ? 1 : top) / STEPS_WANTED)
   const count = Math.max(1, Math.ceil(top / step - 1e-9))
   const end = count * step
-  // Ticks are multiplied and rounded, because adding 0.1 three times gives 0.30000000000000004.
+  // Compute each tick by multiplying and rounding, because adding 0.1 three times gives 0.30000000000000004.
   const ticks = Array.from({ length: count + 1 }, (_, index) => Number((index * step).toPrecision(6)))
   return { ticks, part: (value) => value / end }
 }
 
-/** Returns the smallest step of the form 1, 2 or 5 times a power of ten that is at least `least`. */
+/** Rounds `least` up to a step size of 1, 2 or 5 times a power of ten. */
 function niceStep(least) {
   const power = 10 ** Math.floor(Math.log10(least))
   return [1, 2, 5, 10].find((factor) => factor * power >= least * (1 - 1e-9)) * power
 }
 
-/** The axis starts and ends at the nearest enclosing values of the form 1, 2 or 5 times a power of ten. */
+/** Both ends of the axis are rounded outwards to 1, 2 or 5 times a power of ten. */
 function logAxis(values) {
   const marks = []
   const lowest = Math.floor(Math.log10(Math.min(...values)))

@@ -1,7 +1,7 @@
 import { axisOf } from './axis.mjs'
 import { short } from './numbers.mjs'
 
-/** Distinguishable colours that are readable on both white and black. */
+/** Distinct colours that are readable on both white and black backgrounds. */
 const COLOURS = ['#2f81f7', '#d9730d', '#2da44e', '#a475f9']
 const TEXT = '#77818c'
 const GRID = '#77818c'
@@ -75,7 +75,7 @@ function curve(places, colour) {
   ]
 }
 
-/** No legend is needed for a single line that the panel title already names. */
+/** A single line needs no legend if the panel title already names it. */
 function legend(lines) {
   return lines.flatMap(({ label }, index) => {
     if (label === undefined) return []

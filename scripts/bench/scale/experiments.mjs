@@ -27,13 +27,14 @@ function atOnce({ unit, steps, ...rest }) {
  * The experiments, in page order. Each has:
  *   name          the name for `--only` and for its plot
  *   title, about  the heading and setup on the page; page.mjs describes the common setup
- *   secondsMax    the time limit, after which the points measured so far are kept
- *   x             the field of a point that is plotted on the x axis
+ *   secondsMax    the time limit; an experiment that exceeds it keeps the points measured so far
+ *   x             the field to plot on the x axis
  *   panels        the charts in its plot, each with one line per field
  *   columns       additional table columns, if any
- *   steps         for growth experiments, which run by default: the operations, keyed by the fields of growth.mjs
- *   measure       loads the generator of its points, which takes `startCluster`, `pick` (the number of points), `seconds` and
- *                 `idleSeconds`; it is loaded lazily, because rendering the page needs none of its imports
+ *   steps         the operations of a growth experiment, keyed by the fields of growth.mjs. Growth experiments run by
+ *                 default.
+ *   measure       loads the generator that yields the points. The generator takes `startCluster`, `pick` (the number of
+ *                 points), `seconds` and `idleSeconds`. It is loaded lazily, because rendering the page does not need it.
  */
 export const experiments = [
   atOnce({

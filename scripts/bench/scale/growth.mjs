@@ -3,7 +3,7 @@ import { rounded } from '../measured.mjs'
 import { startQuietProducer } from './quiet-producer.mjs'
 
 /**
- * Background work continues after a response. It counts as finished when all brokers together use less than this
+ * Background work continues after a response. It counts as finished when the brokers' total CPU usage drops below this
  * fraction of a core.
  */
 const RESTING_CORES = 0.35
@@ -13,8 +13,8 @@ const REST_MS_MAX = 60_000
 /**
  * Defines an experiment that runs at 1, 3 and 10 times a base size, alongside a low-rate producer. `stepsOf` receives
  * the cluster and the size, and returns one function per step. Each function resolves with the number of wrong
- * responses. For each step, a point records the response time, the brokers' CPU time until they are idle again, and the
- * low-rate producer's worst latency.
+ * responses. A point has three values per step: the response time, the CPU time that the brokers use before they become
+ * idle again, and the low-rate producer's worst latency.
  */
 export function growth(sizes, stepsOf) {
   return async function* measure({ startCluster, pick }) {
@@ -54,10 +54,12 @@ async function rest(cluster) {
 
 const COST_FACTOR_MAX = 11
 const QUIET_MS_MAX = 500
-/** Steps that take less than this are too short to compare. */
+/** A step that takes less time than this is too short to compare. */
 const SECONDS_MIN = 0.1
 
-/** Returns one sentence for each problem: superlinear cost, a long wait for the other producer, or wrong responses. */
+/**
+ * Returns one sentence per problem. It looks for superlinear cost, wrong responses and a stalled background producer.
+ */
 export function shortcomings({ steps }, points) {
   const [first, last] = [points[0], points.at(-1)]
   const found = steps.flatMap(({ field, label }) =>

@@ -1,11 +1,11 @@
-// `npm run bench -- scale`: measures the cluster with 1, 3 and 10 times as many concurrent topics, partitions,
-// transactional ids, groups, connections and so on, while a background producer sends a record every 50 ms. It takes a
-// few minutes on two cores. It exits with 1 if ten times the load costs more than eleven times as much, if a response
-// is wrong, or if the background producer waits more than 500 ms. --all adds the throughput, latency and startup
-// curves, which take ten more minutes.
+// `npm run bench -- scale` measures the cluster at 1, 3 and 10 times a base load. The load consists of topics,
+// partitions, transactional ids, groups, connections and so on. Meanwhile, a background producer sends a record every
+// 50 ms. The command takes a few minutes on two cores. It exits with 1 if a tenfold load costs more than eleven times
+// as much, if a response is wrong, or if the background producer waits more than 500 ms. --all adds the throughput,
+// latency and startup curves, which take another ten minutes.
 //
 // It writes docs/reference/plots/scale.json (the measurements), docs/reference/plots/*.svg (one plot per experiment)
-// and docs/reference/scale.md. Results of experiments that were not run are kept.
+// and docs/reference/scale.md. An experiment that does not run keeps its earlier results.
 //   npm run bench -- scale [--all] [--only record-size,producers …] [--seconds 4] [--idle-seconds 10] [--points 2] [--out DIRECTORY]
 //   --points N       measure only the first N points of each curve, as a smoke test
 //   --out DIRECTORY  write there instead of to docs

@@ -10,8 +10,8 @@ const RECORD_BYTES = 100
 const RECORDS_IN_BATCH_MAX = batchOf(RECORD_BYTES).count
 const WARM_RATE = 20_000
 /**
- * A rate is too high if the last record's delay exceeds both this fraction of the run and the constant below, in
- * seconds.
+ * A rate is too high if the last record's delay exceeds two limits: this fraction of the run, and the number of seconds
+ * in the next constant.
  */
 const LATE_PART_MAX = 0.05
 const LATE_SECONDS_MAX = 0.5
@@ -28,7 +28,7 @@ export async function* offeredLoad({ startCluster, pick, seconds }) {
   }
 }
 
-/** Offers records on a new topic, after a warm-up of a quarter of the duration. */
+/** Sends records to a new topic at a fixed rate. A warm-up runs first, for a quarter of the duration. */
 function offerOnNewTopic(cluster, { name, rate, seconds }) {
   return steady(async (attempt) => {
     const topic = await createTopic(cluster, { name: `${name}-${attempt}` })
@@ -42,7 +42,7 @@ function offerOnNewTopic(cluster, { name, rate, seconds }) {
   })
 }
 
-/** Offers records at a fixed rate. Resolves when all are acknowledged or the wait times out. */
+/** Sends records at a fixed rate. Resolves when all are acknowledged or when the timeout expires. */
 async function offer(topic, connections, { rate, seconds }) {
   const load = { rate, total: Math.ceil(rate * seconds), partitions: topic.partitions, startMs: performance.now() + 10 }
   const latenciesMs = []
@@ -119,7 +119,7 @@ function sender({ topicId }, { connection, partitions, load, latenciesMs }) {
       await Promise.all(inFlight)
       if (failure !== undefined) throw failure
     },
-    /** For a record that was never sent, use its wait so far as a lower bound on its latency. */
+    /** If a record was never sent, use the time that it has waited as a lower bound on its latency. */
     giveUp: () => {
       for (const lane of lanes) note(lane.next, countOf(lane, load.total - 1), performance.now())
     }

@@ -24,7 +24,7 @@ Clients send many requests at the same time, while another producer sends a reco
 much the work delays others.
 `
 
-/** Returns the generated files by their path in docs: the page, and one plot per measured experiment. */
+/** Returns the page and one plot per measured experiment, keyed by their paths in docs. */
 export function filesOf(results) {
   const files = new Map([['scale.md', pageOf(results)]])
   for (const experiment of experiments) {

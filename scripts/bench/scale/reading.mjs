@@ -27,7 +27,7 @@ async function filled(cluster, name) {
   return topic
 }
 
-/** Reads from start to end repeatedly. */
+/** Repeatedly reads the topic from start to end. */
 function readLoop({ topicId }) {
   return async (connection, partitions, over) => {
     let total = 0

@@ -40,7 +40,7 @@ export async function runExperiment(experiment, { seconds, idleSeconds, pointsMa
   return { taken, points, ...(incomplete === undefined ? {} : { incomplete }) }
 }
 
-/** `reached` rejects on timeout or cancellation. `check` throws from then on, and also after `clear`. */
+/** `reached` rejects on timeout or cancellation. `check` throws once that has happened or `clear` has been called. */
 function stopAfter(seconds, signal) {
   const stop = new AbortController()
   const reached = once(stop.signal, 'abort').then(() => stop.signal.throwIfAborted())

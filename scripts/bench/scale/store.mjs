@@ -4,7 +4,7 @@ import { filesOf } from './page.mjs'
 
 const RESULTS = 'plots/scale.json'
 
-/** Returns the stored results by experiment name, or none if the file does not exist. */
+/** Returns the stored results, keyed by experiment name. The result is empty if the file does not exist. */
 export async function readResults(directory) {
   const text = await textOf(join(directory, RESULTS))
   return text === undefined ? {} : JSON.parse(text)
@@ -15,7 +15,7 @@ export async function writeResults(directory, results) {
   await writeFile(join(directory, RESULTS), `${JSON.stringify(results, undefined, 1)}\n`)
 }
 
-/** Writes the page and plots from the stored results, and removes the plots of deleted experiments. */
+/** Generates the page and plots from the stored results. Removes the plots of experiments that no longer exist. */
 export async function render(directory) {
   await mkdir(join(directory, 'plots'), { recursive: true })
   const files = filesOf(await readResults(directory))

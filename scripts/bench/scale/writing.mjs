@@ -4,7 +4,7 @@ import { produceLoop } from '../produce.mjs'
 import { createTopic } from '../topics.mjs'
 import { steady } from './steady.mjs'
 
-/** Measures one point of a write curve, by running producers against a new topic on the same brokers for `seconds`. */
+/** Measures one point of a write curve. It reuses the brokers and runs producers against a new topic for `seconds`. */
 function written(cluster, point, seconds) {
   const { name, partitions = 6, replicas = 3, recordBytes = 100, batchBytes, clients = 1, ...requests } = point
   return steady(async (attempt) => {

@@ -1,4 +1,4 @@
-// The clients of the soak test. Producers run while `progress.writing` is true, and consumers while `progress.reading`
+// The clients of the soak test. Producers run while `progress.writing` is true. Consumers run while `progress.reading`
 // is true.
 import { randomBytes, randomInt } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -23,7 +23,10 @@ const RECONNECT_SECONDS = 5
 const TAIL_INTERVAL_MS = 100
 const ABANDON_INTERVAL_MS = 500
 
-/** Writes about 5 MB per second. The batches differ, so that the CRC check fails if a broker mixes up two buffers. */
+/**
+ * Writes about 5 MB per second. The batches differ from each other, so the CRC check fails if a broker mixes up two
+ * buffers.
+ */
 export function writeLarge(topic, progress) {
   const batches = Array.from({ length: 31 }, () => {
     const newRecord = () => ({ key: null, value: randomBytes(100), timestamp: Date.now(), headers: [] })
@@ -53,7 +56,7 @@ export async function writeSmall(topic, progress) {
   }
 }
 
-/** Reads and verifies every record of the topic as it is written. */
+/** Follows the end of the topic and verifies every new record. */
 export function tail(topic, progress) {
   const follow = async (connection, partitions) => {
     const offsets = new Map(partitions.map((partition) => [partition, 0]))

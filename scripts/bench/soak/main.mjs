@@ -29,7 +29,7 @@ const readers = Promise.all([
   tail(large, progress),
   tail(small, progress),
   readBacklog(large, progress, { fetchBytes: 1 << 20, intervalMs: 150 }),
-  // A response of this size does not fit the socket buffers, so the broker has to hold it until the client reads.
+  // A response of this size does not fit in the socket buffers, so the broker must hold it until the client reads it.
   readBacklog(large, progress, { fetchBytes: 16 << 20, intervalMs: 3000, readsLate: true }),
   abandonFetches(large, progress)
 ])
@@ -51,7 +51,7 @@ console.log(
   `All ${progress.written.toLocaleString('en')} records were read back with valid CRCs and contiguous offsets.`
 )
 
-/** Returns the brokers' RSS for every second of the run, and prints it once a minute. */
+/** Samples the brokers' RSS every second and returns the samples. Prints the RSS once a minute. */
 async function sampleMemory() {
   const cpuSeconds = async () => {
     const { user, system } = process.cpuUsage()

@@ -4,7 +4,7 @@ const datasource = { type: 'prometheus', uid: '${datasource}' }
 const width = { stat: 4, graph: 12 }
 const height = { stat: 4, graph: 8 }
 
-/** A series selector for the selected brokers: `of('up')`, `of('some_metric', 'topic=""')`. */
+/** Builds a series selector for the chosen brokers, as in `of('up')` or `of('some_metric', 'topic=""')`. */
 export const of = (metric, more = '') => `${metric}{job=~"$job",instance=~"$instance"${more === '' ? '' : `,${more}`}}`
 
 /** The rate of a counter over the interval that Grafana chooses for the time range. */
@@ -13,7 +13,7 @@ export const rate = (metric, more) => `rate(${of(metric, more)}[$__rate_interval
 /** The 99th percentile of a histogram, over all selected brokers. */
 export const p99 = (metric) => `histogram_quantile(0.99, sum by (le) (${rate(`${metric}_bucket`)}))`
 
-/** A panel that shows a single number. The number turns orange at `warn`, and red at `alarm` or below `low`. */
+/** A panel that shows a single number. The number turns orange at `warn`. It turns red at `alarm` or below `low`. */
 export const stat = (title, expression, { unit = 'none', warn, alarm, low, about } = {}) => ({
   kind: 'stat',
   title,

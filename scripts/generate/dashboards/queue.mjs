@@ -3,7 +3,7 @@ import { choice, dashboard, graph, of, p99, rate, row, stat } from './build.mjs'
 const chosen = 'group=~"$group"'
 const retention = 'gregor_share_retention_used_ratio'
 const sumBy = (labels, series) => `sum by (${labels}) (${series})`
-/** The lag metrics also cover consumer groups, so filter them to share groups. */
+/** The lag metrics also cover consumer groups, so keep only the share groups. */
 const lag = (metric) => `max by (group) (${of(metric, chosen)}) and on (group) ${of(retention)}`
 const records = (states) => `sum(${of('gregor_share_records', `${chosen},state=~"${states}"`)})`
 

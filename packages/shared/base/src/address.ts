@@ -23,8 +23,8 @@ export function parseAddress(text: string): HostPort | undefined {
 }
 
 /**
- * Whether this host means all local addresses, both IPv4 and IPv6. Java does not distinguish the two, so Kafka config
- * files with 0.0.0.0 also work on IPv6-only networks.
+ * Whether this host means all local addresses, both IPv4 and IPv6. In Java, 0.0.0.0 covers IPv6 too, so Kafka config
+ * files that use it also work on IPv6-only networks.
  */
 export function isAnyHost(host: string): boolean {
   return ['', '0.0.0.0', '::'].includes(host)

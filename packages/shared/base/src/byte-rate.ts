@@ -24,7 +24,7 @@ export class ByteRate {
     return this.#bytesPerSecond
   }
 
-  /** Caps any existing debt at one second's worth, because at a very low rate the debt could take hours to pay off. */
+  /** Caps existing debt at one second's worth of bytes. Otherwise it could take hours to pay off at a low rate. */
   setRate(bytesPerSecond: number, nowMs: number): void {
     this.#refill(nowMs)
     this.#bytesPerSecond = bytesPerSecond

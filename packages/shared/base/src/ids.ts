@@ -6,13 +6,13 @@
 declare const brand: unique symbol
 type Branded<Base, Name extends string> = Base & { readonly [brand]: Name }
 
-/** Position of a record in a partition; below 2^53 (28 years of 10 M records/s). */
+/** A record's position in a partition. It must be below 2^53, which is enough for 28 years at 10 M records/s. */
 export type Offset = Branded<number, 'Offset'>
 /** Increases with each leader change of a partition. -1 means unknown. */
 export type LeaderEpoch = Branded<number, 'LeaderEpoch'>
 /** Version of a partition's leader/ISR state at the controller. */
 export type PartitionEpoch = Branded<number, 'PartitionEpoch'>
-/** The metadata log position at which a broker registered, which identifies one incarnation. -1 means none. */
+/** The metadata log position at which a broker registered. It identifies one run of the broker. -1 means none. */
 export type BrokerEpoch = Branded<number, 'BrokerEpoch'>
 /** The `node.id` of a broker or controller. -1 means none. */
 export type BrokerId = Branded<number, 'BrokerId'>

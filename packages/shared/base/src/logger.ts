@@ -64,7 +64,7 @@ export class LoggerTree {
   }
 }
 
-/** Forwards only messages at or above the level that `least` currently returns. */
+/** Forwards a message only if its level is at least the current result of `least`. */
 function leveled(sink: Logger, least: () => number): Logger {
   const at =
     (method: 'trace' | 'debug' | 'info' | 'warn' | 'error', rank: number) =>

@@ -1,6 +1,6 @@
 /**
  * Each package declares its metrics in one table (`defineMetrics`). The server exports all tables, and
- * `docs/reference/metrics.md` is generated from them. Metrics are recorded by drivers, never by core logic.
+ * `docs/reference/metrics.md` is generated from them. Only drivers record metrics. Core logic never does.
  */
 export interface MetricDefinition {
   readonly name: string
@@ -20,7 +20,7 @@ export interface Gauge {
 export interface Histogram {
   observe(value: number): void
 }
-/** Quantiles of recent values, and the total count and sum, like Kafka's own histograms. */
+/** Like Kafka's histograms, a summary reports quantiles of recent values, plus the count and sum of all values. */
 export interface Summary {
   observe(value: number): void
 }
@@ -31,13 +31,13 @@ export interface Metrics {
   gauge(definition: MetricDefinition, labels?: Readonly<Record<string, string>>): Gauge
   histogram(definition: MetricDefinition, labels?: Readonly<Record<string, string>>): Histogram
   summary(definition: MetricDefinition, labels?: Readonly<Record<string, string>>): Summary
-  /** Registers `collect` to be called before each scrape, for gauges that are cheaper to compute than to update. */
+  /** Calls `collect` before each scrape. Use it for gauges that are cheaper to compute than to keep up to date. */
   onScrape(collect: () => void): void
   /** Removes the series for a label set. Call this when the thing being measured no longer exists. */
   remove(definition: MetricDefinition, labels: Readonly<Record<string, string>>): void
 }
 
-/** Declares a table of metrics. Code refers to a metric by its key, and Prometheus by its name. */
+/** Declares a table of metrics. Code refers to a metric by its key. Prometheus uses the metric's name. */
 export function defineMetrics<const Table extends Readonly<Record<string, MetricDefinition>>>(table: Table): Table {
   return table
 }

@@ -8,8 +8,8 @@ const REPETITIONS_MAX = 200
 export type Pattern = (text: string) => boolean
 
 /**
- * Compiles an untrusted regular expression in RE2 syntax, as in Kafka. The pattern must match the entire text, and
- * matching always takes linear time. If the expression is rejected, returns the reason as a string.
+ * Compiles an untrusted regular expression in RE2 syntax, as in Kafka. The pattern must match the entire text. Matching
+ * always takes linear time. If the expression is rejected, returns the reason as a string.
  */
 export function compilePattern(pattern: string): Pattern | string {
   if (pattern.length > PATTERN_LENGTH_MAX) return `it has more than ${PATTERN_LENGTH_MAX} characters`

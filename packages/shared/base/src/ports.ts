@@ -39,7 +39,7 @@ export interface Logger {
   child(fields: object): Logger
 }
 
-/** An open file. Concurrent calls for disjoint ranges are allowed. Errors reject with Node's `code`. */
+/** An open file. Calls on disjoint ranges may run concurrently. A failed call rejects with a Node error `code`. */
 export interface FileHandle {
   /** Resolves with the number of bytes read. `target` is filled completely unless the end of the file is reached. */
   read(target: Uint8Array, position: number): Promise<number>
@@ -58,7 +58,7 @@ export interface FileHandle {
  */
 export type OpenMode = 'read' | 'write' | 'create' | 'durable'
 
-/** Files and directories. Paths are absolute. Errors reject with Node's `code` (ENOENT, ENOSPC, EIO …). */
+/** Files and directories. Paths are absolute. A failed call rejects with a Node error `code`, such as ENOENT. */
 export interface FileSystem {
   open(path: string, mode: OpenMode): Promise<FileHandle>
   readFile(path: string): Promise<Buffer>
@@ -71,7 +71,7 @@ export interface FileSystem {
   removeDirectory(path: string): Promise<void>
   /** Durably creates a directory and any missing parents. */
   makeDirectory(path: string): Promise<void>
-  /** Returns the sorted names in a directory. */
+  /** Returns the names of a directory's entries, sorted. */
   list(path: string): Promise<string[]>
   /** Returns the size in bytes and the type, or undefined if the path does not exist. */
   stat(

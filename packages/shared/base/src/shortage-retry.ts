@@ -46,7 +46,7 @@ export class ShortageRetry {
     this.#untilMs = this.#options.clock.monotonicMs() + ms
   }
 
-  /** The shortages that are currently blocking work and that an operator can resolve. */
+  /** The shortages that are currently blocking work. Includes only those that an operator can resolve. */
   get shortages(): readonly Shortage[] {
     return [...this.#waiting.values()].map(({ code, where, advice }) => ({ code, where, advice }))
   }

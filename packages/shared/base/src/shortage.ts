@@ -1,4 +1,4 @@
-/** A transient error: its message in the C library, and advice for the operator. */
+/** The C library's message for a transient error, with advice for the operator. */
 interface TransientError {
   readonly text: string
   readonly advice?: string

@@ -1,4 +1,4 @@
-/** A map that allocates on first use. An empty `Map` takes 230 bytes, and a broker has tens of thousands of them. */
+/** A lazily allocated map. An empty `Map` takes 230 bytes, and a broker has tens of thousands of them. */
 export class SparseMap<Key, Value> {
   #entries: Map<Key, Value> | undefined
 

@@ -3,8 +3,8 @@ import type { Clock } from './ports.ts'
 /**
  * Returns the milliseconds until the next tick, which is the next multiple of `everyMs` on the wall clock. Periodic
  * background work runs on ticks. That way a node wakes up only once for all its work, and messages between nodes arrive
- * while the nodes are awake. The result is between 0.5 and 1.5 times `everyMs`, so a timer that fires early does not
- * fire twice for the same tick. A clock jump only shifts the ticks.
+ * while the nodes are awake. The result is between 0.5 and 1.5 times `everyMs`, so a timer cannot fire twice for the
+ * same tick, even if it fires early. A clock jump only shifts the ticks.
  */
 export function untilNextTick(clock: Clock, everyMs: number): number {
   const delayMs = everyMs - (clock.wallMs() % everyMs)

@@ -5,8 +5,8 @@ const SLICE_MS = 4
 const ITEMS_PER_SLICE_MAX = 32
 
 /**
- * Spreads work on many items across event-loop iterations, so that records and heartbeats are not held up. Items are
- * processed immediately while the current slice has time left, and otherwise later in FIFO order.
+ * Processes many items over several event-loop iterations, so that records and heartbeats are not held up. An item is
+ * processed immediately if the current slice has time left. Otherwise it waits in a FIFO queue.
  */
 export class TimeSlicedQueue<Item> {
   readonly #scheduler: Scheduler

@@ -16,7 +16,7 @@ export interface ConfigProblem {
   readonly allowed: string
 }
 
-/** An unknown key, with the most similar known key. */
+/** An unknown key, and the known key that is most similar to it. */
 export interface UnknownKey {
   readonly key: string
   readonly nearest: string | undefined
@@ -29,7 +29,7 @@ export interface ParsedBrokerConfig {
   readonly unknown: readonly UnknownKey[]
 }
 
-/** Parses and validates a `server.properties`. The server checks required keys and relations between keys. */
+/** Parses and validates `server.properties`. Required keys and cross-key rules are checked by the server. */
 export function parseBrokerConfig(entries: ReadonlyMap<string, string>): ParsedBrokerConfig {
   const values: Record<string, unknown> = { ...defaultBrokerConfig }
   const problems: ConfigProblem[] = []
@@ -54,7 +54,7 @@ const notInFile = {
   allowed: 'no value in a config file, because it can only be set while the cluster is running'
 } as const
 
-/** broker.id and node.id are two names for the same number. As in Kafka, both are reported if one is set. */
+/** broker.id and node.id are two names for the same number. As in Kafka, both are reported if either is set. */
 function withBothIds(entries: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const id = entries.get('node.id') ?? entries.get('broker.id')
   return id === undefined ? entries : new Map([['node.id', id], ['broker.id', id], ...entries])

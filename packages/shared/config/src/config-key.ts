@@ -1,8 +1,8 @@
 export type ConfigType = 'boolean' | 'short' | 'int' | 'long' | 'double' | 'string' | 'list' | 'class' | 'password'
 
 /**
- * The definition of a config key, which drives parsing, validation, DescribeConfigs and `docs/reference/config-*.md`.
- * Names, defaults and units match Kafka's. If Kafka does not have a key, the key's documentation says so.
+ * The definition of a config key. Parsing, validation, DescribeConfigs and `docs/reference/config-*.md` all use it.
+ * Names, defaults and units match Kafka's. If a key does not exist in Kafka, its documentation says so.
  */
 export interface ConfigKey<Value = unknown> {
   readonly name: string
@@ -23,11 +23,11 @@ export interface ConfigKey<Value = unknown> {
   readonly dynamic?: boolean
   /** Can be changed without a restart for one listener of one broker, with a `listener.name.NAME.` prefix (KIP-226). */
   readonly dynamicForListener?: boolean
-  /** Can only be set dynamically and per broker, because the key is a temporary request, not a lasting setting. */
+  /** Can only be set dynamically and per broker, because the key requests a temporary action. */
   readonly whileRunning?: boolean
-  /** A Kafka key that is accepted but has no effect. Its documentation says why, and setting it causes a warning. */
+  /** A Kafka key that is accepted but has no effect. Its documentation says why. Setting it causes a warning. */
   readonly ignored?: boolean
-  /** Names the Kafka feature that Gregor does not have, and what to do instead. Only the default is accepted. */
+  /** Names the missing Kafka feature and suggests an alternative. Such a key accepts only its default. */
   readonly unsupported?: string
   /** True for keys that exist only in Gregor. */
   readonly own?: boolean

@@ -7,7 +7,7 @@ export type ParsedConfig<Value> =
 const typeBounds = {
   short: { min: -(2 ** 15), max: 2 ** 15 - 1 },
   int: { min: -(2 ** 31), max: 2 ** 31 - 1 },
-  // Kafka's Long.MAX_VALUE defaults are rounded to the nearest double, so the bound of a long is 2^63.
+  // The bound of a long is 2^63, because Kafka's Long.MAX_VALUE defaults round to that value as doubles.
   long: { min: -(2 ** 63), max: 2 ** 63 },
   double: { min: -Number.MAX_VALUE, max: Number.MAX_VALUE }
 }
@@ -20,7 +20,7 @@ export function parseConfigValue<Value>(key: ConfigKey<Value>, text: string): Pa
 
 /**
  * Normalizes a value's text: " 05" becomes 5, TRUE becomes true, and "compact, delete" loses its space. Returns
- * undefined if the value is invalid. Integers keep all their digits, even those too large for a double.
+ * undefined if the value is invalid. An integer keeps all its digits, even if it is too large for a double.
  */
 export function normalizeConfigText(key: ConfigKey, text: string): string | undefined {
   const raw = text.trim()
@@ -74,7 +74,7 @@ function decimal(raw: string): number | undefined {
 }
 
 const INT64_MAX = 2n ** 63n - 1n
-/** The digit limit is higher than any valid number needs, even with leading zeros. */
+/** 40 digits are enough for any valid number, even with leading zeros. */
 const wholeNumberText = /^[+-]?\d{1,40}$/
 
 /** Returns undefined if the text is not an int64. */

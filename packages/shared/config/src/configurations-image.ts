@@ -9,7 +9,7 @@ export interface ConfigResourceImage {
 
 /** The part of the metadata image that holds the dynamic configs. */
 export interface ConfigurationsImage {
-  /** Explicitly set values only. `name` is '' for the cluster-wide broker default. */
+  /** Returns only the values that were set explicitly. For the cluster-wide broker default, `name` is ''. */
   configOverrides(type: number, name: string): ReadonlyMap<string, string>
   configResources(): Iterable<ConfigResourceImage>
 }

@@ -61,7 +61,7 @@ export function brokerKey(name: string): ConfigKey | undefined {
   return { ...key, name, ...(key.dynamicForListener === true && { dynamic: true }) }
 }
 
-/** Returns the known key that was most likely intended by the misspelled `name`. */
+/** Suggests a known key for the misspelled `name`. */
 export function nearestBrokerKey(name: string): string | undefined {
   const scope = /^listener\.name\.[^.]+\./.exec(name)?.[0] ?? ''
   const nearest = nearestName(name.slice(scope.length), allBrokerKeys.keys())

@@ -45,7 +45,7 @@ export function ownListenerValues(
   return own
 }
 
-/** Returns the name under which the file sets a key for this scope, for messages. Undefined if unset or empty. */
+/** Returns the name that sets this scope's key in the file, for messages. Undefined if the key is unset or empty. */
 export function nameInForce({ explicit }: BrokerConfig, scope: ListenerScope, key: string): string | undefined {
   return inheritedNames(scopedName(scope, key)).find((name) => (explicit.get(name) ?? '').trim() !== '')
 }

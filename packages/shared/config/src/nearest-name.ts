@@ -1,4 +1,4 @@
-/** Returns the known name that was most likely intended by the misspelled `name`, or undefined if none is close. */
+/** Returns the known name that is closest to the misspelled `name`, or undefined if none is close. */
 export function nearestName(name: string, known: Iterable<string>): string | undefined {
   let best: string | undefined
   let bestDistance = Math.max(2, Math.floor(name.length / 4)) + 1

@@ -29,11 +29,11 @@ export interface ConfigEntry {
   /** Undefined if the key has no value (Kafka's null). */
   readonly value: string | undefined
   readonly source: ConfigSource
-  /** May omit the source of the effective value. See `brokerSynonyms`. */
+  /** This list may omit the source of the effective value. See `brokerSynonyms`. */
   readonly synonyms: readonly ConfigSynonym[]
 }
 
-/** Resolves a topic key from the topic's override, then the broker's value under any synonym, then the default. */
+/** Resolves a topic key. The topic's override wins, then the broker's value (any synonym), then the default. */
 export function resolveTopicEntry(
   key: ConfigKey,
   overrides: ReadonlyMap<string, string>,
@@ -50,7 +50,7 @@ export function resolveTopicEntry(
 }
 
 /**
- * Resolves a broker key from its own dynamic value, then the cluster-wide dynamic value, then the file, then the
+ * Resolves a broker key. The broker's dynamic value wins, then the cluster-wide dynamic value, then the file, then the
  * default. An unset listener key falls back to the broker's value.
  */
 export function resolveBrokerEntry(name: string, sources: BrokerConfigSources): ConfigEntry | undefined {
@@ -65,7 +65,7 @@ export function listenerKeysIn(sources: BrokerConfigSources): readonly string[] 
   return [...new Set(names)].filter((name) => parseScopedName(name) !== undefined)
 }
 
-/** Resolves a group key from the group's override, then the broker's value, then the default. */
+/** Resolves a group key. The group's override wins, then the broker's value, then the default. */
 export function resolveGroupEntry(
   key: ConfigKey,
   overrides: ReadonlyMap<string, string>,
@@ -77,7 +77,7 @@ export function resolveGroupEntry(
   return entry(key, synonyms)
 }
 
-/** Resolves a metrics subscription key from its override, then the default. */
+/** Returns a metrics subscription's override for a key, or else the key's default. */
 export function resolveClientMetricsEntry(key: ConfigKey, overrides: ReadonlyMap<string, string>): ConfigEntry {
   return entry(key, ownSetting(key, overrides, ConfigSource.clientMetrics))
 }
@@ -116,7 +116,7 @@ function brokerSetting(
   return undefined
 }
 
-/** Returns the override set on the topic, group or subscription itself. */
+/** Returns the override that the topic, group or subscription itself has. */
 function ownSetting(key: ConfigKey, overrides: ReadonlyMap<string, string>, source: ConfigSource): ConfigSynonym[] {
   const text = overrides.get(key.name)
   return text === undefined ? [] : [{ name: key.name, value: shown(key, text), source }]

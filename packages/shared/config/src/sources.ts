@@ -2,7 +2,7 @@ import type { BrokerId } from '@gregor/base'
 import { ConfigResourceType, type ConfigurationsImage } from './configurations-image.ts'
 import type { BrokerConfig } from './broker-config.ts'
 
-/** Where a value comes from: Kafka's ConfigSource codes in DescribeConfigs. */
+/** Kafka's ConfigSource codes, which DescribeConfigs uses to report where a value comes from. */
 export const ConfigSource = {
   topic: 1,
   dynamicBroker: 2,

@@ -10,7 +10,7 @@ import { brokerKey, nearestBrokerKey } from './listener-keys.ts'
 import { nearestName } from './nearest-name.ts'
 import { allTopicKeys } from './keys/topic-keys.ts'
 
-/** Why configs are rejected, with the name of the corresponding Kafka error. */
+/** The reason for rejecting configs, and the name of the corresponding Kafka error. */
 export interface ConfigRefusal {
   readonly code: 'INVALID_CONFIG' | 'INVALID_REQUEST'
   readonly message: string
@@ -34,7 +34,7 @@ export function checkTopicConfigs(configs: ReadonlyMap<string, string>): ConfigC
   return wrong(`min.compaction.lag.ms (${least}) must not be above max.compaction.lag.ms (${most})`)
 }
 
-/** Checks the explicitly set configs of a group, within the bounds that the broker sets. */
+/** Checks a group's config overrides against the broker's limits. */
 export function checkGroupConfigs(configs: ReadonlyMap<string, string>, broker: BrokerConfigValues): ConfigCheck {
   const checked = checkAll(configs, { ...known(allGroupKeys), nearest: nearestGroupKey }, 'group')
   if (!checked.ok) return checked
@@ -99,8 +99,8 @@ const CORDONED = 'cordoned.log.dirs'
 const ALL_DIRS = '*'
 
 /**
- * Returns what is wrong with a value of `cordoned.log.dirs` (KIP-1066), to follow the key's name in a message.
- * `logDirs` are the broker's log dirs, if they are known.
+ * Describes what is wrong with a value of `cordoned.log.dirs` (KIP-1066). In a message, the text follows the key's
+ * name. `logDirs` are the broker's log dirs, if they are known.
  */
 export function cordonedDirsProblem(cordoned: readonly string[], logDirs?: readonly string[]): string | undefined {
   if (cordoned.includes(ALL_DIRS)) {

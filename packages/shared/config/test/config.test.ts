@@ -244,7 +244,7 @@ describe('a broker config', () => {
   })
 
   test('is dynamic if it is dynamic in Apache Kafka', () => {
-    // These need a restart in Gregor, because a broker opens its listeners only once.
+    // In Gregor, changing these keys requires a restart, because a broker opens its listeners only once.
     const fixed = ['listener.security.protocol.map', 'listeners']
     const dynamic = [...allBrokerKeys.values()].filter((key) => key.dynamic === true && key.own !== true)
     const names = dynamic.map(({ name }) => name).filter((name) => !/^(ssl|sasl)\./.test(name))

@@ -1,6 +1,6 @@
 import type { ConfigResourceImage, ConfigurationsImage } from '../src/index.ts'
 
-/** Builds an image with dynamic configs for resources of one type, by resource name. */
+/** Builds an image with dynamic configs for one resource type. The configs are keyed by resource name. */
 export function imageOf(
   type: number,
   configs: Readonly<Record<string, Readonly<Record<string, string>>>>

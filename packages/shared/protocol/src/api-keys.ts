@@ -24,13 +24,13 @@ const byKey: readonly (ApiKeyInfo | undefined)[] = (() => {
   return table
 })()
 
-/** Looks up an API key. Returns undefined for a key that clients may not use. */
+/** Looks up an API key. Returns undefined for a key that clients are not allowed to use. */
 export const apiKeyInfo = (key: number): ApiKeyInfo | undefined => (key >= 0 ? byKey[key] : undefined)
 
 /**
  * Returns the lowest version to advertise. This is the schema's minimum, except for Produce. librdkafka uses the
- * minimum Produce version to decide whether it may compress, so 0 is advertised although 3 is the lowest supported
- * version (KAFKA-18659).
+ * minimum Produce version to decide whether it may compress. The broker therefore advertises version 0, although it
+ * supports only version 3 and later (KAFKA-18659).
  */
 export function advertisedVersionMin(api: {
   readonly name: string

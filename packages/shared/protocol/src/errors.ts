@@ -1,6 +1,6 @@
 /**
  * The error codes of the Kafka protocol (https://kafka.apache.org/protocol#protocol_error_codes), up to Kafka 4.4.
- * `retriable` means that clients retry the request, after refreshing their metadata if that can help.
+ * `retriable` means that clients retry the request. For some errors, they refresh their metadata first.
  */
 export const ErrorCode = {
   UNKNOWN_SERVER_ERROR: -1,

@@ -20,8 +20,8 @@ export interface DecodedRequestHeader {
 
 /**
  * Decodes the header of a frame (without its size field). An unknown key or version is not an error here, because the
- * caller has to respond to it, in particular for ApiVersions (KIP-511). For an unknown key, the body offset assumes
- * header version 1.
+ * caller must still respond, in particular to ApiVersions (KIP-511). For an unknown key, the body offset assumes header
+ * version 1.
  */
 export function decodeRequestHeader(frame: Buffer): DecodedRequestHeader {
   const reader = new Reader(frame)
@@ -34,7 +34,7 @@ export function decodeRequestHeader(frame: Buffer): DecodedRequestHeader {
   return { apiKey, apiVersion, correlationId, clientId, bodyOffset: reader.position }
 }
 
-/** Decodes a request body, ignoring any trailing bytes. Records and bytes fields are views into the frame. */
+/** Decodes a request body, ignoring trailing bytes. Fields of type records or bytes are views into the frame. */
 export function decodeRequestBody<Request>(
   api: Pick<Api<Request, never, unknown, never>, 'decodeRequest'>,
   frame: Buffer,

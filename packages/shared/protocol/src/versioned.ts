@@ -2,8 +2,8 @@ import { Reader } from './wire/reader.ts'
 import { Writer } from './wire/writer.ts'
 
 /**
- * A standalone message, stored in a record or in a request's bytes field, starts with an int16. This is normally the
- * message version, but in keys of __consumer_offsets and __transaction_state it is the record type.
+ * Encodes a standalone message for a record or for a request's bytes field. The message starts with an int16, which is
+ * normally its version. In keys of __consumer_offsets and __transaction_state, the int16 is the record type.
  */
 export function encodeVersioned<Input>(
   encode: (writer: Writer, message: Input, version: number) => void,
@@ -21,8 +21,7 @@ export const versionedPrefix = (data: Buffer): number => new Reader(data).int16(
 
 /**
  * Decodes the output of encodeVersioned. Without `version`, the prefix is used as the version. Versions above
- * `versionMax` are decoded as `versionMax`, which is safe because consumer protocol messages only add fields at the
- * end.
+ * `versionMax` are decoded as `versionMax`. This is safe because the consumer protocol only adds fields at the end.
  */
 export function decodeVersioned<Message>(
   decode: (reader: Reader, version: number) => Message,

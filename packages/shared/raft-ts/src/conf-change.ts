@@ -5,10 +5,10 @@ const nothing = new Uint8Array(0)
 const transitions = ['auto', 'joint', 'jointExplicit'] as const
 const stepTypes = ['addVoter', 'addLearner', 'remove'] as const
 
-/** A change that leaves the joint configuration. */
+/** The change that exits a joint configuration. */
 export const leaveJoint: ConfChange = { steps: [], transition: 'auto' }
 
-/** Encodes a `config` entry. It is empty for "leave the joint configuration", and otherwise JSON in UTF-8. */
+/** Encodes a `config` entry as JSON in UTF-8. The entry that exits a joint configuration is empty. */
 export function encodeConfChange(change: ConfChange): Uint8Array {
   if (change.steps.length === 0) return nothing
   const { steps, transition } = change
@@ -36,8 +36,8 @@ function isStep(value: unknown): boolean {
 }
 
 /**
- * Returns the membership after `change` (Raft §6, thesis §4.3), or the reason why the change cannot be applied to
- * `conf`. A direct change may affect only one voter, so that every old majority overlaps every new majority.
+ * Returns the membership after `change` (Raft §6, thesis §4.3). If the change cannot be applied to `conf`, returns the
+ * reason. A direct change may affect only one voter, so that every old majority overlaps every new majority.
  */
 export function changedConf(conf: ConfState, change: ConfChange): ConfState | string {
   if (change.steps.length === 0) return isJoint(conf) ? leftJoint(conf) : 'there is no joint configuration to leave'
@@ -50,7 +50,7 @@ export function changedConf(conf: ConfState, change: ConfChange): ConfState | st
   return { ...target, votersOutgoing: conf.voters, autoLeave: change.transition !== 'jointExplicit' }
 }
 
-/** Computes the incoming configuration. A demoted voter stays in learnersNext while it votes in either half. */
+/** Computes the incoming configuration. A demoted voter stays in learnersNext as long as it is still a voter. */
 function steppedConf(conf: ConfState, change: ConfChange): ConfState {
   const voters = new Set(conf.voters)
   const learners = new Set(conf.learners)

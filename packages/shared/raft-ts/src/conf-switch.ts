@@ -21,7 +21,7 @@ function applied(conf: ConfState, { index, change }: Core['confChanges'][number]
   return changed
 }
 
-/** Remembers the membership changes among the entries that the driver is about to apply. */
+/** Records any membership changes in the entries that the driver is about to apply. */
 export function noteConfChanges(core: Core, entries: readonly Entry[]): void {
   for (const { kind, index, data } of entries) {
     if (kind === 'config') core.confChanges.push({ index, change: decodeConfChange(data) })
@@ -30,7 +30,7 @@ export function noteConfChanges(core: Core, entries: readonly Entry[]): void {
 
 /**
  * Activates the membership changes up to the applied index. A change takes effect when it is applied, not when it is
- * appended, so an entry that is later truncated never took effect (B7).
+ * appended. As a result, truncating an entry never undoes a change (B7).
  */
 export function applyConfChanges(core: Core): void {
   for (
@@ -87,7 +87,7 @@ function stepDownAfterRemoval(core: Core, leader: LeaderState): void {
   becomeFollower(core, core.term, noNode)
 }
 
-/** The leader proposes the second half of an auto-leaving joint change once the first half is applied. */
+/** Once the leader has applied an auto-leave joint change, it proposes leaving the joint configuration. */
 export function maybeLeaveJoint(core: Core): void {
   if (core.state.role === 'leader' && isJoint(core.conf) && core.conf.autoLeave) proposeConfChange(core, leaveJoint)
 }

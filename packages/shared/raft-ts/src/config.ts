@@ -2,8 +2,8 @@ import type { LogStorage } from './log-storage.ts'
 import type { NodeId } from './types.ts'
 
 /**
- * The configuration of a node. Times are in ticks, and the driver decides how long a tick is. Sizes are measured by
- * `entryBytes`: the data plus a small overhead per entry.
+ * The configuration of a node. Times are in ticks. The driver decides how long a tick is. Sizes are measured by
+ * `entryBytes`, which counts the data plus a small overhead per entry.
  */
 export interface RaftConfig {
   readonly id: NodeId
@@ -13,8 +13,8 @@ export interface RaftConfig {
   /** The last index that the state machine had durably applied before a restart. Defaults to the snapshot's index. */
   readonly applied?: number
   /**
-   * The election timeout in ticks. A follower campaigns after hearing from no leader for a random time between this
-   * value and twice this value. Default 10.
+   * The election timeout in ticks. A follower campaigns if it has not heard from a leader for a random time between one
+   * and two election timeouts. Default 10.
    */
   readonly electionTicks?: number
   /** Number of ticks between heartbeats. Must be less than electionTicks. Default 1. */
@@ -22,17 +22,17 @@ export interface RaftConfig {
   /** Run a pre-vote before incrementing the term. Default true. */
   readonly preVote?: boolean
   /**
-   * If true, a leader steps down when it does not hear from a majority within electionTicks, and members with an active
-   * leader ignore candidates. Default true.
+   * If true, a leader steps down when it does not hear from a majority within electionTicks. In addition, members
+   * ignore candidates while they have an active leader. Default true.
    */
   readonly checkQuorum?: boolean
   /**
-   * Set to false for a member that lost its disk and was added again under its old id, since it may have cast votes and
-   * acknowledged entries that it no longer remembers. Until `setVoting(true)`, it grants no votes and never campaigns.
+   * Set this to false for a member that lost its disk and was added again under its old id. Such a member may have
+   * forgotten its earlier votes and acknowledgements. It neither votes nor campaigns until `setVoting(true)` is called.
    * Default true.
    */
   readonly voting?: boolean
-  /** An append carries at most this many bytes, but at least one entry. Default 1 MiB. */
+  /** The size limit of one append. An append may always carry at least one entry. Default 1 MiB. */
   readonly appendBytesMax?: number
   /** Maximum number of appends in flight to one member. Default 256. */
   readonly inflightMessagesMax?: number
@@ -42,7 +42,7 @@ export interface RaftConfig {
   readonly uncommittedBytesMax?: number
   /** Maximum size of one proposed entry. Default 8 MiB. */
   readonly entryBytesMax?: number
-  /** Maximum bytes of committed entries that have been handed out but not yet reported by `applied`. Default 16 MiB. */
+  /** Maximum bytes of committed entries that the driver has received but not yet applied. Default 16 MiB. */
   readonly applyingBytesMax?: number
   /** Maximum number of reads waiting for confirmation. Default 10,000. */
   readonly pendingReadsMax?: number
@@ -51,7 +51,7 @@ export interface RaftConfig {
 /** A configuration with every default filled in. */
 export type ResolvedConfig = Required<Omit<RaftConfig, 'log' | 'applied'>>
 
-/** Fills in the defaults; throws an Error on values that cannot work. */
+/** Fills in the defaults. Throws an Error if a value is unusable. */
 export function resolveConfig(config: RaftConfig): ResolvedConfig {
   const resolved: ResolvedConfig = {
     id: config.id,

@@ -24,7 +24,7 @@ export interface LeaderState {
   readonly progress: Map<NodeId, Progress>
   /** Index of the empty entry that opened the term. */
   readonly termStart: number
-  /** The log may have a pending membership change up to this index, so new changes wait until it is applied (R9). */
+  /** A membership change may be pending at or below this index. New changes wait until the index is applied (R9). */
   pendingConfIndex: number
   /** Proposals that are not committed yet. */
   readonly uncommitted: SizedQueue
@@ -41,10 +41,10 @@ type WithoutSender<Message> = Message extends RaftMessage
   ? Omit<Message, 'from' | 'term'> & { readonly term?: number }
   : never
 
-/** A message as the core creates it. `send` adds the sender, and also the term if it is missing. */
+/** A message that the core has created. `send` adds the sender, and also the term if it is missing. */
 export type Outgoing = WithoutSender<RaftMessage>
 
-/** The state of one member, as plain data that the other modules in this directory operate on. */
+/** The state of one member. It is plain data, which the other modules in this directory operate on. */
 export interface Core {
   readonly id: NodeId
   readonly config: ResolvedConfig
@@ -57,22 +57,22 @@ export interface Core {
   durableVote: { readonly term: number; readonly vote: NodeId }
   leaderId: NodeId
   state: RoleState
-  /** The active membership, as of the applied index or of a snapshot that is being installed. */
+  /** The active membership. It comes from the applied index, or from a snapshot that is being installed. */
   conf: ConfState
   /** The membership as of the applied index. */
   appliedConf: ConfState
-  /** Membership changes handed out to be applied, in order. */
+  /** The membership changes that the driver has been given to apply, in order. */
   readonly confChanges: { readonly index: number; readonly change: ConfChange }[]
-  /** The term in which the leader asked this member to campaign, while the campaign waits for membership changes. */
+  /** The term of the leader's request to campaign. It is set while the campaign waits for membership changes. */
   askedToCampaignIn: number
-  /** Ticks since a leader was last heard from or a campaign started. On a leader, ticks since the last quorum check. */
+  /** Ticks since the last leader contact or campaign start. A leader counts ticks since its last quorum check. */
   electionElapsed: number
   heartbeatElapsed: number
   /** Randomized on each role change, from electionTicks to 2 * electionTicks - 1 (Raft §5.2). */
   electionTimeout: number
-  /** The factor that extends the timeouts for a silent leader and a silent quorum (`RaftNode.setPatience`). */
+  /** Multiplies the timeouts for detecting an unresponsive leader or quorum (`RaftNode.setPatience`). */
   patience: number
-  /** Reads forwarded to the leader, keyed by the token in the message, with the caller's context and the ticks left. */
+  /** The reads forwarded to the leader, keyed by message token. Each has its caller's context and remaining ticks. */
   readonly forwardedReads: Map<number, { readonly context: number; ticksLeft: number }>
   nextReadToken: number
   messages: RaftMessage[]
@@ -81,7 +81,7 @@ export interface Core {
   readsDropped: number[]
 }
 
-/** Queues a message, either for immediate sending or for after the writes that it depends on. */
+/** Queues a message. If it depends on pending writes, it is sent only after they are durable. */
 export function send(core: Core, outgoing: Outgoing): void {
   const message: RaftMessage = { ...outgoing, from: core.id, term: outgoing.term ?? core.term }
   invariant(message.to !== core.id, 'a member must not send a message to itself', { type: message.type })
@@ -90,8 +90,8 @@ export function send(core: Core, outgoing: Outgoing): void {
 }
 
 /**
- * A message must not reveal a term or vote that a crash could undo (R6), or acknowledge an entry that a crash could
- * lose (R7). A preVote makes no commitment.
+ * A message must not reveal a term or vote that a crash could undo (R6). It also must not acknowledge an entry that a
+ * crash could lose (R7). A preVote is exempt, because it promises nothing.
  */
 function mayLeaveNow(core: Core, message: RaftMessage): boolean {
   if (message.type === 'preVote') return true

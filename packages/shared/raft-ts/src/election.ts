@@ -18,7 +18,7 @@ export function campaign(core: Core): void {
   else startElection(core, { transfer: false })
 }
 
-/** A member with unapplied committed membership changes does not know the current voters, so it must not campaign. */
+/** A member must apply all committed membership changes before it campaigns, so that it knows the current voters. */
 export function mayCampaign(core: Core): boolean {
   const { applied, committed } = core.log
   return isPromotable(core) && core.log.configEntries(applied + 1, committed + 1).length === 0
@@ -31,7 +31,7 @@ function startPreVote(core: Core): void {
   concludePreVote(core)
 }
 
-/** Starts a new term and requests votes. With `transfer`, voters grant them even if they still hear from the leader. */
+/** Starts a new term and requests votes. With `transfer`, voters may say yes even if the leader is active. */
 function startElection(core: Core, { transfer }: { readonly transfer: boolean }): void {
   becomeCandidate(core)
   const { lastIndex, lastTerm } = ownEnd(core)
@@ -47,10 +47,10 @@ function otherVoters(core: Core): readonly NodeId[] {
 }
 
 /**
- * Votes for the first candidate in a term (Raft §5.2) whose log is at least as up to date as this member's (§5.4.1). A
- * learner also votes when asked, because it may have become a voter without knowing yet. A member that lost its disk
- * denies its vote, because it may already have voted in this term, and its log may have been longer. The message's term
- * equals this member's term or, for a preVote, may be higher.
+ * Grants the vote to the first candidate in a term (Raft §5.2), provided that the candidate's log is at least as up to
+ * date as this member's (§5.4.1). A learner also votes when asked, because it may not know yet that it is a voter. A
+ * member that lost its disk refuses to vote, because it may already have voted in this term and may have had a longer
+ * log. The message's term equals this member's term. Only a preVote may have a higher term.
  */
 export function handleVoteRequest(core: Core, message: PreVoteMessage | VoteMessage): void {
   const { from, term, lastIndex, lastTerm } = message
@@ -90,12 +90,12 @@ export function handleVoteResponse(core: Core, message: VoteResponseMessage): vo
   countVote(core, message.from, message.granted)
 }
 
-/** A commit index from any member can be trusted. A log that has that entry also has all earlier entries. */
+/** Any member's commit position can be trusted. A log that has the committed entry also has all earlier entries. */
 function learnCommit(core: Core, { commit = 0, commitTerm = 0 }: PreVoteResponseMessage | VoteResponseMessage): void {
   if (commit > 0 && core.log.matches({ index: commit, term: commitTerm })) core.log.commitTo(commit)
 }
 
-/** Counts this member's own vote once it is durable. Otherwise the member could vote again after a crash (B3). */
+/** Counts this member's own vote only once it is durable. Otherwise the member could vote again after a crash (B3). */
 export function countOwnVote(core: Core): void {
   const { term, vote } = core.durableVote
   if (term === core.term && vote === core.id) countVote(core, core.id, true)
@@ -111,8 +111,8 @@ function countVote(core: Core, from: NodeId, granted: boolean): void {
 
 /**
  * Handles a leadership transfer by campaigning immediately. The pre-vote is skipped, because the leader's followers
- * would reject it. Membership changes may still be unapplied, for example if the leader removed itself. The campaign
- * then starts once they are applied.
+ * would reject it. If membership changes are still unapplied, for example because the leader removed itself, the
+ * campaign waits until they are applied.
  */
 export function handleTimeoutNow(core: Core, { from, term }: TimeoutNowMessage): void {
   if (core.state.role !== 'follower' || from !== core.leaderId || !core.voting) return
@@ -128,7 +128,7 @@ export function setVoting(core: Core, voting: boolean): void {
   if (core.state.role !== 'follower') becomeFollower(core, core.term, noNode)
 }
 
-/** Campaigns as the leader requested, unless the term has changed since. */
+/** Starts the campaign that the leader requested, unless the term has changed in the meantime. */
 export function campaignIfAsked(core: Core): void {
   if (core.askedToCampaignIn !== core.term || core.state.role !== 'follower' || !mayCampaign(core)) return
   core.askedToCampaignIn = 0

@@ -6,7 +6,7 @@ import type { NodeId } from './types.ts'
 export function handleAppend(core: Core, message: AppendMessage): void {
   const { log } = core
   const { from, prevIndex, prevTerm, entries } = message
-  // No correct leader sends non-contiguous entries, so ignore the message like any other malformed one.
+  // A correct leader never sends non-contiguous entries, so ignore this message as malformed.
   if (entries.some(({ index }, position) => index !== prevIndex + 1 + position)) return
   // Committed entries are known to match, and need not be compared again.
   if (prevIndex < log.committed) return accept(core, from, log.committed)
@@ -29,9 +29,9 @@ function refuse(core: Core, to: NodeId, { index, term }: { readonly index: numbe
 }
 
 /**
- * The leader believes that this log matches up to `commit`. If the log is shorter, entries have been lost, and the
- * follower reports the loss. The follower may also have restarted with an older disk whose entries were never
- * committed. It therefore only accepts the commit index once its log ends with an entry from this leader.
+ * The leader believes that this log matches up to `commit`. If the log is shorter, the follower has lost entries and
+ * reports the loss. It may also have restarted from an older disk that holds entries that were never committed. It
+ * therefore accepts the commit index only if its log ends with an entry from this leader.
  */
 export function handleHeartbeat(core: Core, message: HeartbeatMessage): void {
   const { from, commit, context } = message
@@ -40,7 +40,7 @@ export function handleHeartbeat(core: Core, message: HeartbeatMessage): void {
   send(core, { type: 'heartbeatResponse', to: from, context })
 }
 
-/** Replaces the log with the snapshot (Raft §7), unless the log already reaches that far. */
+/** Replaces the log with the snapshot (Raft §7), unless the log already covers the snapshot. */
 export function handleSnapshot(core: Core, { from, snapshot }: SnapshotMessage): void {
   const { log } = core
   if (snapshot.index > log.committed && !log.matches(snapshot)) {

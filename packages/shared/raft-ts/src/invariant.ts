@@ -1,4 +1,4 @@
-/** A bug in the core or in the driver's use of it. Let it terminate the process: continuing risks the log. */
+/** Indicates a bug in the core or its driver. Let it terminate the process, because continuing could damage the log. */
 export class RaftInvariantError extends Error {
   override readonly name = 'RaftInvariantError'
 }

@@ -21,9 +21,9 @@ export function stepLeader(core: Core, leader: LeaderState, message: RaftMessage
     case 'heartbeatResponse':
       progress.heard()
       return handleHeartbeatResponse(core, leader, { message, progress })
-    // Ignore responses to a finished election, and messages that only a second leader of this term could send. A second
-    // leader (R1) is only possible if a member forgot its vote when it lost its disk. In that case, this leader's
-    // quorum prevails.
+    // Ignore responses from a finished election. Also ignore messages that only a second leader in this term could
+    // send. A second leader (R1) is only possible if a member lost its disk and forgot its vote. In that case, this
+    // leader's quorum prevails.
     case 'preVote':
     case 'preVoteResponse':
     case 'vote':
@@ -54,15 +54,15 @@ function handleAppendResponse(core: Core, leader: LeaderState, { message, progre
 }
 
 /**
- * The logs diverge before the rejected index. Entries with a higher term than the hint cannot match, so the leader
- * skips them (the optimization at the end of Raft §5.3).
+ * The logs diverge before the rejected index. An entry cannot match if its term is higher than the hint's, so the
+ * leader skips such entries (the optimization at the end of Raft §5.3).
  */
 function handleRejection(core: Core, { message, progress }: AppendResponse): void {
   const { hintIndex, hintTerm } = message
   const hint = hintTerm > 0 ? core.log.lastOfTerm({ index: hintIndex, term: hintTerm }).index : hintIndex
   const isNews = progress.rejected(message.index, hint)
-  // This is most likely a stale response. But the member may also have lost its log, and so reject entries that it
-  // acknowledged before. Another append will show which is the case.
+  // This is most likely a stale response. But the member may instead have lost its log, and now reject entries that it
+  // once acknowledged. Another append will show which is the case.
   if (isNews || progress.state === 'replicate') sendAppend(core, message.from, progress)
 }
 
@@ -76,7 +76,7 @@ function handleAcceptance(core: Core, leader: LeaderState, { message, progress }
   continueTransfer(core, leader, from)
 }
 
-/** Resumes replication, since the member's log matches up to its match index, wherever its snapshot came from. */
+/** Resumes replication. The member's log is correct up to its match index, whichever snapshot it installed. */
 function settle(core: Core, progress: Progress): void {
   if (progress.state === 'replicate') progress.freeInflight()
   else if (progress.state === 'probe' || progress.match + 1 >= core.log.firstIndex()) progress.becomeReplicate()

@@ -20,13 +20,13 @@ export interface LogStorage {
   firstIndex(): number
   /** The last index; firstIndex() - 1 in an empty log. */
   lastIndex(): number
-  /** The term at `index`, which may be firstIndex() - 1. Undefined if the entry is compacted or does not exist. */
+  /** The term at `index`. The index may be firstIndex() - 1. Undefined if the entry is compacted or does not exist. */
   term(index: number): number | undefined
   /**
    * Returns the entries from `from` up to but excluding `to`. Their `totalBytes` is limited to `bytesMax`, but at least
    * one entry is always returned. The caller stays within firstIndex() .. lastIndex() + 1.
    */
   entries(from: number, to: number, bytesMax: number): readonly Entry[]
-  /** Returns the latest snapshot, or undefined if none is ready, in which case the core retries later. */
+  /** Returns the latest snapshot. If none is ready, returns undefined, and the core retries later. */
   snapshot(): Snapshot | undefined
 }

@@ -1,6 +1,6 @@
 import type { ConfState, NodeId } from './types.ts'
 
-/** A membership of voters only. */
+/** Builds a membership that has only voters. */
 export function votersOnly(voters: readonly NodeId[]): ConfState {
   return { voters: sorted(voters), votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
 }

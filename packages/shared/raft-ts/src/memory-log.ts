@@ -7,9 +7,9 @@ import { type ConfState, type Entry, type HardState, noNode, type Snapshot } fro
 /** The initial contents of a MemoryLog: the state loaded from storage, or just the members of a new group. */
 export interface MemoryLogOptions {
   /**
-   * The initial membership of the group, which must be the same on all initial members. Omit it on a member that will
-   * be added later. The membership is stored as an empty snapshot at index 1 and term 1, so that members added later
-   * receive it. Entries therefore start at index 2. Pass it at every start until there is a real snapshot.
+   * The initial membership of the group. All initial members must use the same value. Omit it on a member that will be
+   * added later. The membership is stored as an empty snapshot at index 1 and term 1, so that later members receive it.
+   * Entries therefore start at index 2. Pass this option at every start until a real snapshot exists.
    */
   readonly confState?: ConfState | undefined
   readonly hardState?: HardState | undefined
@@ -21,7 +21,7 @@ export interface MemoryLogOptions {
 
 const emptyConf: ConfState = { voters: [], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
 
-/** A LogStorage held in memory: the driver fills it at restart and, with `persist`, after each durable Ready. */
+/** An in-memory LogStorage. The driver fills it at restart, and calls `persist` after each durable Ready. */
 export class MemoryLog implements LogStorage {
   private hardState: HardState
   private latest: Snapshot
@@ -75,7 +75,7 @@ export class MemoryLog implements LogStorage {
     if (ready.hardState !== undefined) this.hardState = ready.hardState
   }
 
-  /** Truncates from `entries[0].index` on, then appends. */
+  /** Removes the entries at or above `entries[0].index`, then appends `entries`. */
   append(entries: readonly Entry[]): void {
     const first = entries[0]
     if (first === undefined) return
@@ -98,9 +98,8 @@ export class MemoryLog implements LogStorage {
   }
 
   /**
-   * Replaces the log with a snapshot of the local state machine, keeping `keepEntries` earlier entries for slightly
-   * lagging members. The snapshot's index must be applied, and its confState must be the node's membership at that
-   * index.
+   * Replaces the log with a snapshot of the local state machine. Keeps `keepEntries` earlier entries for members that
+   * lag slightly. The snapshot's index must be applied. Its confState must be the node's membership at that index.
    */
   compact(options: { readonly snapshot: Snapshot; readonly keepEntries?: number }): void {
     const { snapshot, keepEntries = 0 } = options
@@ -122,8 +121,8 @@ function firstSnapshot(confState: ConfState): Snapshot {
 
 function startBefore(entries: readonly Entry[], snapshot: Snapshot): { readonly index: number; readonly term: number } {
   const first = entries[0]
-  // The term of the entry before the first kept one is unknown, unless that entry is the snapshot's last. The first
-  // kept entry then serves as the predecessor instead.
+  // We know the term of the entry before `first` only if the snapshot ends at that entry. Otherwise `first` itself has
+  // to serve as the predecessor of the kept entries.
   if (first === undefined || first.index > snapshot.index) return { index: snapshot.index, term: snapshot.term }
   return { index: first.index, term: first.term }
 }

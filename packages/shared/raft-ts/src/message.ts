@@ -3,7 +3,7 @@ import type { Entry, NodeId, Snapshot } from './types.ts'
 interface Envelope {
   readonly from: NodeId
   readonly to: NodeId
-  /** The sender's term. A preVote, and a response that grants it, carry the term in which the candidate would run. */
+  /** The sender's term. In a preVote and in a response that grants one, it is the term that the candidate proposes. */
   readonly term: number
 }
 
@@ -19,9 +19,9 @@ export interface PreVoteMessage extends Envelope {
 
 /**
  * The voter's commit position. A candidate that has this exact entry may commit it too. Without the hint, a candidate
- * that only missed the commit notification might never win. This happens if the entry demoted the leader: the old
- * leader no longer considers itself a voter, but still rejects candidates whose logs are shorter than its own. Absent
- * or 0 means no hint.
+ * might never win, just because it missed a commit notification. This happens if the entry demoted the leader. The old
+ * leader then no longer considers itself a voter, but it still rejects candidates with shorter logs. If the fields are
+ * absent or 0, there is no hint.
  */
 interface CommitHint {
   readonly commit?: number
@@ -38,7 +38,7 @@ export interface VoteMessage extends Envelope {
   readonly type: 'vote'
   readonly lastIndex: number
   readonly lastTerm: number
-  /** True if the leader requested this election, so voters need not wait for the leader to time out. */
+  /** True if the leader requested this election. Voters then need not wait for the leader to time out. */
   readonly transfer: boolean
 }
 

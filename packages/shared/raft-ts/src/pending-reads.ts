@@ -1,12 +1,12 @@
 import type { NodeId } from './types.ts'
 
-/** A read that waits for confirmation that this member was still the leader when the read arrived (thesis §6.4). */
+/** A pending read. The member must first confirm that it was still the leader when the read arrived (thesis §6.4). */
 export interface PendingRead {
   readonly from: NodeId
   readonly context: number
   /** The index that must be applied before the read. */
   readonly index: number
-  /** The heartbeat round that confirms the read once a quorum has responded. */
+  /** The read is confirmed once a quorum has responded to this heartbeat round. */
   readonly round: number
 }
 

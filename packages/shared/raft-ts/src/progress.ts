@@ -23,7 +23,7 @@ export class Progress {
   pendingSnapshot = 0
   /** If true, no appends are sent until the member responds to an append or a heartbeat. */
   paused = false
-  /** True if the member was heard from since the last quorum check. New members start active, to give them time. */
+  /** True if the member has responded since the last quorum check. New members start as active, as a grace period. */
   active = true
   ticksSinceHeard = 0
   /** The latest read round that the member has acknowledged. */
@@ -72,7 +72,7 @@ export class Progress {
     return this.paused || this.state === 'snapshot'
   }
 
-  /** Whether the in-flight limits are reached, in which case only empty appends may be sent. */
+  /** Whether an in-flight limit has been reached. If so, only empty appends may be sent. */
   isFull(): boolean {
     const { inflightMessagesMax, inflightBytesMax } = this.limits
     return this.inflight.count >= inflightMessagesMax || this.inflight.bytes >= inflightBytesMax
@@ -101,7 +101,7 @@ export class Progress {
     return commit > this.sentCommit && this.sentCommit < this.next - 1
   }
 
-  /** Records that the member accepted up to `index`. Returns false if that was already known. */
+  /** Records that the member accepted the entries up to `index`. Returns false if that was already known. */
   accepted(index: number): boolean {
     if (index < this.match || (index === this.match && this.state !== 'probe')) return false
     this.match = index
@@ -134,8 +134,8 @@ export class Progress {
   }
 
   /**
-   * A member that rejects entries it once acknowledged has lost part or all of its log. Committed entries stay
-   * committed, but the member does not count towards a quorum until it acknowledges again (compare KAFKA-12181).
+   * If a member rejects entries that it once acknowledged, it has lost part or all of its log. Committed entries stay
+   * committed, but the member does not count towards a quorum until it acknowledges them again (see KAFKA-12181).
    */
   private lostItsLog(hint: number): boolean {
     this.match = 0

@@ -29,7 +29,7 @@ export function appendToOwnLog(core: Core, payloads: readonly Payload[]): Propos
   return { ok: true, firstIndex, lastIndex: core.log.lastIndex(), term }
 }
 
-/** Returns the leader state if a request may change the log, or otherwise the reason why not. */
+/** Returns the leader state if a request may change the log. Otherwise returns the reason for dropping the request. */
 function writableLeader(core: Core): LeaderState | DropReason {
   if (core.state.role !== 'leader') return core.leaderId === noNode ? 'noLeader' : 'notLeader'
   return core.state.transferee === noNode ? core.state : 'transferring'
@@ -43,7 +43,7 @@ export function propose(core: Core, data: readonly Uint8Array[]): ProposeResult 
   const payloads = data.map((bytes) => ({ kind: 'normal' as const, data: bytes }))
   const bytes = totalBytes(payloads)
   const { uncommitted } = leader
-  // If nothing is uncommitted, accept a proposal of any size, because it could otherwise never be accepted.
+  // If there are no uncommitted entries, ignore the limit. Otherwise an oversized proposal could never succeed.
   if (uncommitted.count > 0 && uncommitted.bytes + bytes > core.config.uncommittedBytesMax) {
     return dropped(core, 'uncommittedFull')
   }
@@ -53,7 +53,7 @@ export function propose(core: Core, data: readonly Uint8Array[]): ProposeResult 
   return proposed
 }
 
-/** Appends a membership change, unless another may be in progress. It is exempt from the size limits. */
+/** Appends a membership change, unless another might be in progress. The size limits do not apply. */
 export function proposeConfChange(core: Core, change: ConfChange): ProposeResult {
   const leader = writableLeader(core)
   if (typeof leader === 'string') return dropped(core, leader)

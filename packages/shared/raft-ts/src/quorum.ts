@@ -2,7 +2,7 @@ import type { ConfState, NodeId } from './types.ts'
 
 export type VoteOutcome = 'won' | 'lost' | 'pending'
 
-/** Returns the largest value that a majority of `voters` has reached. Without voters, there is no limit. */
+/** Returns the largest value that a majority of `voters` has reached. An empty voter set imposes no limit. */
 function reachedByMajority(voters: readonly NodeId[], valueOf: (id: NodeId) => number): number {
   if (voters.length === 0) return Infinity
   const values = voters.map(valueOf).sort((left, right) => right - left)

@@ -15,8 +15,8 @@ export interface Position {
 /**
  * The entire log: the storage view plus the unstable tail.
  *
- * Invariants: applied <= handedOut <= committed <= lastIndex. Also handedOut <= durable, unless a snapshot is waiting
- * to be written, which counts as handed out.
+ * Invariants: applied <= handedOut <= committed <= lastIndex. Also handedOut <= durable, except while a snapshot is
+ * waiting to be written. Such a snapshot counts as handed out.
  */
 export class RaftLog {
   readonly unstable: Unstable
@@ -101,7 +101,7 @@ export class RaftLog {
     return entries.find((entry) => !this.matches(entry))
   }
 
-  /** Overwrites from `entries[0].index` on. Committed entries never change (Raft §5.4, state machine safety). */
+  /** Overwrites the log starting at `entries[0].index`. Committed entries never change (Raft §5.4). */
   append(entries: readonly Entry[]): void {
     const first = entries[0]
     if (first === undefined) return
@@ -147,7 +147,7 @@ export class RaftLog {
     return this.unstable.snapshot !== undefined
   }
 
-  /** The latest snapshot to send to others. */
+  /** The latest snapshot that can be sent to other members. */
   snapshot(): Snapshot | undefined {
     return this.storage.snapshot()
   }
@@ -160,7 +160,7 @@ export class RaftLog {
     return this.handedOut < this.applicableTo() && this.applying.bytes < bytesMax
   }
 
-  /** Returns the next committed and locally durable entries (B5), unless `bytesMax` bytes are already being applied. */
+  /** Returns the next committed, locally durable entries (B5). Returns none while `bytesMax` bytes are unapplied. */
   handOut(bytesMax: number): readonly Entry[] {
     if (!this.hasCommitted(bytesMax)) return []
     const entries = this.slice(this.handedOut + 1, this.applicableTo() + 1, bytesMax - this.applying.bytes)

@@ -27,15 +27,15 @@ import {
 } from './types.ts'
 
 /**
- * One member of a Raft group, implemented as a state machine without I/O. Feed it ticks, messages and requests, and
- * after each one take the Ready and process it. All methods are synchronous, and none may be called from within
- * another.
+ * One member of a Raft group, implemented as a state machine without I/O. Feed it ticks, messages and requests. After
+ * each input, take the Ready and process it. All methods are synchronous. They must not be called from within each
+ * other.
  */
 export class RaftNode {
   private readonly core: Core
   private readonly reported: Reported
 
-  /** Starts or restarts from the contents of `config.log`. Throws if they are not a valid state for a member. */
+  /** Starts or restarts from the contents of `config.log`. Throws if the log is not in a valid state. */
   constructor(config: RaftConfig) {
     this.core = startCore(resolveConfig(config), config)
     this.reported = { number: 0, hardState: hardStateOf(this.core), softState: softStateOf(this.core) }
@@ -64,14 +64,14 @@ export class RaftNode {
   }
 
   /**
-   * Requests a linearizable read, locally or through the leader. Each accepted read appears in a Ready exactly once: as
-   * a ReadState with its context, or in readsDropped, in which case it should be retried.
+   * Requests a linearizable read, locally or through the leader. Each accepted read appears in exactly one Ready,
+   * either as a ReadState with its context or in readsDropped. The caller should retry a dropped read.
    */
   readIndex(context: number): RequestResult {
     return this.result(startRead(this.core, { context }))
   }
 
-  /** Transfers leadership to `to` once it has the entire log. The transfer is aborted after electionTicks. */
+  /** Transfers leadership to `to` once that member has the entire log. Aborts the transfer after electionTicks. */
   transferLeadership(to: NodeId): RequestResult {
     if (this.core.state.role !== 'leader') return this.result(this.core.leaderId === noNode ? 'noLeader' : 'notLeader')
     return this.result(startTransfer(this.core, this.core.state, to))
@@ -83,9 +83,9 @@ export class RaftNode {
   }
 
   /**
-   * Sets whether this member grants votes and campaigns. Everything else is unaffected. If a member was added again
-   * after losing its disk (`RaftConfig.voting`), enable voting once it has applied the change that added it. A leader
-   * or candidate that stops voting becomes a follower.
+   * Sets whether this member grants votes and campaigns. Everything else is unaffected. For a member that lost its disk
+   * and was added again (`RaftConfig.voting`), enable voting once it has applied its own addition. A leader or
+   * candidate becomes a follower when voting is disabled.
    */
   setVoting(voting: boolean): void {
     setVoting(this.core, voting)
@@ -102,8 +102,8 @@ export class RaftNode {
   }
 
   /**
-   * Forgets the leader, for example because its connection broke. This member may then grant votes, and campaigns when
-   * its election timeout expires.
+   * Forgets the leader, for example because the connection to it broke. This member may then grant votes. It starts a
+   * campaign when its election timeout expires.
    */
   forgetLeader(): void {
     if (this.core.state.role !== 'follower') return
@@ -128,7 +128,7 @@ export class RaftNode {
     if (progress?.state !== 'snapshot') return
     if (!ok) progress.pendingSnapshot = 0
     progress.becomeProbe()
-    // After a delivery, the member responds once it has installed the snapshot. Otherwise the next heartbeat response
+    // If the snapshot was delivered, the member responds after installing it. If not, the next heartbeat response
     // triggers a retry.
     progress.paused = true
   }
@@ -143,12 +143,12 @@ export class RaftNode {
     return hasReady(this.core, this.reported)
   }
 
-  /** Returns the pending work, which the node then considers started. */
+  /** Returns the pending work. The node assumes that the driver has started on it. */
   takeReady(): Ready {
     return takeReady(this.core, this.reported)
   }
 
-  /** Reports that a Ready and all earlier ones are durable, and any snapshot in them has replaced the state machine. */
+  /** Reports that a Ready and all earlier ones are durable. Their snapshots must have replaced the state machine. */
   persisted({ ready }: Persisted): void {
     const taken = this.reported.number
     invariant(ready <= taken, 'a Ready was persisted before it was taken', { ready, taken })

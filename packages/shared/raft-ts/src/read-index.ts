@@ -32,7 +32,7 @@ function startLeaderRead(
   return undefined
 }
 
-/** Handles a member's read request. If too many reads are pending, it is dropped and times out on the member. */
+/** Handles a member's read request. If too many reads are pending, the request is dropped and later times out. */
 export function handleReadIndex(core: Core, leader: LeaderState, message: ReadIndexMessage): void {
   startLeaderRead(core, leader, message)
 }
@@ -60,7 +60,7 @@ function respondToRead(core: Core, { from, context, index }: PendingRead): void 
   else send(core, { type: 'readIndexResponse', to: from, context, index })
 }
 
-/** Drops all reads that depend on a leadership that has ended. */
+/** Drops all reads that depend on a former leader. */
 export function dropReads(core: Core): void {
   for (const { context } of core.forwardedReads.values()) core.readsDropped.push(context)
   core.forwardedReads.clear()
@@ -68,7 +68,7 @@ export function dropReads(core: Core): void {
   for (const { from, context } of core.state.reads.takeAll()) if (from === core.id) core.readsDropped.push(context)
 }
 
-/** Times out reads whose response appears to be lost. */
+/** Expires reads whose response appears to be lost. */
 export function tickReads(core: Core): void {
   for (const [token, read] of core.forwardedReads) {
     read.ticksLeft -= 1

@@ -21,7 +21,7 @@ import type { Entry, HardState, ReadState, Snapshot, SoftState } from './types.t
  */
 export interface Ready {
   readonly number: number
-  /** Set if the soft state has changed since the previous Ready. */
+  /** Present only if the soft state has changed since the previous Ready. */
   readonly softState: SoftState | undefined
   /** The hard state to persist, or undefined if it is unchanged. */
   readonly hardState: HardState | undefined
@@ -31,7 +31,7 @@ export interface Ready {
   readonly snapshot: Snapshot | undefined
   /** Messages that depend only on state that is already durable. */
   readonly messages: readonly RaftMessage[]
-  /** Messages that must wait until this Ready or an earlier one has made a vote, entry or term durable. */
+  /** Messages that depend on a vote, entry or term in this Ready or an earlier one. They wait until it is durable. */
   readonly messagesAfterPersist: readonly RaftMessage[]
   /** Entries that are committed, and durable on this member. */
   readonly committedEntries: readonly Entry[]

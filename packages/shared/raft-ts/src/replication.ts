@@ -17,7 +17,7 @@ export function sendEntries(core: Core, to: NodeId, progress: Progress): void {
   while (trySendAppend(core, to, progress, { evenEmpty: false })) if (progress.state !== 'replicate') return
 }
 
-/** Sends one append, or a snapshot if the required entries are compacted. Returns whether anything was sent. */
+/** Sends one append. If the required entries are compacted, sends a snapshot. Returns whether anything was sent. */
 function trySendAppend(core: Core, to: NodeId, progress: Progress, options: { readonly evenEmpty: boolean }): boolean {
   if (progress.isPaused()) return false
   const prevIndex = progress.next - 1
@@ -47,7 +47,7 @@ export function broadcastAppend(core: Core, leader: LeaderState): void {
   for (const [id, progress] of leader.progress) if (id !== core.id) sendAppend(core, id, progress)
 }
 
-/** Sends a heartbeat to all members. Its commit index never exceeds what the member has acknowledged. */
+/** Sends each member a heartbeat whose commit index does not exceed what that member has acknowledged. */
 export function broadcastHeartbeat(core: Core, leader: LeaderState): void {
   core.heartbeatElapsed = 0
   for (const [id, progress] of leader.progress) {
@@ -59,9 +59,9 @@ export function broadcastHeartbeat(core: Core, leader: LeaderState): void {
 }
 
 /**
- * Commits what a quorum has made durable, if that includes an entry of the current term. An entry of an earlier term is
- * only committed together with an entry of the current term (Raft §5.4.2, figure 8). Returns whether the commit index
- * advanced.
+ * Commits the entries that are durable on a quorum, provided that one of them is from the current term. An entry of an
+ * earlier term is only committed together with an entry of the current term (Raft §5.4.2, figure 8). Returns whether
+ * the commit index advanced.
  */
 export function advanceCommit(core: Core, leader: LeaderState): boolean {
   const index = reachedByQuorum(core.conf, (id) => leader.progress.get(id)?.match ?? 0)
@@ -72,7 +72,7 @@ export function advanceCommit(core: Core, leader: LeaderState): boolean {
   return true
 }
 
-/** Updates the leader's own progress with what has become durable locally. */
+/** Updates the leader's own progress to the last index that is durable locally. */
 export function acknowledgeOwnLog(core: Core, leader: LeaderState): void {
   const own = leader.progress.get(core.id)
   if (own === undefined || !own.accepted(core.log.durable)) return

@@ -44,7 +44,7 @@ export function becomePreCandidate(core: Core): void {
   core.state = { role: 'preCandidate', votes: new Map([[core.id, true]]) }
 }
 
-/** Starts a new term and votes for itself. Its own vote only counts once it is durable. */
+/** Starts a new term, in which this member votes for itself. That vote counts only once it is durable. */
 export function becomeCandidate(core: Core): void {
   invariant(core.state.role !== 'leader', 'a leader must not start an election', { id: core.id })
   enterTerm(core, core.term + 1)
@@ -66,7 +66,7 @@ export function becomeLeader(core: Core): void {
     role: 'leader',
     progress: new Map(membersOf(core.conf).map((id) => [id, new Progress(termStart, core.config)])),
     termStart,
-    // The log may have pending changes at any index, so a new change must wait for the term's first entry.
+    // Any earlier entry may be a pending change, so a new change must wait for the term's first entry.
     pendingConfIndex: termStart,
     uncommitted: new SizedQueue(),
     reads: new PendingReads(),

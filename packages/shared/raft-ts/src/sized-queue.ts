@@ -1,4 +1,4 @@
-/** The overhead counted per entry in all byte limits, so that the number of empty entries is bounded too. */
+/** All byte limits add this overhead to each entry, so that they also bound the number of empty entries. */
 const ENTRY_OVERHEAD_BYTES = 16
 
 /** Returns the size of an entry as counted by the limits. */
@@ -13,7 +13,7 @@ export function totalBytes(entries: readonly { readonly data: Uint8Array }[]): n
   return bytes
 }
 
-/** Returns `entries[from]` .. `entries[to - 1]`, limited to `bytesMax`, but always at least one entry. */
+/** Returns `entries[from]` .. `entries[to - 1]`, limited to `bytesMax`. Always returns at least one entry. */
 export function sliceWithin<Item extends { readonly data: Uint8Array }>(
   entries: readonly Item[],
   { from, to, bytesMax }: { readonly from: number; readonly to: number; readonly bytesMax: number }

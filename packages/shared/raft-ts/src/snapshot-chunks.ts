@@ -3,7 +3,7 @@ import type { NodeId } from './types.ts'
 
 /** A chunk of a snapshot message, for transports that cannot carry an entire snapshot in one message. */
 export interface SnapshotChunk {
-  /** The message without its data. It is the same in every chunk. */
+  /** The message without its data. This field is the same in every chunk. */
   readonly message: SnapshotMessage
   /** The position of `data` within the snapshot. */
   readonly offset: number
@@ -34,8 +34,8 @@ interface Assembly {
 }
 
 /**
- * Reassembles snapshot messages. The chunks of a message must arrive in order. An out-of-order chunk or a new first
- * chunk from the same sender aborts the attempt, and the leader will send another snapshot.
+ * Reassembles snapshot messages. The chunks of a message must arrive in order. The attempt is aborted if a chunk is out
+ * of order or the sender starts over. The leader will then send another snapshot.
  */
 export class SnapshotAssembler {
   private readonly assemblies = new Map<NodeId, Assembly>()
@@ -81,7 +81,7 @@ function continues({ message, size, received }: Assembly, chunk: SnapshotChunk):
     snapshot.index === message.snapshot.index &&
     chunk.offset === received &&
     chunk.size === size &&
-    // Reject empty chunks, since they make no progress and any number of them would fit.
+    // Reject empty chunks, because they make no progress and the size limit would never stop them.
     (chunk.data.byteLength > 0 || size === 0) &&
     received + chunk.data.byteLength <= size
   )

@@ -7,10 +7,10 @@ import { RaftLog } from './raft-log.ts'
 import { restartElectionTimer } from './roles.ts'
 import { type ConfState, noNode } from './types.ts'
 
-/** Read tokens start at a random value below this, so that they are unlikely to collide across restarts. */
+/** The first read token is a random value below this bound, so tokens are unlikely to collide across restarts. */
 const READ_TOKEN_START_BELOW = 2 ** 31
 
-/** Creates the state of a member from its log storage. It starts as a follower without a leader. */
+/** Creates a member's state from its log storage. The member starts as a follower without a leader. */
 export function startCore(config: ResolvedConfig, { log: storage, applied }: RaftConfig): Core {
   const initial = storage.initialState()
   const log = new RaftLog(storage, startIndexes(storage, initial, applied))
@@ -47,10 +47,10 @@ export function startCore(config: ResolvedConfig, { log: storage, applied }: Raf
 }
 
 /**
- * Returns the initial commit and applied indexes. Anything in a snapshot or already applied is committed. A membership
- * change is also committed if another change follows it, because a leader only proposes a change once the previous one
- * is committed and applied (R9). This keeps a member that lost its commit index from campaigning with a membership that
- * is two changes old.
+ * Returns the initial commit and applied indexes. An entry is committed if it is in a snapshot or has been applied. A
+ * membership change is also committed if another change follows it, because a leader only proposes a change once the
+ * previous one is committed and applied (R9). Without this rule, a member that lost its commit index could campaign
+ * with a membership that is two changes old.
  */
 function startIndexes(
   storage: LogStorage,

@@ -52,9 +52,9 @@ function enterNewerTerm(core: Core, message: RaftMessage): boolean {
 }
 
 /**
- * Responds to a sender with an older term. If such messages were ignored, a deposed leader would never learn of the new
- * term, and a member whose term has run ahead would never get a leader. A response with the newer term solves both
- * problems.
+ * Responds to a sender that has an older term. If such messages were ignored, a deposed leader would never learn of the
+ * new term. Also, a member whose term has run ahead would never get a leader. Responding with the newer term solves
+ * both problems.
  */
 function respondToOlderTerm(core: Core, message: RaftMessage): void {
   const to = message.from
@@ -65,7 +65,7 @@ function respondToOlderTerm(core: Core, message: RaftMessage): void {
   }
 }
 
-/** Handles a message of the current term, or a granted preVote, on any member that is not the leader. */
+/** Handles a current-term message or a granted preVote. This runs on every member except the leader. */
 function stepFollower(core: Core, message: RaftMessage): void {
   switch (message.type) {
     case 'append':

@@ -30,20 +30,20 @@ export interface HardState {
 }
 
 /**
- * The membership. Outside of a change `votersOutgoing` and `learnersNext` are empty. In a joint configuration (Raft §6)
- * decisions need a majority of `voters` and a majority of `votersOutgoing`.
+ * The membership. `votersOutgoing` and `learnersNext` are empty unless a change is in progress. In a joint
+ * configuration (Raft §6), decisions need a majority of `voters` and a majority of `votersOutgoing`.
  */
 export interface ConfState {
   readonly voters: readonly NodeId[]
   readonly votersOutgoing: readonly NodeId[]
   readonly learners: readonly NodeId[]
-  /** Outgoing voters that become learners once the joint configuration is left. */
+  /** Outgoing voters that become learners when the joint configuration ends. */
   readonly learnersNext: readonly NodeId[]
-  /** If true, the leader leaves the joint configuration automatically as soon as it is applied. */
+  /** If true, the leader automatically exits the joint configuration as soon as it has applied it. */
   readonly autoLeave: boolean
 }
 
-/** What identifies a snapshot: the last entry that it covers, and the membership at that entry. */
+/** Identifies a snapshot by its last entry and by the membership at that entry. */
 export interface SnapshotMeta {
   readonly index: number
   readonly term: number
@@ -66,13 +66,13 @@ export interface ConfChangeStep {
 }
 
 /**
- * How a membership change is carried out. `auto` changes a single voter directly, and otherwise uses a joint
- * configuration that is left automatically. `joint` always uses a joint configuration that is left automatically.
- * `jointExplicit` stays in the joint configuration until a ConfChange without steps is proposed.
+ * How a membership change is carried out. `auto` changes a single voter directly. For larger changes, it behaves like
+ * `joint`. `joint` always enters a joint configuration and exits it automatically. `jointExplicit` stays in the joint
+ * configuration until the caller proposes a ConfChange that has no steps.
  */
 export type ConfChangeTransition = 'auto' | 'joint' | 'jointExplicit'
 
-/** A proposed membership change. A change without steps leaves the joint configuration. */
+/** A proposed membership change. If it has no steps, it exits the joint configuration. */
 export interface ConfChange {
   readonly steps: readonly ConfChangeStep[]
   readonly transition: ConfChangeTransition
@@ -97,7 +97,7 @@ export interface ReadState {
   readonly index: number
 }
 
-/** Acknowledges the writes of Ready number `ready` and, since writes are ordered, of all earlier Readies. */
+/** Acknowledges the writes of the Ready numbered `ready`. Writes are ordered, so this covers earlier Readies too. */
 export interface Persisted {
   readonly ready: number
 }
@@ -134,7 +134,7 @@ export interface Dropped {
 
 /**
  * The proposal was appended as the entries `firstIndex` to `lastIndex` in `term`. It is committed if a Ready delivers
- * these indexes with the same term, and lost if any of them has another term.
+ * these indexes with the same term. It is lost if any of them has a different term.
  */
 export interface Proposed {
   readonly ok: true
@@ -148,7 +148,7 @@ export type ProposeResult = Proposed | Dropped
 /** The result of a request. If it was accepted, its outcome is reported later. */
 export type RequestResult = { readonly ok: true } | Dropped
 
-/** How a leader sends to a member: see `progress.ts`. */
+/** The mode in which a leader replicates to a member. See `progress.ts`. */
 export type ProgressState = 'probe' | 'replicate' | 'snapshot'
 
 /** A leader's view of a member. */
@@ -159,7 +159,7 @@ export interface MemberStatus {
   readonly matchIndex: number
   readonly nextIndex: number
   readonly state: ProgressState
-  /** Ticks since the member was last heard from. It is 0 for the leader itself. */
+  /** Ticks since the member last responded. Always 0 for the leader itself. */
   readonly ticksSinceHeard: number
 }
 

@@ -13,7 +13,7 @@ export class Unstable {
   offset: number
   entries: Entry[] = []
   snapshot: Snapshot | undefined = undefined
-  /** The last index of this log that is covered by acknowledged writes. */
+  /** The last log index that acknowledged writes cover. */
   durable: number
   private snapshotTaken = false
   private takenTo: number
@@ -34,7 +34,7 @@ export class Unstable {
     return this.entries[index - this.offset]?.term
   }
 
-  /** Overwrites the log from `entries[0].index` on. */
+  /** Overwrites the log starting at `entries[0].index`. */
   append(entries: readonly Entry[]): void {
     const first = entries[0]
     if (first === undefined) return
@@ -77,7 +77,7 @@ export class Unstable {
     }
   }
 
-  /** Records that the driver has taken the result of nextWrites(), and `hardState`, as Ready number `ready`. */
+  /** Records that the Ready numbered `ready` contains `hardState` and the result of nextWrites(). */
   writesTaken(ready: number, hardState: Write['hardState']): void {
     const { entries, snapshot } = this.nextWrites()
     if (entries.length === 0 && snapshot === undefined && hardState === undefined) return
@@ -87,7 +87,7 @@ export class Unstable {
     this.snapshotTaken = this.snapshot !== undefined
   }
 
-  /** Records that writes are durable, and returns what they persisted besides entries. */
+  /** Marks writes as durable. Returns any snapshot and hard state that they persisted. */
   writesEnded(ready: number): { readonly installed: Snapshot | undefined; readonly hardState: Write['hardState'] } {
     let installed: Snapshot | undefined
     let hardState: Write['hardState']

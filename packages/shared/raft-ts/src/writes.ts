@@ -2,7 +2,7 @@ import type { NodeId } from './types.ts'
 
 export interface Write {
   readonly ready: number
-  /** The last entry of the write that is still valid, or 0 if none is. Lowered when later entries overwrite it. */
+  /** The write's last valid entry, or 0 if it has none. This index drops when later entries overwrite the write. */
   stableTo: number
   /** Index of the snapshot that the write installs, or 0 if there is none. */
   readonly snapshotIndex: number
@@ -12,10 +12,10 @@ export interface Write {
 /**
  * The writes that the driver has started but not acknowledged, in order.
  *
- * Entries may be overwritten while their write is in progress, and may even come back with the same index and term if a
- * leader of a later term restores them. Acknowledging the first write must not mark the restored entries as durable.
- * Overwriting therefore removes entries from the pending writes. When a write is acknowledged, only its remaining
- * entries become durable.
+ * Entries may be overwritten while their write is in progress. They may even come back with the same index and term if
+ * a later leader restores them. In that case, acknowledging the first write must not mark the restored entries as
+ * durable. Overwritten entries are therefore removed from the pending writes. When a write is acknowledged, only its
+ * remaining entries become durable.
  */
 export class Writes {
   private pending: Write[] = []

@@ -73,7 +73,7 @@ describe('a member with unapplied committed changes', () => {
     member.take()
     member.persist()
     member.take()
-    // Time passes without a leader; the driver has not applied the change yet.
+    // Time passes without a leader. The driver has not applied the change yet.
     member.tick(10)
     expect(member.node.status()).toMatchObject({ role: 'follower', leaderId: -1, appliedIndex: 1, commitIndex: 2 })
     member.node.step({ type: 'preVote', from: 3, to: 1, term: 3, lastIndex: 2, lastTerm: 2 })
@@ -192,7 +192,7 @@ describe('a snapshot that a member needs', () => {
     hear(3)
     work()
     expect(sent.at(-1)).toBe('snapshot')
-    // After delivery, further appends wait until the member responds, which it does once the snapshot is installed.
+    // Once the snapshot is delivered, appends wait until the member has installed it and responded.
     member.node.reportSnapshot(3, true)
     member.node.propose([new Uint8Array(1)])
     work()

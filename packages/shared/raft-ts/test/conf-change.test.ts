@@ -18,7 +18,7 @@ const change: fc.Arbitrary<ConfChange> = fc.record({
 })
 const changes = fc.array(fc.oneof(change, fc.constant(leaveJoint)), { maxLength: 8 })
 
-/** Returns all memberships that a series of changes passes through, skipping invalid changes. */
+/** Applies a series of changes, skipping invalid ones, and returns the membership after each step. */
 function confsThrough(series: readonly ConfChange[]): readonly ConfState[] {
   const confs = [votersOnly([0, 1, 2])]
   for (const next of series) {

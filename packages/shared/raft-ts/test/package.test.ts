@@ -8,7 +8,7 @@ interface PackedFile {
   readonly path: string
 }
 
-/** Code that a user of the library might write, with only the language's built-in types available. */
+/** Code that a user of the library might write. It can use only the language's built-in types. */
 const consumer = `import { MemoryLog, RaftNode, votersOnly, type Entry, type ProposeResult, type Ready } from 'raft-ts'
 
 const log = new MemoryLog({ confState: votersOnly([1]) })

@@ -3,7 +3,7 @@ import { Progress } from '../src/progress.ts'
 
 const limits = { inflightMessagesMax: 3, inflightBytesMax: 100 }
 
-/** Returns a member that has acknowledged up to `match`, with appends up to `sent` in flight. */
+/** Returns a member that has acknowledged entries up to `match`. Entries up to `sent` are in flight. */
 function replicating({ match, sent = match }: { readonly match: number; readonly sent?: number }): Progress {
   const progress = new Progress(match + 1, limits)
   progress.accepted(match)

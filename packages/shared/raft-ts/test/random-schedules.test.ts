@@ -6,8 +6,8 @@ import { SimCluster, type SimClusterOptions } from './support/sim-cluster.ts'
 import type { SimNode } from './support/sim-node.ts'
 
 /**
- * One event in a schedule. Members and messages are chosen by number, modulo how many there are. `leader` chooses only
- * among current leaders, if any. `side` is a bit set of the members on one side of a network partition.
+ * One event in a schedule. A number selects a member or message, modulo the count. `leader` selects only among the
+ * current leaders, if there are any. `side` is a bit set of the members on one side of a network partition.
  */
 type Event =
   | {
@@ -112,8 +112,8 @@ function run(group: SimCluster, event: Event): void {
 }
 
 /**
- * Advances the members on one side of a network partition. `elect` first times out their leader, and `replaceDisk`
- * performs the operator's steps for a lost disk on that side.
+ * Advances the members on one side of a network partition. `elect` first makes their leader time out. `replaceDisk`
+ * performs the operator's steps for replacing a lost disk on that side.
  */
 function runOnSide(group: SimCluster, event: Extract<Event, { side: number }>): void {
   const members = group.members.filter((_, position) => (event.side >> position) % 2 === 1)
@@ -182,7 +182,7 @@ function runOnMember(
 interface Schedules {
   readonly members: number
   readonly events: fc.WeightedArbitrary<Event>[]
-  /** Collects the situations that the schedules reached before the faults end. */
+  /** Collects the situations that the schedules reach while faults are still being injected. */
   readonly seen: Set<Sight>
 }
 

@@ -3,7 +3,7 @@ import type { Finding } from './language.ts'
 /** The maximum number of findings. More would not be useful, and each pair of types stores its own list. */
 export const FINDINGS_MAX = 20
 
-/** Compares each pair of types once. A pair in progress is assumed compatible, so that recursion terminates. */
+/** Compares each pair of types once. To end recursion, a pair is assumed compatible while it is being compared. */
 export class ComparisonCache {
   readonly #ids = new Map<object, number>()
   readonly #findings = new Map<string, readonly Finding[]>()
@@ -19,7 +19,7 @@ export class ComparisonCache {
     this.#findings.set(key, [])
     const findings = [...new Set(compare())].slice(0, FINDINGS_MAX)
     if (findings.length > 0) {
-      // Pairs that passed in the meantime may have relied on this pair being compatible.
+      // Any pair that passed since then may have depended on the assumption that this pair is compatible.
       for (const assumed of this.#assumed.splice(start)) this.#findings.delete(assumed)
       this.#findings.set(key, findings)
     }

@@ -15,7 +15,7 @@ export interface GuidParts {
   readonly ruleSet?: unknown
 }
 
-/** Computes a schema identifier that is the same in every registry: the MD5 of its content, formatted as a UUID. */
+/** Computes a schema's GUID, which is the same in every registry. It is the content's MD5, formatted as a UUID. */
 export function schemaGuid({ text, references = [], metadata, ruleSet }: GuidParts): string {
   const hash = createHash('md5').update(text)
   for (const { name, subject, version } of references) {

@@ -35,7 +35,7 @@ export function inlineSchemaService(): SchemaService {
   }
 }
 
-/** Limits the total result size, because small inputs can produce large results that the broker must buffer. */
+/** Limits the total result size. Small inputs can produce large results, and the broker must buffer them. */
 function convertEach<Item, Value extends string | Payload | DecodedPayload>(
   items: readonly Item[],
   convert: (item: Item) => Outcome<Value>

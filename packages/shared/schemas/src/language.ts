@@ -5,14 +5,14 @@ import type { CompatibilityPolicy, DecodeOptions, EncodeOptions, Payload, Schema
 export const JSON_LENGTH_MAX = 16 << 20
 export const TOO_MUCH_JSON = 'The data is larger than 16 MiB as JSON.'
 
-/** Implemented for Avro, JSON Schema and Protobuf. All functions throw a `Refusal` for invalid input. */
+/** Avro, JSON Schema and Protobuf implement this interface. All functions throw a `Refusal` for invalid input. */
 export interface Language<Schema> {
   /** Without `strict`, a schema is rejected only if it is unreadable. */
   parse(source: SchemaSource, strict: boolean): Schema
   describe(schema: Schema, normalize: boolean): Description
   /** Returns undefined if the language does not support the format. */
   format?(schema: Schema, format: SchemaFormat): string | undefined
-  /** Returns the incompatibilities that prevent `reader` from reading all data written with `writer`. */
+  /** Returns the reasons why `reader` cannot read some of the data that `writer` allows. */
   canRead(reader: Schema, writer: Schema, comparison: Comparison): readonly Finding[]
   codec(schema: Schema): Codec
 }
@@ -27,7 +27,7 @@ interface Description {
 }
 
 export interface Comparison {
-  /** The names used for the two schemas in messages, such as "the new schema" and "version 3". */
+  /** The names by which messages refer to the two schemas, such as "the new schema" and "version 3". */
   readonly readerName: string
   readonly writerName: string
   readonly readerIsNew: boolean

@@ -6,7 +6,7 @@ import type { Outcome, SchemaFault } from './types.ts'
 /** Messages are truncated because they quote client input. */
 const MESSAGE_LENGTH_MAX = 1000
 
-/** Aborts the traversal of a schema or payload at any depth. `attempt` converts it to an outcome. */
+/** Thrown to abort the traversal of a schema or payload at any depth. `attempt` converts it to an outcome. */
 class Refusal extends Error {
   readonly kind: SchemaFault['kind']
 
@@ -59,7 +59,7 @@ export function payloadJson(text: string): Json {
   return parsed.ok ? parsed.value : payloadMismatch(`The data is not JSON: ${parsed.error}.`)
 }
 
-/** Bounds work that can grow much faster than its input. */
+/** A limit for work that can grow much faster than its input. */
 export class Budget {
   #left: number
   readonly #message: string

@@ -32,7 +32,7 @@ export interface ResolvedReference {
 }
 
 export interface SchemaFault {
-  /** `schema`: invalid schema. `payload`: the data does not match. `limit`: a limit was hit. `busy`: retriable. */
+  /** `schema`: invalid schema. `payload`: the data does not match. `limit`: a limit was hit. `busy`: retry later. */
   readonly kind: 'schema' | 'payload' | 'limit' | 'busy'
   readonly message: string
 }
@@ -41,18 +41,18 @@ export type Outcome<Value> = Result<Value, SchemaFault>
 
 export interface InspectOptions {
   readonly normalize?: boolean
-  /** Set if a registry has already accepted the schema. Then it is rejected only if it is unreadable. */
+  /** True if a registry has already accepted the schema. Such a schema is rejected only if it is unreadable. */
   readonly stored?: boolean
 }
 
 export interface SchemaFacts {
   /** The text to store and return to clients. */
   readonly text: string
-  /** Equal for schemas with the same type and content, regardless of formatting. References are not included. */
+  /** Schemas with the same type and content have the same fingerprint. Formatting and references are ignored. */
   readonly fingerprint: string
   /** For Avro, the fingerprint with references inlined. Otherwise the same as `fingerprint`. */
   readonly resolvedFingerprint: string
-  /** The full name of the Avro type or the first Protobuf message, or the title of a JSON Schema. */
+  /** The full name of the Avro type or of the first Protobuf message. For JSON Schema, it is the title. */
   readonly recordName: string | undefined
   /** Protobuf only: the full name of each message, keyed by its dot-separated indexes (`0`, `1.0`). */
   readonly messageNames: ReadonlyMap<string, string>
@@ -99,14 +99,14 @@ export interface DecodedPayload {
   readonly text: string
   /** Protobuf only: the full name of the message, or undefined for the first message in the schema. */
   readonly message: string | undefined
-  /** Whether encoding the text reproduces the original bytes. Reordered map entries, for example, can prevent that. */
+  /** Whether the text encodes back to the original bytes. It may not, for example if map entries are reordered. */
   readonly isReversible: boolean
 }
 
 export interface EncodeOptions {
   /** Protobuf only: the message name. Defaults to the first message. */
   readonly message?: string | undefined
-  /** Set if the API specifies Avro's JSON encoding, in which a string of one or two digits is a decimal's raw bytes. */
+  /** True if the API uses Avro's JSON encoding, where a string of one or two digits holds a decimal's raw bytes. */
   readonly isStandardJson?: boolean | undefined
 }
 

@@ -10,13 +10,13 @@ const INDEXES_MAX = 100
 /** Four varint bytes are enough for the message count of any schema. */
 const VARINT_BYTES_MAX = 4
 
-/** The record headers that can identify the schema instead of a payload prefix. */
+/** A record can identify its schema in these headers instead of in a payload prefix. */
 export const schemaHeaders = { key: '__key_schema_id', value: '__value_schema_id' } as const
 
 export type SchemaTag = { readonly id: number } | { readonly guid: string }
 
 /**
- * Returns the schema that a key or value refers to. `header` is the value of the matching `schemaHeaders` header, which
+ * Returns the schema that a key or value refers to. `header` is the value of the matching header in `schemaHeaders`. It
  * takes precedence over a prefix. Unrelated data can look like a prefix by chance.
  */
 export function readSchemaTag(data: Uint8Array, header?: Uint8Array | null): SchemaTag | undefined {
@@ -36,7 +36,7 @@ export function readPayload(type: SchemaType, data: Uint8Array, header?: Uint8Ar
   return payload && header ? { ...payload, bytes: data } : payload
 }
 
-/** Frames a key or value as serializers do. A Protobuf payload must have indexes. */
+/** Frames a key or value in the same way as serializers. A Protobuf payload must have indexes. */
 export function framePayload(id: number, { bytes, indexes }: Payload): Buffer {
   const prefix = Buffer.alloc(ID_END, ID_MAGIC)
   prefix.writeInt32BE(id, 1)

@@ -6,7 +6,7 @@ import { readPemStore } from './pem-store.ts'
 import type { Identity, StoreContent, StorePasswords } from './store-content.ts'
 import { StoreError } from './store-error.ts'
 
-/** Kafka's config keys that locate private keys and certificates. Clients use the same keys. */
+/** Kafka's config keys for the location of private keys and certificates. Clients use the same config keys. */
 export const storeKeys = [
   'ssl.key.password',
   'ssl.keystore.certificate.chain',
@@ -104,7 +104,7 @@ const JKS_MAGIC = 0xfeedfeed
 const JCEKS_MAGIC = 0xcececece
 const SEQUENCE_TAG = 0x30
 
-/** Detects the store type from its content. `ssl.keystore.type` is often wrong, because Java tolerates that. */
+/** Detects the store type from the content. `ssl.keystore.type` is often wrong, because Java tolerates a mismatch. */
 async function openStore(bytes: Buffer, passwords: StorePasswords): Promise<StoreContent> {
   const magic = bytes.length < 4 ? undefined : bytes.readUInt32BE(0)
   if (magic === JKS_MAGIC) return (await import('./jks-store.ts')).readJksStore(bytes, passwords)

@@ -1,4 +1,4 @@
-/** A DER value, the binary encoding of certificates (X.690). */
+/** A value in DER, the binary encoding that certificates use (X.690). */
 export interface DerValue {
   readonly tag: number
   readonly content: Buffer

@@ -1,10 +1,10 @@
-/** A Java regular expression translated to RE2 syntax. Both match identically on text without line breaks. */
+/** A Java regular expression, translated to RE2 syntax. The two match identically unless the text has line breaks. */
 export interface TranslatedPattern {
   readonly source: string
   readonly groupNumbers: ReadonlyMap<string, number>
 }
 
-/** If RE2 does not support a construct or would interpret it differently, throws an Error that names the construct. */
+/** Throws an Error that names any construct that RE2 does not support or would interpret differently. */
 export function translateJavaPattern(pattern: string): TranslatedPattern {
   // Java also expands \Q…\E before parsing.
   const unquoted = pattern.replaceAll(/\\Q(.*?)(?:\\E|$)|\\./gsu, (escape, quoted?: string) =>
@@ -18,7 +18,7 @@ interface Part {
   readonly canBeEmpty: boolean
 }
 
-/** Java's predefined character classes, without brackets. Only horizontal and vertical whitespace go beyond ASCII. */
+/** Java's predefined character classes, without brackets. All are ASCII, except horizontal and vertical whitespace. */
 const namedClasses: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     'Lower Upper ASCII Alpha Digit Alnum Punct Graph Print Blank Cntrl XDigit Space'.split(' ').flatMap((name) => [
@@ -150,7 +150,7 @@ class Translator {
     if (this.#flags.has('i') && /^p\{(?:Lower|Upper|L[lut])\}/i.test(name)) {
       throw new Error(`\\${name} is not supported together with the flag i`)
     }
-    // RE2 uses the same names as Java for Unicode categories such as \p{L}, and rejects Java's other property names.
+    // RE2 shares Java's names for Unicode categories such as \p{L}. It rejects Java's other property names.
     return namedClasses[name] ?? `\\${name}`
   }
 

@@ -30,8 +30,8 @@ export function readJksStore(bytes: Buffer, passwords: StorePasswords): StoreCon
 const SHA1_BYTES = 20
 
 /**
- * Reverses the JDK's key protection, which stores a salt, the key XORed with a chain of SHA-1 hashes, and a checksum.
- * The library is not used, because it rejects keys other than RSA, DSA and EC.
+ * Reverses the JDK's key protection. The protected form has three parts: a salt, the key XORed with a chain of SHA-1
+ * hashes, and a checksum. The library is not used, because it supports only RSA, DSA and EC keys.
  */
 function decryptKey(protectedKey: Buffer, password: string): Buffer {
   const { content } = derValues(firstValue(protectedKey).content)[1]!

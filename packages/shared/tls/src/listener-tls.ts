@@ -38,7 +38,7 @@ export interface ListenerTlsOptions {
   readonly metrics: Metrics
   /** Throws an Error if Node cannot use the parameters. */
   readonly tryParameters: (parameters: TlsParameters) => void
-  /** An additional check of replacement certificates. Returns the reason to reject them, if any. */
+  /** An additional check for replacement certificates. Returns the reason for rejecting them, if any. */
   readonly refuseNew?: (next: Certificates, tls: ListenerTls) => string | undefined
 }
 
@@ -57,7 +57,7 @@ export class ListenerTls {
   readonly #onReplaced: ((parameters: TlsParameters) => void)[] = []
   #loaded: Loaded
   #refusal: string | undefined
-  /** Files that failed to load. If unchanged, they are retried only after a delay, as decryption can take a second. */
+  /** Files that failed to load. Decryption can take a second, so unchanged files are retried only after a delay. */
   #unusable: { readonly state: string; readonly retryAtMs: number } | undefined
 
   /** Rejects with a StoreError that explains what to fix. */
@@ -103,7 +103,7 @@ export class ListenerTls {
     this.#onReplaced.push(use)
   }
 
-  /** Returns the principal for a client certificate, or the reason why it has none. */
+  /** Returns the principal for a client certificate. If no principal can be derived, returns the reason. */
   userOf(certificate: X509Certificate): Result<string, string> {
     const subject = subjectName(certificate)
     const name = this.#nameOf(subject)
@@ -117,7 +117,7 @@ export class ListenerTls {
     await this.refresh()
   }
 
-  /** Reloads the certificates if their files or settings have changed, unless the new ones are unusable. */
+  /** Reloads the certificates if their files or settings changed. Keeps the old ones if the new ones are unusable. */
   async refresh(): Promise<void> {
     const { listener, logger, clock } = this.#options
     try {

@@ -3,7 +3,7 @@ import forge from 'node-forge'
 import { type DerValue, derValues, integerOf, octetsOf, oidText } from './der.ts'
 import { StoreError } from './store-error.ts'
 
-/** Password-based encryption and integrity in PKCS12 (RFC 7292, RFC 8018), by object identifier. */
+/** The object identifiers for password-based encryption and integrity in PKCS12 (RFC 7292, RFC 8018). */
 const pbes2 = '1.2.840.113549.1.5.13'
 const pbkdf2 = '1.2.840.113549.1.5.12'
 
@@ -45,7 +45,7 @@ const macDigests: Readonly<Record<string, Digest>> = {
 const SEQUENCE_TAG = 0x30
 const Purpose = { key: 1, iv: 2, mac: 3 } as const
 
-/** Throws a StoreError for an unknown algorithm. A wrong password throws another error or, rarely, yields garbage. */
+/** Throws a StoreError for an unknown algorithm. A wrong password causes a different error or, rarely, garbage. */
 export function decrypt(algorithm: DerValue, data: Buffer, password: string): Buffer {
   const [id, parameters] = derValues(algorithm.content)
   if (oidText(id!.content) === pbes2) return decryptPbes2(parameters!, data, password)

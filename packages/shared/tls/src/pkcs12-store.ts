@@ -11,7 +11,7 @@ const Oid = {
   certificateBag: '1.2.840.113549.1.12.10.1.3',
   /** Links a key and its certificate. */
   localKeyId: '1.2.840.113549.1.9.21',
-  /** Java's attribute for a certificate that is trusted rather than just part of a chain. */
+  /** Java's attribute that marks a certificate as trusted, as opposed to just being part of a chain. */
   trusted: '2.16.840.1.113894.746875.1.1'
 } as const
 
@@ -24,9 +24,9 @@ interface Bag {
 const fieldsOf = ({ content }: DerValue): DerValue[] => derValues(content)
 
 /**
- * Reads a PKCS12 store (RFC 7292), even if it uses the encryption of old JDKs, which OpenSSL rejects. Node could open
- * newer files itself, but would trust every certificate in them. Entries other than private keys and certificates are
- * ignored.
+ * Reads a PKCS12 store (RFC 7292). This also works for stores from old JDKs, whose encryption OpenSSL rejects. Node
+ * could open newer files itself, but it would trust every certificate in them. Entries other than private keys and
+ * certificates are ignored.
  */
 export function readPkcs12Store(bytes: Buffer, passwords: StorePasswords): StoreContent {
   const bags = openBags(bytes, passwords.store)
@@ -42,7 +42,7 @@ export function readPkcs12Store(bytes: Buffer, passwords: StorePasswords): Store
   const having = (attribute: string): X509Certificate[] =>
     entries.filter(({ attributes }) => attributes.has(attribute)).map(({ certificate }) => certificate)
   const marked = having(Oid.trusted)
-  // Only Java marks certificates as trusted. If none is marked, all are trusted unless the store contains a key.
+  // Only Java marks certificates as trusted. If a store has no marks and no key, all its certificates are trusted.
   if (keyBags.length === 0) return { identities, trusted: marked.length > 0 ? marked : certificates }
   // As in Java, a key entry's own certificate is trusted, but its issuers are not.
   const linked = having(Oid.localKeyId)

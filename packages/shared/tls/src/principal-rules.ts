@@ -12,8 +12,8 @@ const ruleText = /\s*(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([L
 const lineBreak = /[\n\r\u0085\u2028\u2029]/
 
 /**
- * Compiles `ssl.principal.mapping.rules` (KIP-371). The first rule whose pattern matches the whole subject applies.
- * Every accepted rule gives the same principal as in Kafka. Any other rule causes an Error that names the rule.
+ * Compiles `ssl.principal.mapping.rules` (KIP-371). The mapping uses the first rule that matches the whole subject. If
+ * a rule might not give the same principal as in Kafka, throws an Error that names the rule.
  */
 export function compileMappingRules(text: string): NameMapping {
   const rules: NameMapping[] = []

@@ -19,8 +19,8 @@ export interface StoreContent {
 }
 
 /**
- * Builds a key's chain from an unordered list, ignoring unrelated certificates. Returns undefined if no certificate
- * matches the key.
+ * Builds a key's certificate chain from an unordered list, ignoring unrelated certificates. Returns undefined if no
+ * certificate matches the key.
  */
 export function identityOf(key: KeyObject, certificates: readonly X509Certificate[]): Identity | undefined {
   const own = certificates.find((certificate) => certificate.checkPrivateKey(key))

@@ -20,8 +20,8 @@ const VERSION_TAG = 0xa0
 const SUBJECT_INDEX = 4
 
 /**
- * Formats a certificate's subject as Java does (RFC 2253), for example `CN=alice,OU=shop,O=Example`. Mapping rules,
- * ACLs and `super.users` written for Kafka use this format.
+ * Formats a certificate's subject as Java does (RFC 2253), for example `CN=alice,OU=shop,O=Example`. Kafka's mapping
+ * rules, ACLs and `super.users` all use this format.
  */
 export function subjectName({ raw }: X509Certificate): string {
   const [certificate] = derValues(raw)

@@ -3,7 +3,7 @@ import type { ListenerTls } from './listener-tls.ts'
 
 const POLL_INTERVAL_MS = 10_000
 
-/** Checks the listeners' certificate files for changes every 10 s until cancelled, using a single timer. */
+/** Checks the listeners' certificate files for changes every 10 s until cancelled. All listeners share one timer. */
 export function watchCertificates(listeners: readonly ListenerTls[], scheduler: Scheduler): Timer {
   if (listeners.length === 0) return { cancel: () => {} }
   let timer: Timer | undefined

@@ -6,7 +6,8 @@ import { defaultBrokerConfig } from '@gregor/config'
 import { CertificateAuthority } from '../../../../test/support/certificates.ts'
 import { loadCertificates, subjectName } from '../src/index.ts'
 
-// Created with openssl or keytool (JDK 17 and 25). Valid for 100 years, with the password "changeit".
+// These stores were created with openssl or keytool (JDK 17 and 25). They are valid for 100 years. The password is
+// "changeit".
 const store = (name: string): string => fileURLToPath(new URL(`stores/${name}`, import.meta.url))
 const load = (values: Readonly<Record<string, string>>): ReturnType<typeof loadCertificates> =>
   loadCertificates({ ...defaultBrokerConfig, ...values }, (path) => readFile(path))

@@ -15,7 +15,7 @@ const root = new CertificateAuthority()
 const file = (name: string): string => join(root.folder, name)
 afterAll(() => root.remove())
 
-/** Writes NAME.pem, and NAME.store with the key and the chain. */
+/** Writes the certificate to NAME.pem. Writes the key and the chain to NAME.store. */
 function issue(name: string, issuer: string, isAuthority = false): void {
   const key = '-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'
   const signer = `-CA ${issuer}.pem -CAkey ${issuer}.key -addext basicConstraints=CA:${isAuthority}`

@@ -3,7 +3,8 @@ import { FindCoordinatorApi } from '../../../../packages/shared/protocol/dist/me
 import { withConnection } from '../../connection.mjs'
 
 /**
- * Error codes that every client retries: the coordinator is loading or has moved, or a transaction is still completing.
+ * Every client retries after these errors. They mean that the coordinator is loading or has moved, or that a
+ * transaction is still completing.
  */
 const AGAIN = new Set([14, 15, 16, 51])
 const AGAIN_MS = 20

@@ -3,7 +3,7 @@ import { openConnection } from '../../connection.mjs'
 import { growth } from '../growth.mjs'
 import { refused } from './refused.mjs'
 
-/** Many clients connect at the same time, spread over the brokers, and request cluster metadata. */
+/** Many clients connect at once and request cluster metadata. The connections are spread over the brokers. */
 export const connectionsAtOnce = growth([100, 300, 1000], (cluster, size) => {
   const clients = []
   return {

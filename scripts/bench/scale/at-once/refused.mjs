@@ -1,4 +1,4 @@
-/** Counts how many of the `wanted` responses are missing or failed, and prints the first error. */
+/** Counts the missing and failed responses out of `wanted`. Prints the first error. */
 export function refused(responses, wanted) {
   const wrong = responses.filter(({ errorCode }) => errorCode !== 0)
   if (wrong.length > 0) {

@@ -10,7 +10,7 @@ import { refused } from './refused.mjs'
 const TIMEOUT_MS = 60_000
 const TOPIC = 2
 
-/** Creates single-partition topics with a replica on each broker, all in one request. */
+/** Creates many topics in one request. Each topic has one partition, with a replica on every broker. */
 export const topicsAtOnce = growth([333, 1000, 3333], (cluster, size) => {
   const names = Array.from({ length: size }, (_, index) => `at-once.${size}.${index}`)
   const ask = (...request) => withConnection(cluster.ports[0], (connection) => connection.request(...request))

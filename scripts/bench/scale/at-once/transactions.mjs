@@ -11,7 +11,9 @@ import { refused } from './refused.mjs'
 const PARTITIONS = 30
 const TRANSACTIONS_EACH = 3
 
-/** Each transactional id has its own connection, writes to a partition led by its coordinator, and commits. */
+/**
+ * Each transactional producer has its own connection. It writes to a partition that its coordinator leads, and commits.
+ */
 export const transactionsAtOnce = growth([100, 300, 1000], async (cluster, size) => {
   const topic = await createTopic(cluster, { name: `transactions-${size}`, partitions: PARTITIONS })
   const ids = Array.from({ length: size }, (_, index) => `id-${size}-${index}`)

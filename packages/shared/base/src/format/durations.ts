@@ -2,7 +2,7 @@ import { countText, plural } from './amounts.ts'
 
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, min: 60_000, h: 3_600_000, d: 86_400_000 }
 
-/** Describes the syntax of `parseSpan` in error messages. */
+/** The text that error messages use to describe the syntax that `parseSpan` accepts. */
 export const spanWords = 'a number and a unit, as in 500ms, 30s, 5m, 2h or 1d'
 
 /** Parses a duration such as `30s` into milliseconds. Returns undefined if the text is not a duration. */
@@ -11,7 +11,7 @@ export function parseSpan(text: string): number | undefined {
   return amount === undefined ? undefined : Math.round(Number(amount) * unitMs[unit]!)
 }
 
-/** `850 ms`, `12.3 s`, `5 min 3 s`, `7 h 12 min`, `3 d 4 h`. */
+/** Formats a duration, such as `850 ms`, `12.3 s`, `5 min 3 s`, `7 h 12 min` or `3 d 4 h`. */
 export function duration(ms: number): string {
   if (ms < 1000) return `${Math.round(ms)} ms`
   if (ms < 60_000) return `${(ms / 1000).toFixed(1)} s`
@@ -21,7 +21,7 @@ export function duration(ms: number): string {
   return minutes < 1440 ? twoUnits(minutes, 60, 'h', 'min') : twoUnits(Math.floor(minutes / 60), 24, 'd', 'h')
 }
 
-/** `850 ms`, `12 s`, `5 min`, `7 h 12 min`, `3 d`: a rounded form of `duration` for dashboards. */
+/** A rounded form of `duration` for dashboards, such as `850 ms`, `12 s`, `5 min`, `7 h 12 min` or `3 d`. */
 export function durationText(ms: number): string {
   if (ms < 999.5) return `${countText(ms < 10 ? ms : Math.round(ms))} ms`
   const seconds = Math.round(ms / 1000)
@@ -31,7 +31,7 @@ export function durationText(ms: number): string {
   return duration((minutes < 1440 ? minutes : Math.round(minutes / 60) * 60) * 60_000).replace(/ 0 \w+$/, '')
 }
 
-/** `45 s`, `12 min`, `7 h`, `3 days`. Uses a single unit, so that a headline does not change every second. */
+/** Rounds to one unit (`45 s`, `12 min`, `7 h`, `3 days`), so that a headline does not change every second. */
 export function roughly(ms: number): string {
   if (ms < 60_000) return `${Math.round(ms / 1000)} s`
   if (ms < 7_200_000) return `${Math.round(ms / 60_000)} min`

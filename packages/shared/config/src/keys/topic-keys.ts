@@ -13,7 +13,7 @@ import {
 } from '../config-key.ts'
 import { unsupportedTopicKeys } from './unsupported-topic-keys.ts'
 
-/** A list of replicas, as kafka-reassign-partitions sets it (KIP-73). */
+/** A list of replicas, in the format that kafka-reassign-partitions writes (KIP-73). */
 const throttledReplicas = (what: string): ReturnType<typeof listKey> =>
   listKey({
     defaultValue: [],
@@ -274,7 +274,7 @@ export type TopicKeyName = keyof typeof topicKeys
 /** The typed values of a topic's config, by key: `config['min.insync.replicas']`. */
 export type TopicConfigValues = ConfigValues<typeof topicKeys>
 
-/** The config of a topic that sets nothing. */
+/** The config of a topic without overrides. */
 export const defaultTopicConfig: TopicConfigValues = defaultValues(topicKeys)
 
 /** Every config that a topic may have, including those that accept only their default. */

@@ -14,7 +14,7 @@ interface Token {
   readonly text: string
 }
 
-/** Matches whitespace and comments (which start with a slash, as in Java), then a quoted string, a word or a symbol. */
+/** Skips whitespace and Java-style comments, and then matches a quoted string, a word or a symbol. */
 const pattern =
   /(?:\s|\/\*[^]*?\*\/|\/[^\n]*(?:\n|$))*(?:"((?:[^"\\\n]|\\[^])*)"|'((?:[^'\\\n]|\\[^])*)'|([\w$.\-\u0080-\uffff]+)|([^])|$)/y
 

@@ -7,13 +7,13 @@ import { readTokenSettings, type TokenSettings } from './token-settings.ts'
 export type MechanismSettings = PasswordMechanism | TokenMechanism
 
 interface AnyMechanism {
-  /** `connections.max.reauth.ms`: how long a login is valid. 0 means for the lifetime of the connection. */
+  /** How long a login is valid (`connections.max.reauth.ms`). With 0, it lasts as long as the connection. */
   readonly lifetimeMs: number
 }
 
 export interface PasswordMechanism extends AnyMechanism {
   readonly name: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512'
-  /** Passwords by user name; empty for SCRAM, whose users are in the cluster's metadata. */
+  /** Passwords by user name. Empty for SCRAM, because SCRAM users are stored in the cluster's metadata. */
   readonly accounts: ReadonlyMap<string, string>
   /** The account that Kafka brokers would use to log in to this listener. */
   readonly own: Account | undefined
@@ -131,7 +131,7 @@ const tokenHandlers = ['', 'secured.'].map(
   (subpackage) => `org.apache.kafka.common.security.oauthbearer.${subpackage}OAuthBearerValidatorCallbackHandler`
 )
 
-/** Rejects a custom class for checking passwords or tokens. Ignoring the class could admit users that it rejects. */
+/** Rejects a custom password or token checker. Ignoring the class could admit users that it would have rejected. */
 function rejectCustomHandler({ config, listener, name, reject }: MechanismOptions): void {
   const key = nameInForce(config, { listener, mechanism: name }, 'sasl.server.callback.handler.class')
   if (key === undefined) return

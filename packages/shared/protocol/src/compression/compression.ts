@@ -25,8 +25,8 @@ export function compress(codec: CompressionCodec, data: Buffer, level?: number):
 }
 
 /**
- * Decompresses to at most `bytesMax` bytes, and never allocates more than that. Throws a ProtocolError with
- * MESSAGE_TOO_LARGE if the limit is exceeded, or with CORRUPT_MESSAGE if the data is invalid.
+ * Decompresses `data` without ever allocating more than `bytesMax` bytes. Throws a ProtocolError with MESSAGE_TOO_LARGE
+ * if the output exceeds that limit, or with CORRUPT_MESSAGE if the data is invalid.
  */
 export function decompress(codec: CompressionCodec, data: Buffer, bytesMax: number): Buffer {
   switch (codec) {

@@ -1,10 +1,10 @@
 /**
- * Writes LZ4 blocks (https://github.com/lz4/lz4/blob/dev/doc/lz4_Block_format.md) with better compression than the
+ * Writes LZ4 blocks (https://github.com/lz4/lz4/blob/dev/doc/lz4_Block_format.md). This code compresses better than the
  * library, which has only one level. Like the "high compression" mode that Kafka uses, it compares each position with
  * several earlier positions. Each level doubles the number of comparisons.
  */
 const MATCH_BYTES_MIN = 4
-/** The format requires a block to end with literals, and its last match to start a minimum distance from the end. */
+/** A block must end with literals. Its last match must start at least a fixed distance before the end. */
 const LITERALS_AT_END = 5
 const MATCH_START_MARGIN = 12
 const HASH_BITS = 15
@@ -48,7 +48,7 @@ interface Match {
 class MatchSearch {
   readonly #block: Buffer
   readonly #attemptsMax: number
-  /** Hash chains: the last position for each four-byte hash, and the predecessor of each position. -1 means none. */
+  /** Hash chains. They store the last position of each four-byte hash and each position's predecessor, or -1. */
   readonly #last = new Int32Array(2 ** HASH_BITS).fill(-1)
   readonly #before: Int32Array
   #next = 0

@@ -1,6 +1,6 @@
 import { corrupt } from './faults.ts'
 
-/** Parses just enough of zstd frames (RFC 8878, 3.1) to bound their decompressed size before they reach a decoder. */
+/** Partly parses zstd frames (RFC 8878, 3.1) to find their maximum decompressed size before decoding them. */
 const FRAME_MAGIC = 0xfd2fb528
 const SKIPPABLE_MAGIC = 0x184d2a50
 const BLOCK_BYTES_MAX = 128 * 1024

@@ -3,7 +3,7 @@ import * as zlib from 'node:zlib'
 import { corrupt, isBeyondOutputMax, tooLarge } from './faults.ts'
 import { zstdFrames } from './zstd-frames.ts'
 
-/** The zstd functions that node:zlib has had since Node 22.15. */
+/** The zstd functions in node:zlib, which were added in Node 22.15. */
 interface ZstdOfNode {
   zstdCompressSync(data: Uint8Array, options: { params: Record<number, number> }): Buffer
   zstdDecompressSync(data: Uint8Array, options: { maxOutputLength: number }): Buffer
@@ -20,8 +20,8 @@ let wasm: ZstdOfWasm | undefined
 let loading: Promise<void> | undefined
 
 /**
- * Loads a zstd implementation if this Node version has none built in, and otherwise resolves immediately. A process
- * must await this before it handles records.
+ * Loads a zstd implementation, unless this Node version has one built in. A process must await this function before it
+ * handles records.
  */
 export function prepareZstd(): Promise<void> {
   if (node) return Promise.resolve()

@@ -84,7 +84,7 @@ function decodeScalar(
   return compactible ? pick(plan, struct, field, compact, plain) : plain
 }
 
-/** Selects the compact or the classic form, at generation time if the field's versions allow it. */
+/** Selects the compact or the classic form. If possible, the choice is made at generation time. */
 function pick(plan: MessagePlan, struct: PlannedStruct, field: PlannedField, compact: string, plain: string): string {
   const ofStruct = flexibility(plan.flexibleFrom, struct.reach)
   const settled = ofStruct === 'sometimes' ? flexibility(plan.flexibleFrom, field.presence) : ofStruct
@@ -148,7 +148,7 @@ function decodeElement(
   return pick(plan, struct, field, 'reader.compactString()', 'reader.string()')
 }
 
-/** Emits the decoding of the tagged fields at the end of a struct in a flexible version. */
+/** Emits code that decodes the tagged fields, which end a struct in flexible versions. */
 function decodeTagged(
   plan: MessagePlan,
   struct: PlannedStruct,

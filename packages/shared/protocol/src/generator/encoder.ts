@@ -24,7 +24,7 @@ export function emitEncoder(plan: MessagePlan, struct: PlannedStruct): string {
   return `export function encode${struct.name}(${parameters}): void {\n${indent(text)}\n}\n`
 }
 
-/** Returns an expression for a field's value, or its default if the input omits it. */
+/** Returns an expression that evaluates to a field's value, or to the default if the input omits the field. */
 function inputValue(plan: MessagePlan, field: PlannedField): string {
   const value = `message.${field.name}`
   if (!field.optional) return value
@@ -125,7 +125,7 @@ function encodeElement(plan: MessagePlan, struct: PlannedStruct, field: PlannedF
   return text.includes('\n') ? `{\n${indent(text)}\n}` : text
 }
 
-/** Selects the compact or the classic statement, at generation time if the field's versions allow it. */
+/** Selects the compact or the classic statement. If possible, the choice is made at generation time. */
 function pick(plan: MessagePlan, struct: PlannedStruct, field: PlannedField, compact: string, plain: string): string {
   const ofStruct = flexibility(plan.flexibleFrom, struct.reach)
   const settled = ofStruct === 'sometimes' ? flexibility(plan.flexibleFrom, field.presence) : ofStruct
@@ -133,7 +133,7 @@ function pick(plan: MessagePlan, struct: PlannedStruct, field: PlannedField, com
   return settled === 'always' ? compact : plain
 }
 
-/** Emits the encoding of a struct's tagged fields. Only fields that differ from their defaults are written. */
+/** Emits code that encodes a struct's tagged fields. It writes only the fields that differ from their defaults. */
 function encodeTagged(
   plan: MessagePlan,
   struct: PlannedStruct,

@@ -3,7 +3,7 @@ import type { ApiSchema } from '../schema/schema.ts'
 import { banner, emitFile, kebab } from './file.ts'
 import { planMessage } from './plan.ts'
 
-/** Returns the text of each generated file, by its name in src/messages. */
+/** Returns the text of each generated file, keyed by its name in src/messages. */
 export function generateFiles(): Map<string, string> {
   const files = new Map<string, string>()
   for (const schema of [...apiSchemas, ...dataSchemas]) files.set(`${kebab(schema.name)}.ts`, emitFile(schema))

@@ -2,7 +2,7 @@ import { invariant } from '@gregor/base'
 import type { Field, FieldOptions, FieldType, MessageSchema, Struct } from '../schema/schema.ts'
 import { intersect, parseVersions, type VersionRange } from '../schema/versions.ts'
 
-/** A field whose version ranges are resolved against the versions in which its struct occurs. */
+/** A field whose version ranges are narrowed to the versions in which its struct occurs. */
 export interface PlannedField {
   readonly name: string
   /** The name of the local variable that holds the field. It differs from `name` only to avoid a name clash. */

@@ -16,7 +16,7 @@ const SCALARS: Readonly<Record<ScalarType, string>> = {
   records: 'Buffer'
 }
 
-/** Returns a field's TypeScript type, either as decoded or as an encoder accepts it. */
+/** Returns a field's TypeScript type, either for decoder output or for encoder input. */
 export function typeOf(plan: MessagePlan, field: PlannedField, input: boolean): string {
   const orNull = field.nullable || field.options.default === null ? ' | null' : ''
   return bareType(plan, field, input) + orNull

@@ -42,8 +42,8 @@ export class BatchBuilder {
   }
 
   /**
-   * Returns the current batch, which must have at least one record. An uncompressed batch is a view that is valid until
-   * the next call to the builder.
+   * Returns the current batch, which must have at least one record. An uncompressed batch is returned as a view, which
+   * is valid only until the next call to the builder.
    */
   build(options: BatchOptions = {}): Buffer {
     return finishBatch(this.#buffer.subarray(0, this.#end), {

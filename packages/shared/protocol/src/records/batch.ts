@@ -30,7 +30,7 @@ export const isTransactional = (attributes: number): boolean => (attributes & AT
 export const isControl = (attributes: number): boolean => (attributes & ATTRIBUTE.CONTROL) !== 0
 export const hasLogAppendTime = (attributes: number): boolean => (attributes & ATTRIBUTE.LOG_APPEND_TIME) !== 0
 
-/** Whether the base timestamp field holds the time after which compaction may remove the batch (KIP-534). */
+/** Whether the base timestamp field holds the delete horizon, after which compaction may remove data (KIP-534). */
 export const hasDeleteHorizon = (attributes: number): boolean => (attributes & ATTRIBUTE.DELETE_HORIZON) !== 0
 
 /** All fields of a batch header, for callers that need most of them. This allocates one object per batch. */
@@ -88,7 +88,7 @@ export const hasValidCrc = (buffer: Buffer, at = 0): boolean => computeCrc(buffe
 
 /**
  * Computes the CRC-32C of consecutive complete batches. `before` is the checksum of the preceding bytes. For a large
- * batch, the stored CRC is used instead of reading the records, so that CRC must be valid.
+ * batch, this function uses the stored CRC and does not read the records, so that CRC must be valid.
  */
 export function crcOfBatches(batches: Buffer, before = 0): number {
   let crc = before
@@ -116,7 +116,7 @@ export function setLeaderEpoch(buffer: Buffer, at: number, epoch: number): void 
   buffer.writeInt32BE(epoch, at + BATCH.LEADER_EPOCH)
 }
 
-/** Sets the append time as the timestamp of all records (message.timestamp.type=LogAppendTime), and updates the CRC. */
+/** Gives all records the append time as their timestamp (message.timestamp.type=LogAppendTime). Updates the CRC. */
 export function setLogAppendTime(buffer: Buffer, at: number, timestamp: number): void {
   buffer.writeInt16BE(attributesOf(buffer, at) | ATTRIBUTE.LOG_APPEND_TIME, at + BATCH.ATTRIBUTES)
   writeInt64(buffer, at + BATCH.MAX_TIMESTAMP, timestamp)

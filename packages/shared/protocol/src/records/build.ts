@@ -15,7 +15,7 @@ import {
 import type { NewRecord } from './record.ts'
 import { putVarint, putVarlong, varintBytes, varlongBytes } from './varint.ts'
 
-/** The header fields of a batch that do not come from its records. */
+/** The batch header fields that are not derived from the records. */
 export interface BatchOptions {
   /** Defaults to 0, because the log assigns offsets. */
   readonly baseOffset?: number
@@ -29,7 +29,7 @@ export interface BatchOptions {
   readonly control?: boolean
   /** If set, all records get this timestamp instead of their own. */
   readonly logAppendTime?: number
-  /** The time after which compaction may remove a batch that is an end marker or contains only tombstones (KIP-534). */
+  /** When compaction may remove the batch. Applies to end markers and to batches with only tombstones (KIP-534). */
   readonly deleteHorizon?: number
 }
 
@@ -68,7 +68,7 @@ export function finishBatch(plain: Buffer, batch: BatchOptions & RecordsSummary)
   return putHeader(Buffer.concat([plain.subarray(0, BATCH_HEADER_BYTES), compressed]), batch)
 }
 
-/** Encodes the records after space reserved for the header. */
+/** Reserves space for the header and encodes the records after it. */
 function encodeRecords(records: readonly NewRecord[], baseTimestamp: number): Buffer {
   const lengths: number[] = []
   let bytes = BATCH_HEADER_BYTES
@@ -110,7 +110,7 @@ export function recordBytes({ key, value, headers = [] }: NewRecord, delta: Reco
 
 const sizedBytes = (value: Uint8Array | null): number => (value === null ? 1 : varintBytes(value.length) + value.length)
 
-/** Writes the part of a record after its length, and returns the end position. */
+/** Writes everything that follows a record's length prefix. Returns the end position. */
 export function putRecord(
   buffer: Buffer,
   start: number,

@@ -8,10 +8,10 @@ import { skimRecord } from './skim-record.ts'
 import type { RecordsFault } from './validate.ts'
 import { putVarint, readVarint, readVarlong, varintBytes } from './varint.ts'
 
-/** Facts about the records that decide whether the batch must be rewritten. */
+/** The properties of the records that determine whether their batch must be rewritten. */
 export interface RecordsSummary {
   readonly maxTimestamp: number
-  /** Whether the offsets increase by one from the base offset, as producers send them. */
+  /** Whether the offsets count up from the base offset without gaps, which is how producers send them. */
   readonly consecutive: boolean
 }
 

@@ -14,7 +14,7 @@ export interface EndTransaction {
   readonly timestamp: number
 }
 
-/** Builds the batch that ends a transaction in a partition, which contains one control record (KIP-98). */
+/** Builds the batch that ends a transaction in a partition. The batch contains one control record (KIP-98). */
 export function buildEndTransactionBatch(marker: EndTransaction): Buffer {
   const { type, producerId, producerEpoch, coordinatorEpoch, timestamp } = marker
   const key = Buffer.from([0, 0, 0, type])

@@ -1,7 +1,7 @@
 /**
  * The field positions of a record batch (format 2, https://kafka.apache.org/documentation/#recordbatch). The CRC covers
- * everything from the attributes on. The base offset, length and leader epoch come before it, so a broker can set them
- * without recomputing it.
+ * the attributes and everything after them. The base offset, length and leader epoch come earlier, so a broker can set
+ * them without recomputing the CRC.
  */
 export const BATCH = {
   BASE_OFFSET: 0,

@@ -19,15 +19,15 @@ export interface BatchCompression {
 /** The processing to apply to a client's batch before it is appended. */
 export interface BatchRules extends RecordRules {
   /**
-   * The compression for storing the batch. A batch that already uses this codec is left unchanged, regardless of its
-   * level. If undefined, the batch is stored as received.
+   * The compression with which the batch is stored. A batch that already uses this codec is left unchanged, regardless
+   * of its level. If undefined, the batch is stored as received.
    */
   readonly compression: BatchCompression | undefined
 }
 
 /**
- * Validates the records of a batch whose header is valid, and recompresses them if a different codec is required. The
- * header's producer, sequence and timestamps are preserved. Returns the given buffer or a replacement.
+ * Validates the records of a batch, and recompresses them if a different codec is required. The header must already be
+ * valid. Its producer, sequence and timestamps are preserved. Returns the given buffer or a replacement.
  */
 export function prepareBatch(batch: Buffer, rules: BatchRules, unpackedBytesMax: number): Result<Buffer, RecordsFault> {
   const header = readBatchHeader(batch)
@@ -56,12 +56,12 @@ function unpack(packed: Buffer, codec: CompressionCodec, bytesMax: number): Resu
       const message = `The broker does not have enough memory to validate a record batch that decompresses to more than ${bytesMax} bytes (a fraction of gregor.memory.max.bytes); send smaller batches.`
       return err({ code: error.code, message })
     }
-    // Retrying would not help, because the CRC shows that these are the bytes that the client sent.
+    // Retrying would not help, because the CRC shows that the batch arrived intact.
     return err({ code: ErrorCode.INVALID_RECORD, message: `The records cannot be decompressed (${error.message}).` })
   }
 }
 
-/** Corrects the maximum timestamp if the client sent a different one. */
+/** Corrects the maximum timestamp if the client sent the wrong value. */
 function withMaxTimestamp(batch: Buffer, header: BatchHeader, maxTimestamp: number): Buffer {
   if (header.maxTimestamp === maxTimestamp) return batch
   writeInt64(batch, BATCH.MAX_TIMESTAMP, maxTimestamp)

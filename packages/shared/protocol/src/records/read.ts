@@ -16,9 +16,9 @@ import type { KafkaRecord, RecordHeader } from './record.ts'
 import { readVarint, readVarlong } from './varint.ts'
 
 /**
- * Yields the records of the batch at `at`, decompressing them if necessary. Only for tools, replay of internal topics,
- * compaction and conversions, because the normal produce and fetch paths never decode records. Throws a ProtocolError
- * with CORRUPT_MESSAGE for an invalid batch, or with MESSAGE_TOO_LARGE if it decompresses to more than
+ * Yields the records of the batch at `at`, decompressing them if necessary. It is only for tools, compaction,
+ * conversions and the replay of internal topics. The normal produce and fetch paths never decode records. Throws a
+ * ProtocolError with CORRUPT_MESSAGE if the batch is invalid, or with MESSAGE_TOO_LARGE if it decompresses to more than
  * `decompressedBytesMax`.
  */
 export function* recordsOf(

@@ -1,7 +1,7 @@
 import { ErrorCode } from '../errors.ts'
 import type { RecordError, RecordsFault } from './validate.ts'
 
-/** A leader's requirements for each record, beyond what the batch header shows. */
+/** The rules that a leader checks for each record, in addition to its checks of the batch header. */
 export interface RecordRules {
   /** True for a compacted topic, where a keyless record would be acknowledged and then lost in the next compaction. */
   readonly needsKeys: boolean

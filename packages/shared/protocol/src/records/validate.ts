@@ -27,7 +27,7 @@ export interface RecordError {
   readonly message: string
 }
 
-/** Why a batch is rejected: the response's error code and a sentence for its error_message. */
+/** The reason for rejecting a batch, as an error code and an error_message for the response. */
 export interface RecordsFault {
   readonly code: ErrorCode
   readonly message: string
@@ -40,8 +40,8 @@ type Checked = Result<BatchHeader, RecordsFault>
 const ZSTD_VERSION_MIN = 7
 
 /**
- * Validates what a client sent for one partition. It must be exactly one batch with a valid header and a matching CRC.
- * The records themselves are not inspected.
+ * Checks that a client sent exactly one batch for a partition, and that the batch has a valid header and a matching
+ * CRC. The records themselves are not inspected.
  */
 export function validateProduceBatch(records: Buffer | null, limits: ProduceLimits): Checked {
   if (records === null || records.length === 0) {

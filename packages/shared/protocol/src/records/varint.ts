@@ -1,6 +1,6 @@
 import { malformed } from '../wire/protocol-error.ts'
 
-/** Signed varints in records are zigzag encoded, with at most 5 bytes for 32 bits and 10 bytes for 64 bits. */
+/** Signed varints in records are zigzag-encoded. They take at most 5 bytes for 32 bits, or 10 bytes for 64 bits. */
 
 export function varintBytes(value: number): number {
   let rest = ((value << 1) ^ (value >> 31)) >>> 0

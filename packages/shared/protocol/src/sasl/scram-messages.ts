@@ -12,9 +12,9 @@ export interface ClientFirst {
   readonly nonce: string
   /** Comma-separated `name=value` pairs, or '' for none. */
   readonly extensions: string
-  /** The part before the user name, which the final message must repeat. */
+  /** The part before the user name. The final message must repeat this part. */
   readonly header: string
-  /** The rest of the message, which both sides sign. */
+  /** The rest of the message. Both sides sign this text. */
   readonly bare: string
 }
 
@@ -29,7 +29,7 @@ export interface ClientFinal {
   readonly header: string
   readonly nonce: string
   readonly proof: Buffer
-  /** The message without the proof, which both sides sign. */
+  /** The message without the proof. Both sides sign this text. */
   readonly withoutProof: string
 }
 

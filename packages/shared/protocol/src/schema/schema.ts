@@ -14,7 +14,7 @@ export type ScalarType =
   | 'bytes'
   | 'records'
 
-/** A named group of fields. The name becomes the name of an interface. */
+/** A named group of fields. The generated interface has the same name. */
 export interface Struct {
   readonly name: string
   readonly fields: readonly Field[]
@@ -30,11 +30,11 @@ export interface FieldOptions {
   readonly nullable?: Versions
   /** The tag number of a tagged field (KIP-482). Absent for an untagged field. */
   readonly tag?: number
-  /** The value used in versions that do not have the field. Defaults to 0, false, '', [] or a struct of defaults. */
+  /** The value in versions without this field. Defaults to 0, false, '', [] or a struct with default values. */
   readonly default?: number | boolean | string | null
-  /** If true, encoding silently drops the field in versions that do not have it. If false, encoding fails. */
+  /** If true, the encoder silently drops the field in versions that lack it. Otherwise the encoder throws. */
   readonly ignorable?: boolean
-  /** The field keeps its classic encoding even in flexible versions (the client id in the request header, KIP-511). */
+  /** Keeps the classic encoding even in flexible versions. The request header's client id needs this (KIP-511). */
   readonly flexible?: 'none'
   /**
    * Marks an array that is often identical across thousands of elements. If the array is the same object as in the

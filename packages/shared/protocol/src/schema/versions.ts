@@ -1,6 +1,6 @@
 import { invariant } from '@gregor/base'
 
-/** A version range as in the Kafka protocol guide: '3' is one version, '3-7' a range, and '3+' is 3 or later. */
+/** A version range as in the Kafka protocol guide: '3' is one version, '3-7' is a range, and '3+' is 3 or later. */
 export type Versions = `${number}+` | `${number}-${number}` | `${number}`
 
 /** An inclusive range of versions. `max` is Infinity for an open range. */

@@ -1,19 +1,19 @@
 import { ErrorCode } from '../errors.ts'
 import { malformed, ProtocolError } from './protocol-error.ts'
 
-/** Rejects a version that the schema of `message` does not have. */
+/** Throws if the schema of `message` does not have this version. */
 export function checkVersion(message: string, version: number, min: number, max: number): void {
   if (version < min || version > max) {
     throw new ProtocolError(ErrorCode.UNSUPPORTED_VERSION, `${message} has versions ${min} to ${max}, not ${version}`)
   }
 }
 
-/** Throws for a non-ignorable field that is set in a version that does not have it. */
+/** Throws because a non-ignorable field is set, but the version does not have that field. */
 export function notInVersion(field: string, version: number): never {
   throw new ProtocolError(ErrorCode.UNSUPPORTED_VERSION, `${field} cannot be sent in version ${version}`)
 }
 
-/** Throws for a field that is null in a version where it is not nullable. */
+/** Throws because a field is null, but the version does not allow null there. */
 export function nullNotAllowed(field: string, version: number): never {
   throw malformed(`${field} must not be null in version ${version}`)
 }

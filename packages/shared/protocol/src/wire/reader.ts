@@ -13,7 +13,7 @@ export interface ReaderOptions {
 
 /**
  * Decodes one message from an untrusted buffer. Each length and count is checked against the remaining bytes before
- * anything is allocated. Any invalid input results in a ProtocolError and never in another exception.
+ * anything is allocated. Invalid input always throws a ProtocolError, never another kind of exception.
  */
 export class Reader {
   readonly buffer: Buffer
@@ -157,7 +157,7 @@ export class Reader {
     return count === -1 ? -1 : this.count(count, elementBytesMin)
   }
 
-  /** Returns the array last passed to `mayRepeat` if the same bytes occur again, otherwise undefined. */
+  /** If the next bytes match the last array passed to `mayRepeat`, returns that array. Otherwise returns undefined. */
   repeated(): unknown {
     const length = this.repeatableEnd - this.repeatableStart
     const end = this.position + length
@@ -182,7 +182,7 @@ export class Reader {
     throw malformed(`marker of a nullable struct at byte ${this.position - 1} is ${marker}; 1 and -1 are allowed`)
   }
 
-  /** In a tagged field, Kafka marks a null struct with 0 instead of -1, and reads any marker below 1 as null. */
+  /** In a tagged field, Kafka writes 0 instead of -1 for a null struct. It treats any marker below 1 as null. */
   taggedStructPresent(): boolean {
     return this.int8() > 0
   }
@@ -201,7 +201,7 @@ export class Reader {
     return tag
   }
 
-  /** Reads the size of a tagged field and returns where the field ends. */
+  /** Reads the size of a tagged field and returns the field's end position. */
   taggedFieldEnd(): number {
     const size = this.uvarint()
     if (size > this.remaining) throw malformed(`tagged field of ${size} bytes, ${this.remaining} remain`)

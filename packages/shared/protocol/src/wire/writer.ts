@@ -2,7 +2,7 @@ import { invariant } from '@gregor/base'
 import { INT64_MAX, INT64_MIN, TWO_TO_32 } from './int64.ts'
 import { unencodable } from './protocol-error.ts'
 
-/** Records of at least this size are passed by reference. For smaller ones, a copy is cheaper than an extra chunk. */
+/** Records of at least this size are passed by reference. Copying smaller ones is cheaper than adding a chunk. */
 const REFERENCE_BYTES_MIN = 2048
 
 /** Strings of up to this many characters are written byte by byte. Their length fits in one byte. */
@@ -33,7 +33,7 @@ export class Writer {
     this.buffer = Buffer.allocUnsafe(initialBytes)
   }
 
-  /** Bytes written so far, references included. */
+  /** The number of bytes written so far, including referenced records. */
   get byteLength(): number {
     return this.position + this.referencedBytes
   }
@@ -51,7 +51,7 @@ export class Writer {
     return chunks
   }
 
-  /** Returns everything that was written as one buffer. This makes a copy if there are references. */
+  /** Returns the whole output as one buffer. If there are referenced records, this requires a copy. */
   toBuffer(): Buffer {
     const chunks = this.chunks()
     return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks, this.byteLength)
@@ -226,7 +226,7 @@ export class Writer {
     return true
   }
 
-  /** Returns the start position of a repeatable array, which must not contain referenced records. */
+  /** Returns the start position of a repeatable array. The array must not contain referenced records. */
   beginRepeatable(): number {
     return this.position
   }
@@ -254,7 +254,7 @@ export class Writer {
     this.position = start + sizeBytes + size
   }
 
-  /** Overwrites four bytes already written, such as the size of a frame. */
+  /** Overwrites four bytes that were written earlier, such as the size of a frame. */
   patchInt32(position: number, value: number): void {
     const first = this.references[0]
     invariant(position + 4 <= (first?.position ?? this.position), 'a patch must precede all referenced buffers', {
@@ -272,7 +272,7 @@ export class Writer {
     this.referencedBytes += value.length
   }
 
-  /** Most strings are short and ASCII, and writing their bytes here is cheaper than two Buffer calls. */
+  /** Most strings are short and ASCII. Writing their bytes directly is cheaper than making two Buffer calls. */
   private shortAscii(value: string): boolean {
     const { length } = value
     const start = this.take(length + 1)

@@ -21,7 +21,7 @@ const records = Array.from({ length: 6 }, (_, index) => ({
   headers: index === 4 ? [{ key: 'h', value: Buffer.from('v') }] : []
 }))
 
-/** Returns what `keepRecords` leaves of a six-record batch when only the given offsets are kept. */
+/** Runs `keepRecords` on a six-record batch, keeping only the given offsets. */
 function keep(offsets: readonly number[], batch: Partial<NewBatch> = {}, deleteHorizon?: number) {
   const whole = buildRecordBatch({ records, baseOffset: 100, leaderEpoch: 3, ...batch })
   const header = readBatchHeader(whole)

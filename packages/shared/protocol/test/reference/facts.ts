@@ -4,8 +4,8 @@ import { intersect, parseVersions, type VersionRange, type Versions } from '../.
 import type { ReferenceField, ReferenceMessage } from './reference.ts'
 
 /**
- * The properties of a field that both schemas must agree on. Each side is converted to this form for comparison.
- * Version ranges such as '3-7' are clipped to the message's versions, because anything wider is meaningless.
+ * The field properties on which the two schemas must agree. Each schema is converted to this form for comparison.
+ * Version ranges such as '3-7' are clipped to the message's versions, because other versions are meaningless.
  */
 export interface FieldFacts {
   readonly name: string
@@ -80,7 +80,7 @@ export function referenceFacts(
   })
 }
 
-/** Our schema format can only express a field that is tagged in all its versions or in none. */
+/** In our schema format, a field is either tagged in all its versions or never tagged. */
 function taggedIn(field: ReferenceField, reach: VersionRange): boolean {
   const tagged = cut(field.taggedVersions, reach)
   if (tagged !== 'none' && tagged !== cut(field.versions, reach)) throw new Error(`${field.name} is tagged in part`)

@@ -7,8 +7,8 @@ import { readReference, type ReferenceMessage } from './reference.ts'
 
 /**
  * Compares every schema with Kafka's. Kafka's schemas must first be unpacked into the directory named by
- * GREGOR_KAFKA_MESSAGES. `npm test -- schemas` runs this file. Plain `npm test` skips it, because it needs more than
- * Node.
+ * GREGOR_KAFKA_MESSAGES. `npm test -- schemas` runs this file. Plain `npm test` skips it, because it depends on more
+ * than just Node.
  */
 let reference: Map<string, ReferenceMessage>
 

@@ -26,7 +26,7 @@ export interface ReferenceMessage {
   readonly commonStructs?: readonly { readonly name: string; readonly fields: readonly ReferenceField[] }[]
 }
 
-/** Reads all messages from the directory that `messages.sh` populated, by name. */
+/** Reads all messages from the directory that `messages.sh` populated. The result is keyed by message name. */
 export function readReference(directory: string): Map<string, ReferenceMessage> {
   const messages = new Map<string, ReferenceMessage>()
   for (const path of jsonFiles(directory)) {

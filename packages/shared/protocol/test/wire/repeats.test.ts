@@ -12,7 +12,10 @@ const configs = (value: string) =>
     isSensitive: false
   }))
 
-/** Thousands of topics, most with the same configs. With `shared`, they use one array instead of equal copies. */
+/**
+ * A response with thousands of topics, most of which have the same configs. With `shared`, those topics share one
+ * array.
+ */
 function answer(shared: boolean): CreateTopicsResponseInput {
   const [same, other] = [configs('1'), configs('2')]
   return {

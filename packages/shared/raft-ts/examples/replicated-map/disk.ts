@@ -32,7 +32,7 @@ export class Disk {
     return log
   }
 
-  /** Writes a Ready as one atomic batch. The snapshot replaces everything, the entries replace the end of the log. */
+  /** Writes a Ready as one atomic batch. A snapshot replaces everything. Entries replace the end of the log. */
   async write({ snapshot, entries, hardState, mustSync }: Ready): Promise<void> {
     const batch: Operation[] = []
     if (snapshot !== undefined) {

@@ -14,7 +14,7 @@ export interface NetworkOptions {
 const redialMs = 100
 const waitingBytesMax = 16 * 1024 * 1024
 
-/** Frames over TCP: a four-byte length, then a message. It trusts anyone who can reach the port, so use TLS. */
+/** Sends length-prefixed messages over TCP. It trusts anyone who can reach the port, so use TLS. */
 export class Network {
   private readonly options: NetworkOptions
   private readonly sockets = new Map<NodeId, Socket>()

@@ -3,7 +3,7 @@ import { Disk } from './disk.ts'
 import { Network, type NetworkOptions } from './network.ts'
 
 const tickMs = 100
-/** Entries between two snapshots. */
+/** The number of entries between two snapshots. */
 const snapshotInterval = 1000
 
 export interface ReplicaOptions {
@@ -13,7 +13,7 @@ export interface ReplicaOptions {
   readonly onLeader: (leader: NodeId) => void
 }
 
-/** One member of a group whose members all hold the same map. */
+/** One member of a group that replicates a map. */
 export class Replica {
   private values = new Map<string, string>()
   private leaderId = noNode
@@ -24,7 +24,7 @@ export class Replica {
   private readonly log: MemoryLog
   private readonly node: RaftNode
   private readonly network: Network
-  /** Writes run sequentially. If one fails, the unhandled rejection terminates the process, which is intended. */
+  /** Writes run one at a time. If a write fails, the unhandled rejection deliberately terminates the process. */
   private writes: Promise<void> = Promise.resolve()
   private readonly proposals = new Map<number, { readonly term: number; readonly end: (answer: string) => void }>()
   private readonly reads = new Map<number, (confirmed: number | undefined) => void>()
@@ -62,7 +62,7 @@ export class Replica {
     })
   }
 
-  /** Reads a value on any member. The read sees every earlier write, whichever member handled it. */
+  /** Reads a value on any member. The read sees every earlier write, even one that another member handled. */
   async get(key: string): Promise<string> {
     return (await this.upToDate()) ? (this.values.get(key) ?? 'not set') : 'no leader: ask again'
   }

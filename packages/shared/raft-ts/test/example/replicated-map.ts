@@ -1,6 +1,6 @@
 import { MemoryLog, RaftNode, votersOnly, type Entry, type RaftMessage } from 'raft-ts'
 
-/** A map that every member of the group holds, and that proposals modify. */
+/** A replicated map. Every member of the group holds a copy, and proposals modify it. */
 class ReplicatedMap {
   readonly values = new Map<string, string>()
   readonly log = new MemoryLog({ confState: votersOnly([1, 2, 3]) })
@@ -33,7 +33,7 @@ class ReplicatedMap {
 
 const members = new Map([1, 2, 3].map((id) => [id, new ReplicatedMap(id)]))
 
-/** Simulates the network by delivering messages until none are left. A real network is slower and loses some. */
+/** Simulates the network by delivering all messages. A real network is slower and loses some messages. */
 function communicate(): void {
   const messages: RaftMessage[] = []
   const runAll = (): void => members.forEach((member) => member.run((message) => messages.push(message)))
@@ -53,6 +53,6 @@ while (leader === undefined) {
   leader = [...members.values()].find((member) => member.node.status().role === 'leader')
 }
 
-console.log(leader.node.propose([new TextEncoder().encode('colour=blue')]).ok) // true
+console.log(leader.node.propose([new TextEncoder().encode('colour=blue')]).ok) // Prints true.
 communicate()
-for (const member of members.values()) console.log(member.values.get('colour')) // blue, three times
+for (const member of members.values()) console.log(member.values.get('colour')) // Prints blue three times.

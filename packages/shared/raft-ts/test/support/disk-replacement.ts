@@ -9,8 +9,8 @@ interface Position {
 
 /**
  * Models a permanently lost disk, and the README's procedure for bringing the member back under its old id. The member
- * is removed, and then added as a learner. It starts with only the leader's term, and votes again once it has applied
- * the change that added it.
+ * is removed and then added as a learner. It starts with nothing but the leader's term. It votes again once it has
+ * applied its own addition.
  */
 export class DiskReplacement {
   readonly member: SimNode
@@ -68,8 +68,8 @@ export class DiskReplacement {
 }
 
 /**
- * Whether the group can survive losing the disk of `id`. Every current or pending membership in which `id` votes must
- * have two other voters.
+ * Whether the group can survive losing the disk of `id`. If `id` is a voter in a current or pending membership, that
+ * membership must have two other voters.
  */
 export function canSpareDisk(members: readonly SimNode[], id: number): boolean {
   return members

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 
-/** A process of the example, which responds with one line for each line of input. */
+/** A process that runs the example. It prints one line for each line of input. */
 export class ExampleMember {
   readonly id: number
   leader = 0

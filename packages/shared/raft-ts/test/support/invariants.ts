@@ -13,7 +13,7 @@ export const sights = [
 ] as const
 export type Sight = (typeof sights)[number] | 'a lost disk is replaced'
 
-/** The invariants that every group must satisfy at all times. A violation throws with the rule's number. */
+/** The invariants that every group must satisfy at all times. A violation throws an error that names the rule. */
 export class Invariants implements SimObserver {
   members: readonly SimNode[] = []
   readonly network: RaftMessage[] = []

@@ -63,7 +63,7 @@ export class LoneMember {
     return ready
   }
 
-  /** Acknowledges the oldest write; returns the messages that waited for it. */
+  /** Acknowledges the oldest write, and returns the messages that were waiting for it. */
   persist(): readonly RaftMessage[] {
     const ready = this.writing.shift()
     if (ready === undefined) throw new Error('nothing is being written')
@@ -90,7 +90,7 @@ export class LoneMember {
     return ready
   }
 
-  /** Wins an election with the votes of `from`, and returns the first messages that it sends as leader. */
+  /** Makes this member win an election with the votes of `from`. Returns its first messages as leader. */
   lead(from: readonly number[] = [2, 3]): readonly RaftMessage[] {
     this.node.campaign()
     this.sync()

@@ -126,8 +126,8 @@ export class Scenario {
   }
 
   /**
-   * Cuts the power. Messages in flight to the member are lost, unless mail=kept. The first `kept` writes have already
-   * completed.
+   * Simulates a power failure. Messages in flight to the member are lost, unless mail=kept. The first `kept` writes
+   * complete before the failure.
    */
   private crash({ words, options }: Command): string[] {
     return this.on(words[0], (member) => {

@@ -16,7 +16,7 @@ export interface SimClusterOptions {
 
 const nobody: ConfState = { voters: [], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
 
-/** A group over a simulated network and simulated disks. Every primitive step is followed by a check of the invariants. */
+/** A group with a simulated network and simulated disks. The invariants are checked after every step. */
 export class SimCluster {
   readonly members: readonly SimNode[]
   readonly invariants = new Invariants()
@@ -45,7 +45,7 @@ export class SimCluster {
     return this.members.find((member) => member.id === id)
   }
 
-  /** Runs an action on a member that is up, and then processes its Readies. */
+  /** Runs an action on a running member, and then processes the member's Readies. */
   act(member: SimNode, action: (node: NonNullable<SimNode['node']>) => void): void {
     if (member.node === undefined) return
     action(member.node)
@@ -67,7 +67,7 @@ export class SimCluster {
     this.act(member, (node) => node.propose([data]))
   }
 
-  /** Skipped while a disk is being replaced, because the group could become too small to survive without that disk. */
+  /** Does nothing while a disk is being replaced, because the group could become too small to survive the loss. */
   changeMembership(member: SimNode, change: ConfChange): void {
     if (this.replacement !== undefined) return
     this.act(member, (node) => node.proposeConfChange(change))
@@ -89,7 +89,7 @@ export class SimCluster {
     this.act(member, () => member.apply(count))
   }
 
-  /** Delivers the message at `position` in the network; `keep` leaves a copy behind. */
+  /** Delivers the message at `position` in the network. With `keep`, a copy stays in flight. */
   deliver(position: number, { keep }: { readonly keep: boolean }): void {
     const message = this.network[position]
     if (message === undefined) return
@@ -130,7 +130,7 @@ export class SimCluster {
     this.act(member, () => undefined)
   }
 
-  /** Permanently loses a member's disk. At most one disk is lost at a time, and never one that the group needs. */
+  /** Destroys a member's disk. Does nothing if another disk is already lost or the group needs this one. */
   loseDisk(member: SimNode): void {
     if (this.replacement !== undefined || !canSpareDisk(this.members, member.id)) return
     this.crash(member, { writesKept: 0, commitKept: false })
@@ -165,7 +165,7 @@ export class SimCluster {
     throw new Error('the members do not come to rest')
   }
 
-  /** L1: runs without further faults, and returns once all members of the group have applied a new proposal. */
+  /** Checks rule L1. Runs without further faults until all members of the group have applied a new proposal. */
   recover(electionTicks: number): void {
     while (this.network.length > 0) this.drop(0)
     this.stabilize()

@@ -15,12 +15,15 @@ function firstState(confState: ConfState): { readonly hardState: HardState; read
   return { hardState: empty.initialState().hardState, snapshot: empty.snapshot() }
 }
 
-/** The state of one member that survives a crash: complete Readies, in order. An unsynced commit index may be lost. */
+/**
+ * The part of a member's state that survives a crash. It consists of complete Readies, in order. An unsynced commit
+ * index may be lost.
+ */
 export class SimDisk {
   hardState: HardState
   snapshot: Snapshot
   entries: Entry[] = []
-  /** The hard state after a power cut that loses buffered writes. */
+  /** The hard state that remains if a power failure discards the buffered writes. */
   private synced: HardState
   /** The contents of the previous disk at the time it was lost. */
   private lost: SimDisk | undefined
@@ -65,7 +68,7 @@ export class SimDisk {
     Object.assign(this, { hardState, snapshot, entries: [], synced: hardState })
   }
 
-  /** Replaces the lost disk of a member in a running group with a new disk that holds only a term. */
+  /** Replaces a member's lost disk while the group is running. The new disk holds only a term. */
   replaceBy({ term }: { readonly term: number }): void {
     const { snapshot, entries } = this
     this.lost = Object.assign(new SimDisk(this.confState), { snapshot, entries, lost: this.lost })

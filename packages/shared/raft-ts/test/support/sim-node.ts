@@ -32,7 +32,7 @@ const startState: SimState = { index: 0, hash: 0x811c9dc5 }
 /** Receives a member's events as they happen, so that they can be checked. */
 export interface SimObserver {
   ready(member: SimNode, ready: Ready): void
-  /** Called when messages are sent, with `member.disk` in its state at that moment. */
+  /** Called at the moment that messages are sent, so `member.disk` shows what was durable then. */
   sent(member: SimNode, messages: readonly RaftMessage[]): void
   applied(member: SimNode, entry: Entry, state: SimState): void
   installed(member: SimNode, state: SimState): void
@@ -47,7 +47,7 @@ export interface SimNodeOptions {
   readonly viewAhead: boolean
 }
 
-/** A driver with a disk and a state machine, whose every step is controlled by the test. */
+/** A driver with a disk and a state machine. The test controls each of its steps. */
 export class SimNode {
   readonly id: number
   readonly disk: SimDisk
@@ -140,7 +140,7 @@ export class SimNode {
     this.observer.installed(this, this.state)
   }
 
-  /** Applies the next entries; returns them. */
+  /** Applies the next entries and returns them. */
   apply(count = Infinity): readonly Entry[] {
     const entries = this.toApply.splice(0, Math.min(count, this.toApply.length))
     for (const entry of entries) {

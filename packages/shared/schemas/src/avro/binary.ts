@@ -24,7 +24,7 @@ export class ByteReader {
     return payloadMismatch('The data contains a number longer than 64 bits.')
   }
 
-  /** Reads a length, count or index. Most of these fit in one byte, which avoids BigInt. */
+  /** Reads a length, count or index. Most of these fit in one byte, so they can be read without BigInt. */
   count(): number {
     const byte = this.#bytes[this.#at] ?? endsEarly()
     if (byte >= 0x80) return Number(this.long())

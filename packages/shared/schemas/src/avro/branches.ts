@@ -3,7 +3,7 @@ import { shortName } from '../names.ts'
 import { decimalOf } from './decimal.ts'
 import { type AvroType, nameOf, type UnionType } from './model.ts'
 
-/** Returns the branch named by a wrapper such as `{"string":"a"}`, if any. Unambiguous short names are accepted. */
+/** Returns the branch that a wrapper such as `{"string":"a"}` names, if any. Accepts unambiguous short names. */
 export function namedBranch({ branches }: UnionType, json: Json): { index: number; value: Json } | undefined {
   if (!isJsonObject(json) || json.size !== 1) return undefined
   const [name, value] = [...json][0]!
@@ -15,8 +15,8 @@ export function namedBranch({ branches }: UnionType, json: Json): { index: numbe
 
 /** Returns the order in which to try branches for an unwrapped value. Lossless branches come first. */
 export function branchOrder({ branches }: UnionType, json: Json): number[] {
-  // Try bytes and fixed last for a string. They can hold only some strings, so the chosen branch would otherwise depend
-  // on the string's characters.
+  // For a string, try the `bytes` and `fixed` branches last. They can hold only some strings, so the chosen branch
+  // would otherwise depend on the string's characters.
   const isText = typeof json === 'string' && branches.some(({ kind }) => kind === 'string')
   const ranks = branches.map((branch) =>
     isText && (branch.kind === 'bytes' || branch.kind === 'fixed') ? 3 : rankOf(branch, json)
@@ -34,9 +34,9 @@ function rankOf(type: AvroType, json: Json): number {
 }
 
 /**
- * Whether an unwrapped value that matches `chosen` could just as well be meant for `other`. Two records, enums or fixed
- * types are ambiguous, because they may differ only by name. An int and a long are not, because both hold the same
- * number. For records, only the keys are compared, which avoids most trial encodings.
+ * Whether an unwrapped value that matches `chosen` could equally be intended for `other`. Two records, enums or fixed
+ * types are ambiguous, because they may differ only by name. An int and a long are not ambiguous, because both hold the
+ * same number. For records, this function compares only the keys, to avoid most trial encodings.
  */
 export function isAmbiguousWith(chosen: AvroType, other: AvroType, json: Json): boolean {
   if (!('name' in chosen) || other === chosen || other.kind !== chosen.kind) return false

@@ -23,10 +23,10 @@ interface Amount {
 /** Limits the work per number. PostgreSQL has the same maximum precision. */
 const DIGITS_MAX = 1000
 const BYTES_MAX = 512
-/** The number of digits that survive a JSON parser that uses doubles. */
+/** The number of digits that are preserved when a JSON parser uses doubles. */
 const DOUBLE_DIGITS = 15
 
-/** Returns undefined for other types, and for invalid attributes, which the specification says to ignore. */
+/** Returns undefined for other types. The specification says to treat invalid attributes the same way. */
 export function decimalOf(type: AvroType): DecimalType | undefined {
   if (type.kind !== 'bytes' && type.kind !== 'fixed') return undefined
   const { properties } = type
@@ -40,7 +40,7 @@ export function decimalOf(type: AvroType): DecimalType | undefined {
   return isValid ? { precision: Math.min(precision, DIGITS_MAX), scale, size } : undefined
 }
 
-/** Prints a JSON number, or a string if parsers might round it. Returns undefined if the bytes are not a decimal. */
+/** Prints a JSON number, or a string if parsers might round the number. Undefined if the bytes are not a decimal. */
 export function printDecimal(type: DecimalType, bytes: Buffer): string | undefined {
   const amount = amountOf(type, bytes)
   if (amount === undefined) return undefined
@@ -49,8 +49,8 @@ export function printDecimal(type: DecimalType, bytes: Buffer): string | undefin
 }
 
 /**
- * Encodes a JSON value, or returns a sentence fragment that explains what to send instead. Avro's JSON encoding writes
- * the bytes as a string, so a short string such as "1.5" is ambiguous and is rejected.
+ * Encodes a JSON value. On failure, returns a sentence fragment that explains what to send instead. Avro's JSON
+ * encoding writes the bytes as a string, so a short string such as "1.5" is rejected as ambiguous.
  */
 export function decimalBytes(type: DecimalType, json: Json, isStandardJson: boolean): Result<Buffer, string> {
   const text = json instanceof JsonNumber ? json.text : typeof json === 'string' ? json : ''
@@ -77,7 +77,7 @@ const typedForms = [
   /^(?:[\w+/]{4})*[\w+/]{2}(?:[\w+/]=|==)$/
 ]
 
-/** Whether the string was more likely meant as a number than as raw bytes. */
+/** Whether the string is more likely to be a number than raw bytes. */
 function looksTyped(text: string, isStandardJson: boolean): boolean {
   // In Avro's JSON encoding, common amounts look like one or two digits: 0.50 is "2", and 123.45 is "09".
   if (isStandardJson ? text.length <= 2 : /^0\d$/.test(text)) return false

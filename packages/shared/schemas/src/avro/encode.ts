@@ -21,7 +21,7 @@ import { type AvroType, DEPTH_MAX, nameOf, type RecordType, type UnionType } fro
 const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
 const TOO_MANY_STEPS = 'The data is too large once defaults are filled in, or matches too many union branches.'
 
-/** Why a value does not match. Unions try each branch, so it is returned instead of thrown, and formatted lazily. */
+/** Why a value does not match. Mismatches are common in unions, so they are never thrown and are formatted lazily. */
 interface Mismatch {
   readonly path: readonly (string | number)[]
   readonly reason: () => string
@@ -30,8 +30,8 @@ interface Mismatch {
 }
 
 /**
- * Accepts Avro's JSON encoding, as well as unwrapped unions, decimals as numbers, and records that omit fields with
- * defaults. Rejects any value that cannot be stored exactly.
+ * Accepts Avro's JSON encoding. Also accepts unwrapped unions, decimals written as numbers, and records that omit
+ * fields that have defaults. Rejects any value that cannot be stored exactly.
  */
 export function encodeAvro(type: AvroType, json: Json, options: EncodeOptions): Uint8Array {
   const encoder = new Encoder(options)
@@ -42,7 +42,7 @@ export function encodeAvro(type: AvroType, json: Json, options: EncodeOptions): 
   )
 }
 
-/** Returns the branch that a value is encoded to, or undefined if the value is rejected or looks like a wrapper. */
+/** Returns the branch that the encoder picks, or undefined if the value is rejected or looks like a wrapper. */
 export function plainBranchOf(type: UnionType, json: Json): AvroType | undefined {
   if (namedBranch(type, json) !== undefined) return undefined
   const branch = attempt(() => new Encoder().union(type, json, 0))

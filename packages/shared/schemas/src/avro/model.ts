@@ -48,7 +48,7 @@ export type AvroType =
 
 export interface AvroSchema {
   readonly root: AvroType
-  /** The types defined by referenced schemas. */
+  /** The types that referenced schemas define. */
   readonly imported: ReadonlySet<NamedType>
 }
 

@@ -4,9 +4,9 @@ import { scopeOf, shortName } from '../names.ts'
 import { type AvroSchema, type AvroType, elementKeys, type Field, type NamedType } from './model.ts'
 
 interface Style {
-  /** Sort elements whose order is not significant. */
+  /** Whether to sort elements whose order is not significant. */
   readonly normalize?: boolean
-  /** Inline the types from referenced schemas. */
+  /** Whether to inline the types from referenced schemas. */
   readonly resolve?: boolean
 }
 

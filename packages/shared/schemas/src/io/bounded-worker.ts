@@ -8,7 +8,7 @@ import type { Reply } from './serve-tasks.ts'
 export interface WorkerLimits {
   /** The time limit for one task, measured from when the worker starts it. */
   readonly deadlineMs: number
-  /** A task that has been queued for longer than this is not started. */
+  /** A task is not started if it has been queued for longer than this. */
   readonly waitMs: number
   /** An idle worker exits after this time to free its memory. */
   readonly idleMs: number
@@ -86,7 +86,7 @@ export class BoundedWorker<Task extends Serializable> {
 
   async #start(signal: AbortSignal): Promise<ChildProcess> {
     const worker = fork(fileURLToPath(this.#entry), {
-      // Run single-threaded: on Linux, a lowered priority applies to only one thread, so V8's helper threads would
+      // Run single-threaded. On Linux, a lowered priority applies to only one thread, so V8's helper threads would
       // compete with the broker. Disable fast API calls, which can abort Node 26 (see avoid-node-abort.ts in
       // packages/apps/server).
       execArgv: [`--max-old-space-size=${this.#limits.heapMb}`, '--single-threaded', '--no-turbo-fast-api-calls'],

@@ -22,8 +22,8 @@ const rules = [
 const shapesOfKinds = new Map(kinds.map((kind) => [kind, { path: '', kinds: [kind] }]))
 
 /**
- * Tries to prove that every value allowed by the writer is valid for the reader, and reports where the proof fails. As
- * in other registries, branches may be added to a `oneOf` even if they overlap, and `format` is only an annotation.
+ * Tries to prove that the reader accepts every value that the writer allows. Reports where the proof fails. As in other
+ * registries, overlapping branches may be added to a `oneOf`, and `format` is only an annotation.
  */
 export function canReadJson(reader: JsonSchema, writer: JsonSchema, comparison: Comparison): readonly Finding[] {
   return new Inclusion(comparison).walk.read(reader.root, [writer.root])
@@ -79,7 +79,7 @@ class Inclusion {
     )
   }
 
-  /** Most schema versions keep their branches in the same order. In that case, not every pair needs to be compared. */
+  /** Most schema versions keep their branches in the same order. That makes it unnecessary to compare every pair. */
   #matchesInOrder(branches: readonly Shape[], { choice }: Shape): boolean {
     if (choice === undefined || choice.branches.length > branches.length) return false
     return choice.branches.every((branch, index) => this.walk.read(branches[index]!, [branch]).length === 0)
@@ -104,7 +104,7 @@ function casesByChoice(writers: readonly Shape[]): Shape[][] | undefined {
   )
 }
 
-/** Splits the writer into one case per allowed kind or, failing that, one case per allowed value. */
+/** Splits the writer into one case per allowed kind. If that is not possible, uses one case per allowed value. */
 function casesByValue({ shapes, kinds, values }: Written): Shape[][] | undefined {
   if (kinds.length > 1) return kinds.map((kind) => [...shapes, shapesOfKinds.get(kind)!])
   if (values === undefined || values.size === 1) return undefined

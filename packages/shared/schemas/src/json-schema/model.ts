@@ -1,7 +1,7 @@
 import { printJson } from '../json/print.ts'
 import { isJsonArray, isJsonObject, type Json, JsonNumber, sortKeys } from '../json/value.ts'
 
-/** Each value has exactly one kind, so `number` means non-integer numbers. */
+/** Each value has exactly one kind, so `number` excludes integers. */
 export const kinds = ['null', 'boolean', 'integer', 'number', 'string', 'array', 'object'] as const
 export type Kind = (typeof kinds)[number]
 
@@ -32,7 +32,7 @@ export const childKeywords = [
 ] as const
 type ChildKeyword = (typeof childKeywords)[number]
 
-/** A schema or subschema, normalized to draft 2020-12. References turn shapes into a graph. */
+/** A schema or subschema, normalized to draft 2020-12. Because of references, shapes form a graph. */
 export interface Shape extends Partial<Record<LimitKeyword, JsonNumber>>, Partial<Record<ChildKeyword, Shape>> {
   /** The location in the schema, such as `#/properties/id`. */
   readonly path: string

@@ -13,7 +13,7 @@ export function readObject(reader: Shape, written: Written, walk: Walk): Finding
   )
 }
 
-/** As in other registries, a required property with a default is compatible, because deserializers fill it in. */
+/** A required property is compatible if it has a default, which deserializers fill in. Other registries agree. */
 function readRequired(reader: Shape, writers: readonly Shape[], walk: Walk): Finding[] {
   if (reader.required === undefined) return []
   const promised = new Set(writers.flatMap(({ required = [] }) => required))

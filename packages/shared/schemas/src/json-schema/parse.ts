@@ -5,7 +5,7 @@ import type { SchemaSource } from '../types.ts'
 import { Documents, type Located } from './documents.ts'
 import { childKeywords, countKeywords, type JsonSchema, kinds, numberKeywords, type Shape, valueKey } from './model.ts'
 
-/** Validators resolve the drafts' meta-schemas without a reference. */
+/** Validators can resolve the drafts' meta-schemas even if no reference supplies them. */
 const META_SCHEMA = /^https?:\/\/json-schema\.org\//
 
 type Form<Value extends Json> = readonly [description: string, test: (json: Json) => json is Value]

@@ -105,7 +105,7 @@ export function readPattern(reader: Shape, written: Written, walk: Walk): Findin
   return [stricter(changeOf('pattern', written, 'CHANGED'), reader, `requires the pattern ${excerpt(pattern)}`, walk)]
 }
 
-/** Whether the writer lists every value that it allows for these kinds, and each of those values passes `test`. */
+/** Whether the writer enumerates its values for these kinds, and all of those values pass `test`. */
 function holdsForAll({ kinds, values }: Written, tested: readonly Kind[], test: (value: Json) => boolean): boolean {
   if (values === undefined) return !kinds.some((kind) => tested.includes(kind))
   return [...values.values()].every((value) => !tested.includes(kindOf(value)) || test(value))

@@ -1,6 +1,6 @@
 import { isSameDecimal, parseDecimal, scaledInteger } from './decimal-number.ts'
 
-/** A number in its original notation. A double would round it above 2^53 and turn `1.10` into `1.1`. */
+/** A number in its original notation. A double would round large integers and turn `1.10` into `1.1`. */
 export class JsonNumber {
   readonly text: string
 
@@ -20,14 +20,14 @@ export type Json = null | boolean | string | JsonNumber | readonly Json[] | Json
 export const isJsonObject = (json: Json | undefined): json is JsonObject => json instanceof Map
 export const isJsonArray = (json: Json | undefined): json is readonly Json[] => Array.isArray(json)
 
-/** Returns the exact value of an integer, even if written as `1.0` or `1e3`, or undefined if it exceeds 40 digits. */
+/** Returns the exact value of an integer, even one written as `1.0` or `1e3`. Undefined above 40 digits. */
 export function integerOf(json: Json | undefined): bigint | undefined {
   if (!(json instanceof JsonNumber)) return undefined
   if (/^-?\d{1,40}$/.test(json.text)) return BigInt(json.text)
   return scaledInteger(parseDecimal(json.text)!, 0, 40)
 }
 
-/** A JSON escape can put an unpaired surrogate into a string, which UTF-8 encoding would replace with U+FFFD. */
+/** A JSON escape can produce an unpaired surrogate. Encoding it as UTF-8 would replace it with U+FFFD. */
 export const isUnicode = (text: string): boolean => !/\p{Surrogate}/u.test(text)
 
 /** Whether two values are equal, ignoring key order and number notation. */

@@ -11,8 +11,8 @@ const meta = (options: string, name: string): string =>
   `extend google.protobuf.${options}Options { Meta ${name}_meta = 1088; }`
 
 /**
- * Files that can be imported without a reference, in addition to Protobuf's own. All are proto3, and each file's
- * directory is its package name.
+ * Like Protobuf's own files, these can be imported without a reference. They all use proto3. Each file's directory
+ * gives its package name.
  */
 export const builtInTexts = new Map(
   Object.entries({

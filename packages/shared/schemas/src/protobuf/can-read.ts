@@ -14,7 +14,7 @@ const groups = [
   ['fixed64', 'sfixed64']
 ]
 
-/** Rejects the same changes as other registries. Other changes that can break readers produce warnings. */
+/** Rejects the same changes as other registries. Warns about any other change that can break readers. */
 export function canReadProto(reader: ProtoSchema, writer: ProtoSchema, comparison: Comparison): Finding[] {
   return new Difference(reader, writer, comparison).findings()
 }

@@ -161,7 +161,7 @@ function withGroups<Owner extends ProtoFile | Message>(scope: Owner): Owner {
 }
 
 /**
- * Converts map entry messages to `map<…>` fields. An entry message that precedes another message is kept, because the
+ * Converts map entry messages to `map<…>` fields. An entry message is kept if another message follows it, because the
  * client that sent the descriptor counts the entry when it computes message indexes.
  */
 function withMaps(message: Message, scope: string): Message {

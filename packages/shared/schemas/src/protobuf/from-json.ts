@@ -11,12 +11,12 @@ import { hasOwnForm, keyOf, type Members, UNKNOWN_KEY } from './json-form.ts'
 const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
 
 /**
- * Signals that a well-known type is given as plain fields. `messageToJson` prints all well-known types as plain fields
- * if any of them has no JSON form.
+ * Signals that a well-known type was given as plain fields. If one well-known type has no JSON form, `messageToJson`
+ * prints all of them as plain fields.
  */
 class ShowsFields extends Error {}
 
-/** Builds the object to encode. The conversion in protobufjs would round numbers, and drop -0 and unknown fields. */
+/** Builds the object to encode. The protobufjs converter would round numbers and lose -0 and unknown fields. */
 export function messageFromJson(type: Type, json: Json): object {
   try {
     return new Converter(false).message(type, json)
@@ -172,7 +172,7 @@ function bytesOf(place: NamedElement, json: Json): Buffer {
   return isBase64 ? Buffer.from(json, 'base64') : wrong(place, 'a base64 string', json)
 }
 
-/** These bytes are appended as they are, so they must not set a field that the schema defines. */
+/** These bytes are appended unchanged, so they must not contain a field that the schema defines. */
 function unknownFields(type: Type, json: Json): Buffer {
   const place = { fullName: `${type.fullName}.${UNKNOWN_KEY}` }
   const bytes = bytesOf(place, json)
@@ -182,7 +182,7 @@ function unknownFields(type: Type, json: Json): Buffer {
   try {
     message = type.decode(reader)
   } catch (error) {
-    // A ProtocolError only means that required fields are missing, and the rest of the message provides them.
+    // A ProtocolError only means that these bytes lack required fields, which the rest of the message provides.
     if (!(error instanceof protobufjs.util.ProtocolError)) throw error
     message = error.instance
   }

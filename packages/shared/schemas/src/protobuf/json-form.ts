@@ -11,7 +11,7 @@ const OWN_FORM =
 
 export const isWellKnown = (type: Type): boolean => type.fullName.startsWith(WELL_KNOWN)
 
-/** Whether the message type has a special JSON form instead of an object with its fields. */
+/** Whether the message type has a special JSON form, rather than the usual object of fields. */
 export const hasOwnForm = (type: Type): boolean =>
   isWellKnown(type) && OWN_FORM.test(type.fullName.slice(WELL_KNOWN.length))
 

@@ -12,7 +12,7 @@ export const labels = ['optional', 'required', 'repeated'] as const
 export const FIELD_NUMBER_MAX = 2 ** 29 - 1
 export const ENUM_NUMBER_MAX = 2 ** 31 - 1
 
-/** A `.proto` file as written, without comments. The protobufjs parser discards details needed to print the file. */
+/** A parsed `.proto` file, without comments. The protobufjs parser would drop details that printing needs. */
 export interface ProtoFile extends Scope {
   /** `proto2`, `proto3`, or the year of an edition. */
   syntax?: string | undefined
@@ -143,7 +143,7 @@ export interface PlacedMessage {
   readonly message: Message
 }
 
-/** Returns all messages of a file with their full names, with outer messages before nested ones. */
+/** Returns all messages of a file with their full names. Outer messages come before nested ones. */
 export function allMessages(file: ProtoFile): PlacedMessage[] {
   const placed: PlacedMessage[] = []
   const visit = (scope: ProtoFile | Message, scopeName: string, outer: readonly number[]): void => {

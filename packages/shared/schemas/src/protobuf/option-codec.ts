@@ -25,7 +25,7 @@ interface Member {
 
 let standardSymbols: Symbols | undefined
 
-/** Converts options between text and descriptor form. An option of unknown type cannot be converted and is omitted. */
+/** Converts options between text and descriptor form. Options of unknown type are omitted. */
 export class OptionCodec {
   readonly #symbols: Symbols
 

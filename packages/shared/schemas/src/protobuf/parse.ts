@@ -53,7 +53,7 @@ function headerLine(tokens: Tokens, file: ProtoFile): void {
   tokens.expect(';')
 }
 
-/** Parses the next declaration if its kind is allowed in both files and messages. */
+/** Parses the next declaration if it is of a kind that can appear in both files and messages. */
 function takeDeclaration(tokens: Tokens, scope: Scope): boolean {
   if (tokens.take('message')) scope.messages.push(message(tokens, tokens.name()))
   else if (tokens.take('enum')) scope.enums.push(enumeration(tokens))

@@ -30,7 +30,7 @@ import {
 import { OptionCodec, type OptionOwner } from './option-codec.ts'
 import type { Symbols } from './symbols.ts'
 
-/** A schema has no file name, and clients expect this placeholder. */
+/** Clients expect this placeholder, because a schema has no file name. */
 const FILE_NAME = 'default'
 
 export const toDescriptor = (file: ProtoFile, symbols: Symbols): FileDescriptor => new Describer(file, symbols).file()

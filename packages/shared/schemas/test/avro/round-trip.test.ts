@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { avro, codecOf, faultOf, runs, valueOf } from '../support.ts'
 
-/** A schema and a matching binary value. This file encodes the value independently of the code under test. */
+/** A schema and a matching binary value. This file has its own encoder, which is independent of the code under test. */
 interface Sample {
   readonly schema: unknown
   readonly bytes: Buffer

@@ -3,7 +3,7 @@ import { serveTasks } from '../../dist/io/serve-tasks.js'
 const tasks = {
   id: () => process.pid,
   hang: () => new Promise(() => {}),
-  // Makes one allocation far beyond the limit, which in a worker thread would abort the whole process.
+  // Makes one allocation far beyond the limit. In a worker thread, this would abort the whole process.
   grow: () =>
     Array.from({ length: 3 }, () =>
       Array(100)

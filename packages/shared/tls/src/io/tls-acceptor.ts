@@ -5,7 +5,7 @@ import { subjectName } from '../subject-name.ts'
 import type { TlsParameters } from '../tls-parameters.ts'
 import { badCertificate, tlsRefusal, type TlsRefusal } from '../tls-refusal.ts'
 
-/** The timeout for a client's first bytes. The handshake then gets the same amount of time. */
+/** The timeout for a client's first bytes. The same timeout then applies to the handshake. */
 const HANDSHAKE_MS = 30_000
 
 const TLS_HANDSHAKE = 0x16
@@ -20,7 +20,7 @@ export class TlsAcceptor {
   readonly #tls: ListenerTls
   readonly #server: Server
   readonly #handshaking = new Set<Socket>()
-  /** Callbacks by TCP connection. Node reports some failures only after the connection has closed. */
+  /** The callbacks for each TCP connection. Node reports some failures only after the connection has closed. */
   readonly #outcomes = new WeakMap<Socket, TlsOutcome>()
 
   /** `protocols` lists the ALPN protocols that clients may request. By default, ALPN is not used. */
@@ -32,8 +32,8 @@ export class TlsAcceptor {
       ...(protocols !== undefined && { ALPNProtocols: protocols }),
       handshakeTimeout: HANDSHAKE_MS,
       requestCert: clientAuth !== 'none',
-      // If a certificate is required, TLS itself sends an alert to a client without one. A client with an invalid
-      // certificate is always rejected.
+      // If a certificate is required, the TLS layer sends an alert to any client that has none. A client with an
+      // invalid certificate is always rejected.
       rejectUnauthorized: clientAuth === 'required'
     })
     allowPartialChains(this.#server, tls.parameters)
@@ -66,7 +66,7 @@ export class TlsAcceptor {
     })
   }
 
-  /** Starts the handshake with a client that is known to use TLS. None of its bytes may have been consumed. */
+  /** Starts the handshake with a client that is known to use TLS. The caller must not have consumed any bytes. */
   secure(socket: Socket, outcome: TlsOutcome): void {
     this.#watch(socket)
     this.#handshake(socket, outcome)
@@ -76,7 +76,7 @@ export class TlsAcceptor {
     for (const socket of this.#handshaking) socket.destroy()
   }
 
-  /** Tracks a socket until its handshake ends. Errors are ignored, as health checks disconnect without sending data. */
+  /** Tracks a socket until its handshake ends. Ignores errors, because health checks disconnect without sending. */
   #watch(socket: Socket): void {
     this.#handshaking.add(socket)
     socket.once('close', () => this.#handshaking.delete(socket))
@@ -123,7 +123,7 @@ interface ServerInternals {
   readonly _sharedCreds: { readonly context: { setAllowPartialTrustChain(): void } }
 }
 
-/** Unlike `connect` and `createSecureContext`, Node's TLS server does not pass this option on to its secure context. */
+/** `connect` and `createSecureContext` honor this option, but Node's TLS server does not pass it to its context. */
 function allowPartialChains(server: Server, { allowPartialTrustChain }: TlsParameters): void {
   const { _sharedCreds: credentials } = server as unknown as ServerInternals
   if (allowPartialTrustChain === true) credentials.context.setAllowPartialTrustChain()

@@ -10,7 +10,7 @@ import {
   LONG_MAX
 } from '../../config-key.ts'
 
-/** Log storage on this broker, and the defaults for topic configs. */
+/** Keys for this broker's log storage and for the defaults of topic configs. */
 export const logKeys = configKeys({
   'compression.type': stringKey({
     defaultValue: 'producer',

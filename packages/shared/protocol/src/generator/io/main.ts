@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import { generateFiles } from '../files.ts'
 
 /**
- * Generates src/messages from src/schema. With --check it writes nothing, and exits with 1 if the files are out of
- * date. It must be run from the package directory, as npm scripts are.
+ * Generates src/messages from src/schema. With --check, it only compares the files and exits with 1 if they are out of
+ * date. Run it from the package directory, which is where npm runs scripts.
  */
 const directory = join(process.cwd(), 'src', 'messages')
 

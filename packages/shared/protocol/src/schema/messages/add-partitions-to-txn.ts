@@ -15,7 +15,7 @@ const addPartitionsToTxnTopicResult = struct('AddPartitionsToTxnTopicResult', [
   array('resultsByPartition', '0+', addPartitionsToTxnPartitionResult)
 ])
 
-/** Adds partitions to a transaction. Version 4 and later are sent only by brokers and batch transactions (KIP-890). */
+/** Adds partitions to a transaction. From version 4 on, only brokers send it, and it supports batching (KIP-890). */
 export const addPartitionsToTxn = api({
   key: 24,
   name: 'AddPartitionsToTxn',

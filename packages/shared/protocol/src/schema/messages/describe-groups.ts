@@ -1,6 +1,6 @@
 import { api, array, bool, bytes, int16, int32, string, struct } from '../schema.ts'
 
-/** Describes classic groups. Version 6 returns GROUP_ID_NOT_FOUND with a message for groups that do not exist. */
+/** Describes classic groups. If a group does not exist, version 6 returns GROUP_ID_NOT_FOUND with a message. */
 export const describeGroups = api({
   key: 15,
   name: 'DescribeGroups',

@@ -1,6 +1,6 @@
 import { api, array, bool, int16, int32, int64, string, struct } from '../schema.ts'
 
-/** Describes a broker's log directories and the replicas in them. Version 5 reports which are cordoned (KIP-1066). */
+/** Describes a broker's log directories and their replicas. Version 5 reports cordoned directories (KIP-1066). */
 export const describeLogDirs = api({
   key: 35,
   name: 'DescribeLogDirs',

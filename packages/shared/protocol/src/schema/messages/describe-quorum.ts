@@ -8,7 +8,7 @@ const replicaState = struct('ReplicaState', [
   int64('lastCaughtUpTimestamp', '1+', { default: -1, ignorable: true })
 ])
 
-/** Returns the leader, voters and observers of the metadata quorum, and how far each has replicated (KIP-595). */
+/** Returns the metadata quorum's leader, voters and observers, with their replication progress (KIP-595). */
 export const describeQuorum = api({
   key: 55,
   name: 'DescribeQuorum',

@@ -1,6 +1,6 @@
 import { api, array, bool, int16, int32, nested, string, struct, uuid } from '../schema.ts'
 
-/** Describes topics with pagination, including eligible leader replicas (KIP-966). */
+/** Describes topics one page at a time. The response includes eligible leader replicas (KIP-966). */
 export const describeTopicPartitions = api({
   key: 75,
   name: 'DescribeTopicPartitions',

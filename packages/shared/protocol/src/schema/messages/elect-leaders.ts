@@ -1,6 +1,6 @@
 import { api, array, int16, int32, int8, string, struct } from '../schema.ts'
 
-/** Elects preferred leaders, or unclean ones (KIP-460). */
+/** Runs preferred or unclean leader elections (KIP-460). */
 export const electLeaders = api({
   key: 43,
   name: 'ElectLeaders',

@@ -1,6 +1,6 @@
 import { api, bytes, int16, int32, int64 } from '../schema.ts'
 
-/** Changes when a delegation token expires (KIP-48). */
+/** Changes the expiry time of a delegation token (KIP-48). */
 export const expireDelegationToken = api({
   key: 40,
   name: 'ExpireDelegationToken',

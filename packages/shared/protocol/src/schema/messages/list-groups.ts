@@ -1,6 +1,6 @@
 import { api, array, int16, int32, string, struct } from '../schema.ts'
 
-/** Lists groups; version 4 filters by state (KIP-518), version 5 by type (KIP-848). */
+/** Lists groups. Version 4 can filter by state (KIP-518), and version 5 can filter by type (KIP-848). */
 export const listGroups = api({
   key: 16,
   name: 'ListGroups',

@@ -1,6 +1,6 @@
 import { api, array, int16, int32, int64, string, struct } from '../schema.ts'
 
-/** Finds where a leader epoch ended, to detect truncation (KIP-320). */
+/** Returns the end offset of a leader epoch. Clients use it to detect truncation (KIP-320). */
 export const offsetForLeaderEpoch = api({
   key: 23,
   name: 'OffsetForLeaderEpoch',

@@ -2,7 +2,7 @@ import { api, array, int16, int32, nested, string, struct, uuid } from '../schem
 
 const topicPartitions = struct('TopicPartitions', [uuid('topicId', '0+'), array('partitions', '0+', 'int32')])
 
-/** Joins, stays in or leaves a share group (KIP-932). Version 0 was for early access and has been removed. */
+/** Starts, renews or ends a membership in a share group (KIP-932). Version 0 (early access) has been removed. */
 export const shareGroupHeartbeat = api({
   key: 76,
   name: 'ShareGroupHeartbeat',

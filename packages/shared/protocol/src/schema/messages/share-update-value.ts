@@ -1,6 +1,6 @@
 import { array, data, int16, int32, int64, int8, struct } from '../schema.ts'
 
-/** A change to the state of a share partition since its snapshot, in __share_group_state (KIP-932). */
+/** A change to a share partition's state since its last snapshot, as stored in __share_group_state (KIP-932). */
 export const shareUpdateValue = data({
   name: 'ShareUpdateValue',
   versions: '0',

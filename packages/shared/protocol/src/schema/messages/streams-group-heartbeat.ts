@@ -23,7 +23,7 @@ const status = struct('Status', [int8('statusCode', '0+'), string('statusDetail'
 
 const topicPartition = struct('TopicPartition', [string('topic', '0+'), array('partitions', '0+', 'int32')])
 
-/** Joins, stays in or leaves a Kafka Streams group (KIP-1071). Version 1 can request a topology description. */
+/** Starts, renews or ends a Kafka Streams group membership (KIP-1071). Version 1 can ask for a topology description. */
 export const streamsGroupHeartbeat = api({
   key: 88,
   name: 'StreamsGroupHeartbeat',
