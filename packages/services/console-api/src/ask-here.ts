@@ -1,6 +1,6 @@
 import { type BrokerRequest, HttpError, type HttpRequest } from '@gregor/http'
 
-/** Calls another route of this broker on behalf of the caller, and rethrows its error response. */
+/** Calls another route on this broker on behalf of the caller. Throws if that route returns an error. */
 export async function askHere<Body>(
   { node, caller }: Pick<HttpRequest, 'node' | 'caller'>,
   question: BrokerRequest

@@ -16,7 +16,7 @@ const jsonRoute =
     }
   })
 
-/** Defines a route under `/console/api/` that sends its handler's result as JSON, or 204 if there is no result. */
+/** Defines a route under `/console/api/`. The handler's result is sent as JSON. An empty result becomes a 204. */
 export const route = {
   get: jsonRoute('GET'),
   /** A POST that changes nothing, such as a preview. */

@@ -26,16 +26,16 @@ export interface Caller {
   /** As in `User:alice`. */
   readonly principal: string
   readonly address: string
-  /** For example `may(permissions.topic.read, 'orders')`. Cluster permissions take no name. Nothing is logged. */
+  /** For example `may(permissions.topic.read, 'orders')`. Omit the name for cluster permissions. Nothing is logged. */
   may(permission: Permission, name?: string): boolean
-  /** If the caller lacks the permission, returns its description, such as 'Delete on topic orders'. Logs nothing. */
+  /** Describes the permission, as in 'Delete on topic orders', if the caller lacks it. Logs nothing. */
   lacks(permission: Permission, name?: string): string | undefined
-  /** Fails with 403 and writes to the audit log if the caller lacks the permission. */
+  /** If the caller lacks the permission, writes to the audit log and fails with 403. */
   require(permission: Permission, name?: string): void
-  /** Writes a change to the audit log. Also used for details that a Kafka request omits, such as the old value. */
+  /** Writes a change to the audit log. Can also record details that the Kafka request omits, such as the old value. */
   changed(change: { readonly operation: string; readonly resource: string; readonly details?: string }): void
-  /** The session's Kafka requests have the caller's permissions and quotas. It must be closed after use. */
+  /** The session's Kafka requests use the caller's permissions and quotas. Close the session after use. */
   openSession(options?: { readonly clientId?: string; readonly timeoutMs?: number }): OpenSession
-  /** Calls a route of a broker, which may be this one. Fails with 503 if the broker does not respond. */
+  /** Calls a route on any broker, including this one. Fails with 503 if that broker does not respond. */
   askBroker(broker: number, question: BrokerRequest): Promise<WholeResponse>
 }

@@ -36,6 +36,6 @@ export interface HttpNode {
   readonly self: Caller
   /** Aborts when the node starts to shut down. */
   readonly stopping: AbortSignal
-  /** Returns the state of a part, and opens it on first use. */
+  /** Returns the state of a part. Opens the part on first use. */
   part<State>(part: Part<State>): State
 }

@@ -16,9 +16,9 @@ export interface HttpRequest {
   readonly headers: Headers
   /** The content type in lower case without parameters, or '' if there is none. */
   readonly contentType: string
-  /** Returns the whole body, and may be called repeatedly. Fails with 413 above `bytesMax` (default: 1 MiB). */
+  /** Returns the whole body. Can be called repeatedly. Fails with 413 if it exceeds `bytesMax` (default: 1 MiB). */
   readonly body: (bytesMax?: number) => Promise<Buffer>
-  /** Returns undefined for an empty body. Fails with 400 unless the body is JSON nested at most 100 levels deep. */
+  /** Returns undefined for an empty body. Fails with 400 if the JSON is invalid or more than 100 levels deep. */
   readonly json: (bytesMax?: number) => Promise<unknown>
   /** Streams a body of any length, as an alternative to `body`. Reading may overlap with a streamed response. */
   readonly chunks: () => AsyncIterable<Buffer>

@@ -49,7 +49,7 @@ export function bytesOf(body: string | Uint8Array): Buffer {
   return typeof body === 'string' ? Buffer.from(body) : Buffer.from(body.buffer, body.byteOffset, body.length)
 }
 
-/** Converts a response for relaying to another broker. The body must not be a stream. */
+/** Converts a response so that it can be relayed to another broker. The body must not be a stream. */
 export function whole({ body, ...head }: HttpResponse): WholeResponse {
   if (typeof body === 'function') throw new TypeError('a stream cannot be sent to another broker')
   return { ...head, body: bytesOf(body) }

@@ -2,7 +2,7 @@ import type { HttpResponse } from './response.ts'
 import type { Method } from './message.ts'
 import type { HttpRequest } from './request.ts'
 
-/** An entry in the route table, which is used for dispatch, access control and the reference documentation. */
+/** An entry in the route table. The table drives dispatch, access control and the reference documentation. */
 export interface Route {
   readonly method: Method
   /**
@@ -16,11 +16,11 @@ export interface Route {
   /** For example 'Write on the topic'. This is enforced by the handler's Kafka requests or by `caller.require`. */
   readonly permission: string
   /**
-   * The clients that may call the route. `users` (default): clients that could use the Kafka port. `guests`: also
-   * clients that have not logged in. `brokers`: only `askBroker`, never an external request.
+   * Who may call the route. `users` (the default) allows clients that could use the Kafka port. `guests` also allows
+   * clients that have not logged in. `brokers` allows `askBroker` but no external requests.
    */
   readonly access?: 'users' | 'guests' | 'brokers'
-  /** Marks a route that changes nothing even though its method is not GET. Read-only mode allows such routes. */
+  /** Set if the route changes nothing even though its method is not GET. Read-only mode allows such routes. */
   readonly isReadOnly?: true
   /** The route is a GET that delivers its data only once. HEAD is rejected, because it would discard that data. */
   readonly consumes?: true

@@ -18,7 +18,7 @@ export interface Parsed {
   readonly normalize: boolean
 }
 
-/** Compares schemas for the core, which has no schema parser. Stored schemas are parsed lazily. */
+/** Compares schemas on behalf of the core, which has no schema parser. Stored schemas are parsed lazily. */
 export class Comparer {
   readonly #formats: SchemaService
   readonly #plain = new WeakMap<Version, Facts | undefined>()
@@ -45,7 +45,7 @@ export class Comparer {
     return { proposal: { ...sent, schema: text, references }, facts, normalize }
   }
 
-  /** Returns the first of `versions` whose id refers to this schema. */
+  /** Returns the first entry in `versions` whose id refers to this schema. */
   async findAmong(
     state: RegistryState,
     sent: Proposal,
@@ -92,7 +92,7 @@ export class Comparer {
     return this.#findSame(state, parsed, possibleEquivalents(state, proposal, ids))
   }
 
-  /** Returns undefined for an unparsable schema, which another registry may have written, instead of failing. */
+  /** Returns undefined if the schema cannot be parsed. Another registry may have written such a schema. */
   async factsOf(state: RegistryState, version: Version, normalize = false): Promise<Facts | undefined> {
     const cache = normalize ? this.#normalized : this.#plain
     if (cache.has(version)) return cache.get(version)
@@ -109,7 +109,7 @@ export class Comparer {
     }
   }
 
-  /** Checks a schema against earlier versions, using its subject's compatibility level. */
+  /** Checks a schema against earlier versions at the subject's compatibility level. */
   async judge(state: RegistryState, schema: Placed, versions: readonly Version[]): Promise<Verdict> {
     const { compatibilityLevel: level, compatibilityPolicy: policy } = effectiveConfig(state, schema.subject)
     const candidate = sourceOf(state, schema)

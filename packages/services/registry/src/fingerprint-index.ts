@@ -5,7 +5,7 @@ import { contextOf } from './core/subject.ts'
 /** Number of stored schemas to send to the parser at a time. */
 export const SCHEMAS_PER_BATCH = 16
 
-/** Indexes ids by schema content on the leader, so that registration time does not grow with the registry. */
+/** The leader's index from schema content to ids. It keeps registration time independent of the registry's size. */
 export class FingerprintIndex {
   readonly #state: RegistryState
   readonly #fingerprintOf: (version: Version) => Promise<string | undefined>

@@ -32,7 +32,7 @@ export interface Submission {
   readonly normalize: boolean
 }
 
-/** Finds an existing version that matches. This runs on any broker, because producers re-register on every start. */
+/** Finds a matching version. Any broker can do this, because producers re-register whenever they start. */
 export async function findRegistered(
   setting: Setting,
   { scope: subject, draft, normalize }: Submission

@@ -44,7 +44,7 @@ export class Registry {
     return this.#resolved({ ...content, subject: use.subject, version: use.version, deleted: use.deleted })
   }
 
-  /** Returns the schema that a record in a topic refers to. The topic's subjects determine the context of the id. */
+  /** Returns the schema that a record refers to. The subjects of the record's topic determine the id's context. */
   async schemaInTopic(caller: Caller, tag: SchemaTag, topic: string): Promise<ResolvedSchema | undefined> {
     const ofValue = await this.schemaOf(caller, tag, `${topic}-value`)
     return ofValue === undefined || topicOf(ofValue.subject) === topic
@@ -53,8 +53,8 @@ export class Registry {
   }
 
   /**
-   * Returns why Gregor must not use this schema to encode a record for these subjects, or undefined if encoding is
-   * allowed. With `withLatest`, the rules of the latest version in the schema's subject also apply.
+   * Explains why Gregor must not use this schema to encode a record for these subjects. Returns undefined if encoding
+   * is allowed. With `withLatest`, the rules of the subject's latest version also apply.
    */
   whyNotWritable(schema: Version, subjects: readonly string[], { withLatest = false } = {}): string | undefined {
     const { state } = this.store.reader
@@ -66,16 +66,16 @@ export class Registry {
     return `Producers must run ${named}, but Gregor does not run rules. Use a serializer that runs them, and send its output with a Kafka client or as binary data.`
   }
 
-  /** Returns the versions with this id or GUID that the caller may read, starting with those of `subject`. */
+  /** Returns the readable versions that have this id or GUID. Versions of `subject` come first. */
   async usesOf(caller: Caller, tag: SchemaTag, subject = ''): Promise<Version[]> {
     const uses = await this.store.find((state, isCurrent) => {
       const hint = unaliased(state, qualified(subject))
       const all = versionsTagged(state, tag, hint)
       if (all.length === 0) return undefined
-      // The local copy may be stale. The requested context may since have assigned this id to a different schema.
+      // The local copy may be stale. By now, the requested context may have assigned this id to a different schema.
       if (!isCurrent && 'id' in tag && contextOf(all[0]!.subject) !== contextOf(hint)) return undefined
       const readable = all.filter((version) => mayReadVersion(caller, state, version))
-      // The message omits the subject, so that iterating over ids does not reveal all subjects.
+      // The message omits the subject. Otherwise a caller could discover all subjects by iterating over ids.
       if (readable.length === 0) throw errors.unreadableSchema(caller.principal)
       return readable.sort((a, b) => Number(b.subject === hint) - Number(a.subject === hint))
     })
@@ -152,7 +152,7 @@ export class Registry {
     })
   }
 
-  /** The source is built lazily, because few responses need it and a copied topic may be missing the references. */
+  /** The source is built lazily. Few responses need it, and the references may be missing from a copied topic. */
   #resolved(version: Version): ResolvedSchema {
     const { state } = this.store.reader
     let source: SchemaSource | undefined

@@ -1,7 +1,7 @@
 import { type HttpNode, type HttpRequest, onAbort, type Part } from '@gregor/http'
 import { errors } from './errors.ts'
 
-/** Limits concurrent requests of one kind, to bound their memory. The returned function rejects excess requests. */
+/** Limits concurrent requests of one kind to save memory. The returned function rejects requests over the limit. */
 export function concurrencyLimit(
   limit: number | ((node: HttpNode) => number),
   what: string

@@ -21,12 +21,12 @@ export const MIN_INSYNC_REPLICAS_DEFAULT = 2
 
 export const rackOf = (nodeId: number): string => `rack-${nodeId}`
 
-/** One node of the simulated cluster, across process restarts. */
+/** One node of the simulated cluster. This object survives process restarts. */
 export interface ObservedNode {
   readonly id: number
-  /** The number of process starts so far, which identifies the current process. */
+  /** How many times a process has started on this node. The number identifies the current process. */
   readonly incarnation: number
-  /** Whether a process exists. It may still be starting, or be frozen. */
+  /** Whether a process exists. The process may be frozen or still starting. */
   readonly up: boolean
   /** The running node, or undefined while it is starting or down. */
   readonly running: RunningNode | undefined
@@ -68,8 +68,8 @@ export interface BucketChange {
 }
 
 /**
- * Observes the cluster from outside its processes. Hooks are called synchronously in simulated event order. They must
- * be fast, have no side effects on the cluster, use no random numbers, and throw a Violation if an invariant is broken.
+ * Observes the cluster from outside its processes. Hooks run synchronously in event order, and throw a Violation if an
+ * invariant is broken. They must be fast, and must not affect the cluster or use random numbers.
  */
 export interface Checker {
   /** Called when the node's process has started and `running` is set. Subscribe to its components here. */
@@ -102,7 +102,7 @@ export interface ClientWorld {
   readonly brokerIds: readonly number[]
   /**
    * Opens a connection to the node's current process. If the connection fails or breaks, `onClosed` is called once,
-   * asynchronously, and no further callbacks follow.
+   * asynchronously. No callbacks are called after that.
    */
   connect(
     nodeId: number,
@@ -121,7 +121,7 @@ export interface WorkloadShape {
   }[]
 }
 
-/** A set of simulated clients with one purpose, and the checks that apply to the responses they receive. */
+/** A set of simulated clients that have one purpose. The workload also checks the responses that they receive. */
 export interface Workload {
   readonly name: string
   /** Setup that runs after the topics are created and before any fault. */
@@ -129,7 +129,7 @@ export interface Workload {
   start(): void
   /** Like `stop`, but producers keep writing. Undefined if the workload has no such producers. */
   stopAllButProducers?(): void
-  /** Stops starting new operations, and lets those in progress finish. */
+  /** Starts no new operations, but lets the current ones finish. */
   stop(): void
   readonly idle: boolean
   counts(): Readonly<Record<string, number>>

@@ -40,7 +40,7 @@ const ownConnection = {
 }
 
 export class BrokerProcess {
-  /** Resolves with the reason when the process has exited. */
+  /** Resolves with the exit reason once the process has exited. */
   readonly ended: Promise<Error>
   serving = false
   readonly #options: BrokerProcessOptions

@@ -19,7 +19,7 @@ export interface TestBroker {
   kill(): Promise<void>
   /** Performs a controlled shutdown, which transfers partition leadership first. */
   stop(): Promise<void>
-  /** Starts the broker, stopping it first if needed. Resolves when it serves clients and its replicas are in sync. */
+  /** Starts or restarts the broker. Resolves once it is serving clients and its replicas are in sync. */
   restart(): Promise<void>
   /** Simulates kill -STOP. Connections stay open, but requests get no response. */
   pause(): void
@@ -36,7 +36,7 @@ const START_MS_MAX = 30_000
 
 const runImmediately = { least: 0, most: 0 }
 
-/** A machine with a disk, on which successive broker processes run. */
+/** A machine with a disk. It runs one broker process after another. */
 export class BrokerMachine implements TestBroker {
   readonly id: number
   readonly address: string

@@ -117,8 +117,8 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Deletes all topics and groups. The `topics` passed to `createCluster` are then recreated empty, with their declared
-   * settings. A consumer that is still running rejoins its group.
+   * Deletes all topics and groups. It then recreates the `topics` that were passed to `createCluster`. They are empty
+   * and have their declared settings. A consumer that is still running rejoins its group.
    */
   async clear(): Promise<void> {
     const call = 'clear()'
@@ -129,7 +129,7 @@ export class TestCluster implements AsyncDisposable {
     await keepAlive(this.#deleteGroups(call))
   }
 
-  /** A client that is still running can auto-create the topic first, with the default settings. */
+  /** A client that is still running may auto-create the topic with default settings before this call does. */
   async #recreate(call: string, name: string, options: TopicOptions): Promise<void> {
     const endMs = this.#time.nowMs + ADMIN_MS_MAX
     for (;;) {
@@ -145,12 +145,12 @@ export class TestCluster implements AsyncDisposable {
     }
   }
 
-  /** Makes the brokers fail the next requests of an API with an error. The failed requests have no effect. */
+  /** Makes the brokers return an error for the next requests to an API. The failed requests have no effect. */
   failNext(api: ApiName, fault: FaultScope & { readonly error: ErrorName }): Fault {
     return this.#faults.fail(api, fault)
   }
 
-  /** Makes the brokers delay their responses to the next requests of an API. */
+  /** Makes the brokers delay their responses to the next requests that use this API. */
   delayNext(api: ApiName, fault: FaultScope & { readonly delayMs: number }): Fault {
     return this.#faults.delay(api, fault)
   }

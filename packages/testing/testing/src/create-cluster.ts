@@ -20,9 +20,9 @@ export interface ClusterOptions {
   readonly config?: BrokerSettings | ((broker: number) => BrokerSettings)
   /** Topics to create at startup and after each `clear()`. */
   readonly topics?: Readonly<Record<string, TopicOptions>>
-  /** Where records are stored: in memory (the default), or in a temporary directory for larger amounts of data. */
+  /** Where records are stored. The default is memory. For larger amounts of data, use a temporary directory. */
   readonly disk?: 'memory' | 'folder'
-  /** Receives every broker log line. Brokers print nothing, and `cluster.logs` holds the most recent lines. */
+  /** Receives every broker log line. Brokers never print their logs. `cluster.logs` holds the most recent lines. */
   readonly onLog?: (line: string) => void
 }
 

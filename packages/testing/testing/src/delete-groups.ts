@@ -9,7 +9,7 @@ import { ShareGroupDescribeApi } from '@gregor/protocol/messages/share-group-des
 import { ShareGroupHeartbeatApi } from '@gregor/protocol/messages/share-group-heartbeat'
 import type { BrokerProcess } from './broker-process.ts'
 
-/** The member epoch that signals leaving the group permanently (KIP-848). */
+/** The member epoch that a member sends to leave the group permanently (KIP-848). */
 const LEAVING = -1
 
 /** Functions that remove members, by group type. Any other type is treated as a classic group. */
@@ -24,7 +24,7 @@ export async function deleteGroupsAt(broker: BrokerProcess): Promise<number[]> {
   return [errorCode, ...results.map((result) => result.errorCode)].filter((code) => code !== ErrorCode.NONE)
 }
 
-/** A consumer that stopped during a coordinator move is still a member, and blocks new ones until it times out. */
+/** A consumer that stopped during a coordinator move is still a member. It blocks new members until it times out. */
 async function removeMembers(broker: BrokerProcess, groupId: string): Promise<void> {
   const described = await broker.ask(DescribeGroupsApi, { groups: [groupId] })
   const members = described.groups.flatMap((group) => group.members)

@@ -12,7 +12,7 @@ export interface AccessResponse {
   readonly hasAuthorizer: boolean
   readonly users: readonly UserRow[]
   readonly acls: readonly AclEntry[]
-  /** Empty for a caller who may not read the configs of brokers. */
+  /** Empty if the caller may not read broker configs. */
   readonly superUsers: readonly string[]
   readonly denied: { readonly change?: string | undefined }
 }
@@ -22,7 +22,7 @@ export interface AccessVerdict {
   /** For example `User:alice has the permission Write on topic orders.` */
   readonly sentence: string
   readonly reason: string
-  /** The client addresses that get the opposite result. */
+  /** The client addresses for which the verdict is the opposite. */
   readonly exceptFrom: readonly string[]
 }
 

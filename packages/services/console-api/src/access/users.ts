@@ -11,7 +11,7 @@ const ofNewUsers = [
   { name: 'SCRAM-SHA-512', iterations: 4096 }
 ]
 
-/** With `replace`, sets a new password for all of a user's mechanisms. The password appears only in the response. */
+/** With `replace`, resets the password for all of the user's mechanisms. Only the response contains the password. */
 export async function givePassword(request: HttpRequest): Promise<PasswordResponse> {
   const { session, caller } = request
   caller.require(permissions.cluster.alter)
@@ -24,7 +24,7 @@ export async function givePassword(request: HttpRequest): Promise<PasswordRespon
       : new HttpError(409, `User ${name} already exists. Choose another name, or give that user a new password.`)
   }
   const mechanisms = known?.mechanisms ?? ofNewUsers
-  // An id has 22 characters, none of which needs quoting in a config file or a shell.
+  // An id has 22 characters and needs no quoting in a config file or a shell.
   const password = session.newId()
   const credentials = mechanisms.map(({ name, iterations }) => ({ mechanism: name as ScramMechanism, iterations }))
   // Use a separate session, because the request's session closes when the caller's login becomes invalid. Otherwise

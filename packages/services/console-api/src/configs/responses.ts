@@ -5,7 +5,7 @@ export interface ConfigRow {
   /** The source of the value: `topic`, `group`, `broker`, `all brokers`, `properties file` or `default`. */
   readonly source: string
   readonly isOwn: boolean
-  /** The value that applies if the resource does not set one. */
+  /** The value that applies if the resource does not set this config. */
   readonly fallback: { readonly value: string | null; readonly source: string }
   readonly doc: string
   /** A description of the allowed values. If there are only a few, `choices` lists them. */

@@ -44,7 +44,7 @@ export function deleteWithUndo(request: HttpRequest, group: string): Promise<Htt
   return changeGroup(request, group, async (_, state) => {
     if (state === undefined) throw unknownGroup(group)
     const store = storeOf(state)
-    // Offsets in topics that the caller cannot see are also deleted, so they must also be saved.
+    // The deletion also removes offsets in topics that the caller cannot see, so save those too.
     const committed = await asBroker(node, async ({ cluster, pause }) =>
       store.read(await cluster.coordinator(group, pause), group)
     )
@@ -84,7 +84,7 @@ async function changeGroup(
   }
 }
 
-/** Checks every partition up front, because a partly successful commit would leave the group partly reset. */
+/** Checks every partition first. Otherwise a partial commit could reset only some of the group's offsets. */
 function requirePossible({ caller, node }: HttpRequest, group: string, moves: readonly Move[]): void {
   caller.require(permissions.group.read, group)
   for (const move of moves) {

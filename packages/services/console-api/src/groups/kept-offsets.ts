@@ -26,7 +26,7 @@ export async function keepOffsets({ node, caller }: HttpRequest, { group, ...cha
   }
 }
 
-/** Lists the saved offsets of one group, or of all groups that the caller may describe, newest first. */
+/** Lists saved offsets, newest first. If `only` is null, includes every group that the caller may describe. */
 export async function listKeptOffsets({ node, caller }: HttpRequest, only: string | null): Promise<KeptOffsetsRow[]> {
   const rows: KeptOffsetsRow[] = []
   await readUndo(node, (record) => {
@@ -42,7 +42,7 @@ export async function listKeptOffsets({ node, caller }: HttpRequest, only: strin
   return rows
 }
 
-/** Returns a saved change, limited to the partitions that still exist and that the caller may see. */
+/** Returns a saved change. Omits partitions that no longer exist or that the caller may not see. */
 export async function keptChange(
   { node, caller }: HttpRequest,
   group: string,

@@ -3,7 +3,7 @@ import type { FetchedRecords } from '@gregor/client'
 import { type HttpRequest, type Part, permissions } from '@gregor/http'
 import { RecordTimes } from './record-times.ts'
 
-/** Each read fetches a whole batch, possibly from disk. Positions beyond these limits are read by later calls. */
+/** Each read fetches a whole batch, possibly from disk. Once a call hits a limit, later calls read the rest. */
 const limits = { readsMax: 200, bytesMax: 8 << 20 }
 
 /** Defines the time from which a record's lag is measured. A node has a separate cache for each definition. */
@@ -16,7 +16,7 @@ export const timingBy = (timeOf: Timing['timeOf']): Timing => ({
 
 const byTimestamp = timingBy(firstTimestamp)
 
-/** Adds the lag in seconds to the partitions of each group, in the topics that the caller may read. */
+/** Adds the lag in seconds to each group's partitions. Skips topics that the caller may not read. */
 export function withCachedSeconds(
   { session, node, caller }: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
   groups: readonly (readonly PartitionLag[])[],

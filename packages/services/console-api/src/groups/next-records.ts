@@ -11,7 +11,7 @@ const EXCERPT_BYTES = 80
 
 type TopicRecord = KafkaRecord & { readonly topic: string }
 
-/** Keyed by `partitionText`. Reads only the first PARTITIONS_MAX positions that the caller may read. */
+/** The result is keyed by `partitionText`. Reads at most PARTITIONS_MAX positions, and only with permission. */
 export async function nextRecords(
   request: HttpRequest,
   positions: readonly FetchPosition[]

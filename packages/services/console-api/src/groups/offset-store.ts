@@ -39,7 +39,7 @@ const commits: OffsetStore = {
   }
 }
 
-/** With this start offset, `share.auto.offset.reset` determines where a share group starts in the partition. */
+/** If the start offset has this value, `share.auto.offset.reset` determines where the share group starts. */
 const NO_START = -1
 
 const startOffsets: OffsetStore = {
@@ -58,7 +58,7 @@ const startOffsets: OffsetStore = {
   }
 }
 
-/** Returns the topics that the moves leave without offsets. Share groups can delete offsets only for whole topics. */
+/** Returns the topics that have no offsets after the moves. Share groups can delete offsets only for whole topics. */
 export function emptiedTopics(moves: readonly Move[], before: readonly CommittedOffset[]): string[] {
   const removed = new Set(moves.filter(({ to }) => to === null).map(partitionText))
   return [...groupBy([...moves, ...before], ({ topic }) => topic)]

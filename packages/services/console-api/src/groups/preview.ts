@@ -16,7 +16,7 @@ import { destinations, type Move, moveRow, reversed } from './moves.ts'
 import { nextRecords } from './next-records.ts'
 import { storeOf } from './offset-store.ts'
 
-/** The body has either `kept`, or `to` with the field that it names and an optional `topic` such as `orders:0,1`. */
+/** The body has `kept` or `to`. `to` requires the field that it names. `topic` is optional, as in `orders:0,1`. */
 export async function previewMoves(request: HttpRequest, group: string): Promise<OffsetPreviewResponse> {
   const { session } = request
   request.caller.require(permissions.group.describe, group)
@@ -63,7 +63,7 @@ async function withNextRecords(request: HttpRequest, changes: readonly OffsetCha
   }))
 }
 
-/** If a group had no offset in a partition before a change, undoing the change removes its current offset. */
+/** If a change gave a group its first offset in a partition, undoing the change removes the offset. */
 function removals(back: readonly Move[], committed: readonly CommittedOffset[]): PreviewedMove[] {
   const names = new Set(back.filter(({ to }) => to === null).map(partitionText))
   return committed

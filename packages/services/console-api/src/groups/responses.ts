@@ -41,7 +41,7 @@ export interface RecordDescription {
   readonly offset: string
   /** For example `a worker has it`. */
   readonly status: string
-  /** Sentences that describe which worker holds the record, the delivery attempt, and what happens next. */
+  /** Sentences that describe the record: which worker holds it, which attempt this is, and what happens next. */
   readonly details: readonly string[]
 }
 
@@ -105,7 +105,7 @@ export interface OffsetMove extends TopicPartition {
 }
 
 export interface PreviewedMove extends OffsetMove {
-  /** The requested offset, if it is outside the log. */
+  /** The offset that was requested. Set only if that offset is outside the log. */
   readonly wanted: string | null
   /** The record that the group would read next. Null if it was not looked up. */
   readonly next: NextRecord | 'end' | null

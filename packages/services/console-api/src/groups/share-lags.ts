@@ -14,7 +14,7 @@ export interface Queue {
 }
 
 interface ShareLag extends GroupPartitionLag {
-  /** The lag measured from the first record that is ready for delivery and only needs a worker. */
+  /** The lag, counted from the first record that is waiting only for a worker. */
   readonly ready: PartitionLag
 }
 
@@ -39,7 +39,7 @@ function dueTime(records: FetchedRecords): number {
 
 const byDueTime = timingBy(dueTime)
 
-/** Measures only the wait for a worker, not the time a record is scheduled, blocked by its key, or backing off. */
+/** Measures only the wait for a worker. Excludes the time that a record spends scheduled, key-blocked or in backoff. */
 export async function timedShareLags(
   request: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
   queues: readonly Queue[]

@@ -6,7 +6,7 @@ import { compressionOf, type KafkaRecord } from '@gregor/protocol'
 import { asBroker } from '../as-broker.ts'
 import { MOVES_BYTES_MAX } from './moves.ts'
 
-/** Offsets are saved in a topic, created on first use, so that any broker can undo a change even after a restart. */
+/** Offsets are saved in this topic so that any broker can undo a change, even after a restart. Created on first use. */
 const place = { topic: '__gregor_undo', partition: 0 }
 const KEPT_MS = 24 * 3_600_000
 const REPLICAS_MAX = 3
@@ -30,7 +30,7 @@ export function appendUndo(node: HttpNode, key: string, value: string): Promise<
   })
 }
 
-/** Visits the records of the last day, oldest first. */
+/** Visits the records from the past day, oldest first. */
 export async function readUndo(node: HttpNode, visit: (record: KafkaRecord) => void): Promise<void> {
   if (!exists(node)) return
   await asBroker(node, async (session) => {

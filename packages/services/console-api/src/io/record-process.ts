@@ -5,7 +5,7 @@ import type { Done, Task } from '../records/work/tasks.ts'
 /** The deadline is generous, because a low-priority worker gets little CPU time on a busy machine. */
 const limits = { deadlineMs: 30_000, waitMs: 60_000, idleMs: 60_000, heapMb: 256 }
 
-/** Decompresses, decodes and filters in a child process, which runs only while records are being read. */
+/** A child process that decompresses, decodes and filters records. It runs only while records are being read. */
 export class RecordProcess {
   readonly #worker = new BoundedWorker<Task>(
     new URL(`./record-worker.${import.meta.url.endsWith('.cjs') ? 'cjs' : 'js'}`, import.meta.url),

@@ -2,7 +2,7 @@ import type { Copy } from '@gregor/admin/moves'
 import type { TopicPartition } from '@gregor/client'
 
 export interface ReassignmentRow extends TopicPartition {
-  /** The replicas before the reassignment, which a cancellation restores. */
+  /** The replicas before the reassignment. A cancellation restores them. */
   readonly original: readonly number[]
   readonly target: readonly number[]
   readonly hasLeader: boolean

@@ -11,13 +11,13 @@ import { openTransactions } from '../transactions/open.ts'
 import { CachedValue } from '../vitals/cached-value.ts'
 
 const GROUPS_FRESH_MS = 5000
-/** Results are cached for this long, because reading the transactions queries every partition. */
+/** Results are cached for this long, because every partition must be queried to list the transactions. */
 const TRANSACTIONS_FRESH_MS = 15_000
 const WATCHES_MAX = 50
 /** Longer than the usual interval between two offset commits. */
 const TREND_MS = 120_000
 
-/** Measures how the lag of late groups changes, to distinguish falling behind from catching up. */
+/** Tracks the lag of late groups over time, to tell whether they are falling behind or catching up. */
 export class LagTrend {
   #samples: { readonly atMs: number; readonly lags: ReadonlyMap<string, number | null> }[] = []
 
@@ -35,7 +35,7 @@ async function readGroups(node: HttpNode, caller: Caller, session: Session, tren
   const { groups, missing } = await groupLags({ node, caller, session })
   const nowMs = node.clock.wallMs()
   const current = groups
-    // A redrive group only records which dead letters were resent, and has no workers.
+    // A redrive group has no workers. It only tracks which dead letters were resent.
     .filter(({ id, type }) => type !== 'share' || !isRedriveGroup(id))
     .map(({ id, state, lag, lagSeconds, worst, partitions }) => {
       // Scheduled records are not a backlog.
@@ -70,7 +70,7 @@ function watchOf(node: HttpNode, caller: Caller) {
 
 const watches: Part<LruMap<ReturnType<typeof watchOf>>> = { open: () => new LruMap(WATCHES_MAX) }
 
-/** Caches the groups and transactions per caller, because reading those that a caller may see takes many requests. */
+/** Caches the groups and transactions that each caller may see, because it takes many requests to read them. */
 export async function clientFacts(node: HttpNode, caller: Caller): Promise<Omit<InternalFacts, 'vitals'>> {
   const byCaller = node.part(watches)
   const key = `${caller.address} ${caller.principal}`

@@ -28,7 +28,7 @@ function denial({ caller }: HttpRequest) {
 export async function internalFacts(request: HttpRequest): Promise<InternalFacts> {
   const { node, caller } = request
   const [vitals, ofClients] = await Promise.all([node.part(clusterVitals).read(), clientFacts(node, caller)])
-  // These fields name topics and groups that the caller may not be allowed to see.
+  // These fields contain the names of topics and groups that the caller may not be allowed to see.
   const value = vitals.map(({ stalls: _stalls, retentionUsed: _retention, tier: _tier, ...rest }) => rest)
   return { vitals: denial(request) ?? { value }, ...ofClients }
 }
@@ -90,7 +90,7 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
 const map = <From, To>(fact: Fact<From>, change: (value: From) => To): Fact<To> =>
   fact.failure === undefined ? { value: change(fact.value) } : fact
 
-/** Uses the vitals, because the full reports of thousands of partitions are too large to poll. */
+/** Uses the vitals, because with thousands of partitions the full reports are too large to poll. */
 function tierOf(vitals: readonly Vitals[], maySee: (place: { readonly topic: string }) => boolean): Facts['tier'] {
   const troubles = vitals.flatMap(({ tier }) => tier?.troubles ?? [])
   return {

@@ -6,7 +6,7 @@ import type { ClusterFinding, OverviewResponse } from './responses.ts'
 import { trendsOf } from './charts.ts'
 import { factsFor } from './facts.ts'
 
-/** A finding is forgotten if no poll has seen it for this long, because it may have been resolved in between. */
+/** A finding is forgotten if no poll has seen it for this long, because it may have been resolved in the meantime. */
 const FORGET_MS = 30_000
 const order = Object.keys(conditions)
 
@@ -25,7 +25,7 @@ export async function overview(request: HttpRequest, local: LocalNode): Promise<
   }
 }
 
-/** Sorts the findings for the page, and records in `seen` when each one first appeared. */
+/** Sorts the findings for the page. Also updates `seen` with the time when each finding first appeared. */
 export function healthView(facts: Facts, seen: Sightings): Pick<OverviewResponse, 'problems' | 'remarks' | 'checks'> {
   const { nowMs } = facts
   for (const [id, { lastMs }] of seen) if (nowMs - lastMs > FORGET_MS) seen.delete(id)

@@ -11,7 +11,7 @@ export interface OverviewResponse {
   readonly problems: readonly ClusterFinding[]
   /** Advice, and findings that are still pending. */
   readonly remarks: readonly ClusterFinding[]
-  /** The checks that passed, each with its summary, and the incomplete checks, each with the reason. */
+  /** The checks that passed or were incomplete. `text` is the summary, or the reason why the check was incomplete. */
   readonly checks: readonly { readonly name: string; readonly state: 'passed' | 'unknown'; readonly text: string }[]
   readonly counts: { readonly brokers: number; readonly topics: number; readonly partitions: number }
   /** Cluster-wide samples at 10 s intervals. Null if the caller may not describe the cluster. */

@@ -42,7 +42,7 @@ export interface DatumDraft {
   readonly schemaId?: number | undefined
   /** The Protobuf message type. Defaults to the first one in the schema. */
   readonly message?: string | undefined
-  /** The base64 payload from which `text` was decoded. It is written unchanged if it still decodes to `text`. */
+  /** The base64 payload that `text` was decoded from. If it still decodes to `text`, it is written unchanged. */
   readonly original?: string | undefined
 }
 
@@ -68,14 +68,14 @@ export interface RecordRange {
   readonly notes: readonly string[]
 }
 
-/** The reason why a scan stopped. A scan can be resumed after any reason except `end`. */
+/** Why a scan stopped. The scan can be resumed unless the reason is `end`. */
 export type ScanStop = 'end' | 'full' | 'budget' | 'unreadable' | 'replaced' | 'busy'
 
 export interface ScanProgress {
   /** The rows found since the previous event. */
   readonly rows: readonly RecordRow[]
   readonly notes: readonly string[]
-  /** The remaining range. Scanning it continues without gaps or duplicates. */
+  /** The remaining range. A scan of this range picks up where this one stopped, with no gaps or duplicates. */
   readonly rest: string
   /** The number of offsets scanned so far. `left` is the number of offsets in `rest`. */
   readonly passed: string

@@ -8,7 +8,7 @@ import { configOf, topicOf } from '../topics/topic-of.ts'
 import type { RecordPlace } from './responses.ts'
 import { encodeText } from './encode.ts'
 
-/** Extra space for field names, and for text that is longer than the bytes it encodes. */
+/** Extra space for field names, and for data that grows when it is encoded as text. */
 const BODY_SPARE_BYTES = 1 << 20
 const HEADERS_MAX = 1000
 const SUGGESTIONS_MAX = 20
@@ -109,7 +109,7 @@ async function schemaOf({ node, caller, param }: HttpRequest, draft: Draft, name
   return found
 }
 
-/** Suggests subjects, shortest first. All are searched, because a subject may be named after a record type. */
+/** Suggests subjects, shortest first. Searches all subjects, because a subject may be named after a record type. */
 export async function suggestSubjects({ node, caller, query }: HttpRequest): Promise<string[]> {
   const search = (query.get('search') ?? '').toLowerCase()
   const subjects = (await registryOf(node).subjects(caller)).filter((subject) => subject.toLowerCase().includes(search))

@@ -33,7 +33,7 @@ export async function registerDraft(request: HttpRequest): Promise<Pick<SchemaTe
   return { id, version }
 }
 
-/** An incomplete or invalid schema is reported in the result, and does not fail the request. */
+/** If the schema is incomplete or invalid, the request still succeeds and the result describes the problem. */
 export async function tryDraft(request: HttpRequest): Promise<SchemaTrial> {
   const draft = await draftOf(request)
   const registry = new RegistryClient(request)

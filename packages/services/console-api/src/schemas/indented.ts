@@ -1,11 +1,11 @@
 import { isJsonArray, isJsonObject, type Json, parseJson, printJson } from '@gregor/schemas'
 
 const LINE_LENGTH_MAX = 80
-/** Indenting a longer schema would block the broker, so it is shown as stored. */
+/** A longer schema is shown as stored, because indenting it would block the broker. */
 const LENGTH_MAX = 128 << 10
 const DEPTH_MAX = 64
 
-/** Formats JSON with one line per record field, which is how schemas are usually written and keeps diffs short. */
+/** Formats JSON with one line per record field. Schemas are usually written that way, and it keeps diffs short. */
 export function indented(text: string): string {
   const parsed = text.length > LENGTH_MAX ? undefined : parseJson(text, DEPTH_MAX)
   return parsed?.ok === true ? layOut(parsed.value, '', true) : text

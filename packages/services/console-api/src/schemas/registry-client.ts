@@ -9,7 +9,7 @@ export function url(texts: TemplateStringsArray, ...names: readonly (string | nu
   return String.raw(texts, ...names.map((name) => encodeURIComponent(Buffer.from(String(name)).toString())))
 }
 
-/** Calls the registry's API on behalf of the caller, so the console can do nothing that a client could not. */
+/** Calls the registry's API on behalf of the caller, so the console has no more access than any other client. */
 export class RegistryClient {
   readonly #request: HttpRequest
 

@@ -16,7 +16,7 @@ export interface SubjectsResponse {
   readonly subjects: readonly SubjectRow[]
   /** The default compatibility level, for subjects that do not set their own. */
   readonly level: string
-  /** True if the caller may not see all subjects. */
+  /** True if some subjects may be hidden from the caller. */
   readonly isFiltered: boolean
   readonly denied: { readonly configure?: string | undefined }
 }

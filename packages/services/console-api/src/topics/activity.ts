@@ -2,7 +2,7 @@ export interface Activity {
   readonly end: number
   readonly atMs: number
   readonly recordsPerSecond: number | undefined
-  /** Reset to undefined when the end offset changes, because finding the last write time requires reading the log. */
+  /** Cached, because finding it requires a log read. Reset to undefined when the end offset changes. */
   readonly lastWriteMs: number | undefined
 }
 

@@ -15,7 +15,7 @@ export function visibleTopics({ node, caller }: HttpRequest): TopicImage[] {
   return [...node.metadata.image.topics.values()].filter(({ name }) => caller.may(permissions.topic.describe, name))
 }
 
-/** Uses only local metadata, so it stays fast with thousands of topics or with brokers that are down. */
+/** Uses only local metadata, so it is fast even if there are thousands of topics or some brokers are down. */
 export function listTopics(request: HttpRequest): TopicList {
   const topics = visibleTopics(request)
     .map(rowMaker(request))
@@ -24,7 +24,7 @@ export function listTopics(request: HttpRequest): TopicList {
   return { topics, isFiltered: request.node.authorizer !== undefined, denied: { create } }
 }
 
-/** Permission to create at least one topic name is enough to open the form. */
+/** The caller may open the form if there is at least one topic name that it may create. */
 function mayCreateAny({ node, caller }: HttpRequest): boolean {
   if (caller.may(permissions.cluster.create) || caller.may(permissions.topic.create, '*')) return true
   return [...node.metadata.image.acls.values()].some(

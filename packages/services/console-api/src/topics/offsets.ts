@@ -9,7 +9,7 @@ export interface TimedOffset {
   readonly timestamp: number
 }
 
-/** Sends ListOffsets to the leaders in the metadata image. Partitions whose leader does not respond are omitted. */
+/** Sends ListOffsets to the leaders in the metadata image. Omits a partition if its leader does not respond. */
 export async function offsetsAt(
   cluster: Cluster,
   partitions: readonly PartitionImage[],

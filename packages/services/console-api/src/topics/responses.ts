@@ -43,7 +43,7 @@ export interface TopicSummary extends TopicRow {
   readonly isTiered: boolean
   /** Null if the caller may not read the topic's configs. */
   readonly keeps: { readonly policy: readonly string[]; readonly ms: number; readonly bytes: number } | null
-  /** How long the topic can be restored from the bucket after deletion. 0 if it cannot be restored. */
+  /** How long after deletion the topic can still be restored from the bucket. 0 if it cannot be restored. */
   readonly undeleteMs: number
   readonly denied: Readonly<Record<'read' | 'write' | 'grow' | 'delete', string | undefined>>
 }

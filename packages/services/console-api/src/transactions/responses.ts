@@ -10,6 +10,6 @@ export interface TransactionsResponse {
   /** Oldest first. */
   readonly transactions: readonly TransactionRow[]
   readonly missing: readonly string[]
-  /** True if the caller may not describe all transactional ids. */
+  /** True if the caller lacks permission to describe some transactional ids. */
   readonly isFiltered: boolean
 }

@@ -4,7 +4,7 @@ const HOUR_MS = 3_600_000
 
 type Values = (number | null)[]
 
-/** Returns the sample times of the last hour. Omits the newest sample until all brokers have had time to report it. */
+/** Returns the sample times for the past hour. Omits the newest sample until all brokers have had time to report it. */
 export function timesOf(histories: readonly History[], nowMs: number): number[] {
   const lastMs = Math.floor((nowMs - 3000) / STEP_MS) * STEP_MS
   const firstMs = Math.max(

@@ -28,7 +28,7 @@ export const vitalsRoutes = (local: LocalNode): readonly Route[] => [
 
 /** Vitals are read with the broker's own permissions, so show them only to callers who may describe the cluster. */
 class ClusterVitals {
-  /** Includes brokers that have since died, so that the cluster's history does not change when a broker fails. */
+  /** Includes brokers that have died, so that the cluster's history does not change when a broker fails. */
   readonly histories = new Map<number, History>()
   readonly #node: HttpNode
   readonly #readings = new Map<number, CachedValue<ReportedVitals>>()

@@ -4,9 +4,9 @@ import { type LeaderTier, tierTroubles } from '@gregor/admin/tier'
 const TROUBLES_MAX = 10
 const PLACES_MAX = 10
 
-/** A broker's tiered storage failures. The size is bounded even if thousands of partitions fail. */
+/** A broker's tiered storage failures. This report stays bounded in size even if thousands of partitions fail. */
 export interface TierVitals extends Pick<TierFacts, 'troubles'> {
-  /** Why the broker has been unable to use the bucket since it started. */
+  /** Why the broker has not been able to use the bucket at any time since startup. */
   readonly claimProblem: string | null
 }
 

@@ -27,7 +27,7 @@ export interface Vitals extends Omit<BrokerVitals, 'clock'> {
   readonly tier?: TierVitals
 }
 
-/** The times when a partition became unhealthy. Changes from before this broker started are not known. */
+/** The time when a partition became unhealthy. Unknown if that happened before this broker started. */
 export type PartitionOnset = NonNullable<PartitionFacts['onset']>
 
 export interface LocalNode {

@@ -30,7 +30,7 @@ export function sliceOf(...stored: readonly Buffer[]): Slice {
   }
 }
 
-/** Fetches from the batches of each partition, `batchesMax` at a time. */
+/** Creates a fetcher over each partition's batches. One fetch returns up to `batchesMax` batches. */
 export function fetcherOf(logs: readonly (readonly Buffer[])[], batchesMax: number, startOffset = 0): FetchBatches {
   return (partition, offset) => {
     if (offset < startOffset)
@@ -40,7 +40,7 @@ export function fetcherOf(logs: readonly (readonly Buffer[])[], batchesMax: numb
   }
 }
 
-/** Creates a `Sift` function that matches every record with a value. */
+/** Creates a `Sift` function that matches every record that has a value. */
 export function sifterOf(fetch: FetchBatches): Sift {
   const slicer = new Slicer(fetch)
   const decode = createDecoder({ key: 'auto', value: 'auto' }, () => undefined)

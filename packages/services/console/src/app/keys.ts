@@ -10,7 +10,7 @@ const actions: Readonly<Record<string, () => void>> = {
   '?': () => (isHelpOpen.value = true)
 }
 
-/** Single-letter shortcuts work only outside of fields and dialogs, and the user can turn them off. */
+/** Single-letter shortcuts do not work in fields or dialogs. The user can also turn them off. */
 export function onKey(event: KeyboardEvent): void {
   if (event.ctrlKey || event.metaKey || event.altKey || !(event.target instanceof Element)) return
   const action = actionOf(event.key, event.target)
@@ -26,7 +26,7 @@ function actionOf(key: string, target: Element): (() => void) | undefined {
   return isTyping || letterKeys.value === 'off' ? undefined : actions[key]
 }
 
-/** Moves the DOM focus, so that Enter opens the row and screen readers follow. */
+/** Moves the DOM focus to the row, so that Enter opens it and screen readers announce it. */
 function focusRow(step: 1 | -1): void {
   const rows = [...document.querySelectorAll<HTMLElement>('main [data-row]')]
   const focused = document.activeElement?.closest('tr.detail')?.previousElementSibling ?? document.activeElement

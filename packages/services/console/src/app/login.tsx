@@ -8,7 +8,7 @@ interface LoginProps {
   readonly isOptional: boolean
 }
 
-/** Shown in place of the requested page without changing the URL, so that the page opens after the login. */
+/** Replaces the requested page but leaves the URL unchanged, so that the page opens once the user has logged in. */
 export function Login({ onDone, isOptional }: LoginProps) {
   const user = useSignal('')
   const password = useSignal('')

@@ -12,7 +12,7 @@ export function withQuery(address: string, query: Query): string {
   return pairs.length === 0 ? address : `${address}?${new URLSearchParams(pairs).toString()}`
 }
 
-/** Returns the values of the `:names` in `pattern`, or undefined if the path does not match. */
+/** Returns the value of each `:name` in `pattern`, or undefined if the path does not match. */
 export function matchPath(pattern: string, actual: string): Record<string, string> | undefined {
   const wanted = pattern.split('/')
   const parts = actual.split('/')

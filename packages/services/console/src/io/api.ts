@@ -16,7 +16,7 @@ export const changes = signal(0)
 /** The URL is relative, so that it works behind a proxy with any path prefix. */
 export const apiUrl = (path: string): string => (path.startsWith('/admin/v1/') ? `..${path}` : `api/${path}`)
 
-/** Returns the response without reading its body, for streaming. Throws an ApiError unless the request succeeded. */
+/** Returns the response with its body unread, so that it can be streamed. Throws an ApiError if the request fails. */
 async function open(method: string, path: string, body?: unknown, abort?: AbortSignal): Promise<Response> {
   const isRead = method === 'GET'
   const response = await fetch(apiUrl(path), {

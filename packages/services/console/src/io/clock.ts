@@ -7,7 +7,7 @@ export function after(delayMs: number, task: () => void): () => void {
 
 export const nowMs = (): number => Date.now()
 
-/** The current time, updated every second. Components that read it re-render with the clock. */
+/** The current time, updated every second. Components that read it re-render on every tick. */
 export const now = signal(nowMs())
 
 /** False while the tab is hidden. A hidden tab sends no requests. */

@@ -12,13 +12,13 @@ interface Session {
   readonly version: string
 }
 
-/** The page must report an unresponsive broker within 2 s, so this interval plus the timeout must stay below that. */
+/** The page must report an unresponsive broker within 2 s. This interval plus the timeout must be less than that. */
 const PAUSE_MS = 500
 const TIMEOUT_MS = 1200
 /** Longer than the timeout that triggers the notice, so that a slow response still clears the notice. */
 const GIVE_UP_MS = 5000
 
-/** The logged-in user and the serving broker. Undefined until the first response. */
+/** The logged-in user and the broker that serves the page. Undefined until the first response. */
 export const session = signal<Session | undefined>(undefined)
 
 /** When the broker that serves this page stopped responding. */
@@ -26,7 +26,7 @@ export const lostSinceMs = signal<number | undefined>(undefined)
 
 export const isConnected = computed(() => lostSinceMs.value === undefined)
 
-/** Polls, because a stream would use one of the six connections that all tabs share. Also detects an expired login. */
+/** Polls the broker and the login state. A stream would use one of the six connections that all tabs share. */
 export function watchConnection(): void {
   effect(() => {
     // Logins and logouts count as changes, so they are shown immediately.

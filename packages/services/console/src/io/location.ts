@@ -17,7 +17,7 @@ export function navigate(address: string, { replace = false } = {}): void {
   hash.value = location.hash
 }
 
-/** Updates query parameters in the URL, so that the view can be shared as a link. Undefined removes a parameter. */
+/** Updates the URL's query parameters, so that the view can be shared. An undefined value removes the parameter. */
 export function setQuery(changes: Query, { replace = true } = {}): void {
   navigate(withQuery(`#${currentPath.peek()}`, { ...Object.fromEntries(query.peek()), ...changes }), { replace })
 }

@@ -2,7 +2,7 @@ import { signal, type Signal } from '@preact/signals'
 
 const preferences = new Map<string, Signal<string>>()
 
-/** A preference stored in the browser. The same name returns the same signal. */
+/** A preference stored in the browser. Calls with the same name return the same signal. */
 export function preference<Value extends string>(name: string, initial: NoInfer<Value>): Signal<Value> {
   const key = `gregor.${name}`
   let choice = preferences.get(key)

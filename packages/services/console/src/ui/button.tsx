@@ -10,7 +10,7 @@ import { Text } from './text.tsx'
 
 export interface ButtonProps {
   readonly kind?: 'plain' | 'primary' | 'danger' | 'quiet'
-  /** For use in table rows. A small button shows why it is disabled only when it is hovered over or pressed. */
+  /** For table rows. A small button shows why it is disabled only on hover or when pressed. */
   readonly small?: boolean
   readonly icon?: IconName
   /** The label for screen readers, if the visible text does not distinguish this button from others. */
@@ -23,7 +23,7 @@ export interface ButtonProps {
   readonly denied?: string | undefined
   /** Another reason why the button is disabled. */
   readonly off?: string | undefined
-  /** Disables the button without an explanation, when the reason is obvious. */
+  /** Disables the button without an explanation. Use this when the reason is obvious. */
   readonly disabled?: boolean
   /** If this returns a promise, the button waits for it and shows any rejection as a notice. */
   readonly onClick?: () => unknown

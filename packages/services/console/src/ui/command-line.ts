@@ -1,6 +1,6 @@
 type Word = string | number | false | undefined
 
-/** Quotes names, so that pasting a malicious name into a shell executes nothing. Omits false and undefined. */
+/** Quotes names, so that a malicious name cannot run code in the user's shell. Omits false and undefined words. */
 export function commandLine(...words: readonly Word[]): string {
   return words.flatMap((word) => (word === false || word === undefined ? [] : quoted(String(word)))).join(' ')
 }

@@ -30,7 +30,7 @@ async function toClipboard(text: string): Promise<void> {
   if (!isDone) throw new Error('The browser does not allow copying. Select the text and copy it.')
 }
 
-/** A command may contain a whole record. Only the display is truncated, not the copied text. */
+/** A command may contain a whole record. It is truncated for display, but is copied in full. */
 const SHOWN_MAX = 600
 
 /** Shows a command with a copy button. Build `line` with `commandLine`. */

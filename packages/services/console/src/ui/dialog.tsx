@@ -16,7 +16,7 @@ interface DialogProps {
   readonly children?: ComponentChildren
 }
 
-/** Stays open while it is rendered. The focus moves to the first field, and is restored when the dialog closes. */
+/** The dialog is open as long as it is rendered. It focuses its first field, and restores the focus when it closes. */
 export function Dialog({ title, wide = false, onClose, children }: DialogProps) {
   const element = useRef<HTMLDialogElement>(null)
   const titleId = useId()
@@ -59,7 +59,7 @@ interface ActDialogProps extends Omit<DialogProps, 'onClose'>, Omit<FormProps, '
   readonly confirmName?: string | undefined
 }
 
-/** Asks for confirmation of a change, and closes when `onAct` succeeds. Open it with `DialogButton` or `dialogFor`. */
+/** Asks the user to confirm a change, and closes when `onAct` succeeds. Open it with `DialogButton` or `dialogFor`. */
 export function ActDialog(props: ActDialogProps) {
   const { title, wide = false, command, confirmName, onAct, disabled = false, children, ...form } = props
   const onClose = useContext(CloseDialog)

@@ -101,7 +101,7 @@ export function SearchField(props: Pick<TextFieldProps, 'label' | 'value' | 'onC
 }
 
 interface ChoiceProps<Value extends string> extends FieldProps<Value> {
-  /** Either labels by value, or a list of values and `[value, label]` pairs. A plain value is its own label. */
+  /** A map from values to labels, or a list. A list item is a `[value, label]` pair or just a value. */
   readonly options: Readonly<Record<Value, string>> | readonly (Value | readonly [Value, string])[]
 }
 

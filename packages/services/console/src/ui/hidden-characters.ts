@@ -1,4 +1,4 @@
-/** Matches characters that are invisible or affect adjacent text, except the joiners used in emoji and Persian. */
+/** Matches characters that are invisible or affect adjacent text. Excludes the joiners used in emoji and Persian. */
 const hidden = /((?![\u200C\u200D])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}])/gu
 
 /** Returns a symbol such as `␀` for an ASCII control character, and otherwise a code such as `⟨U+202E⟩`. */

@@ -10,7 +10,7 @@ export interface PageProps<Name extends string = never> {
   readonly params: Readonly<Record<Name, string>>
 }
 
-/** An area's pages by path. The first match is shown. */
+/** Maps paths to an area's pages. The first match is shown. */
 export type Pages = Readonly<Record<string, (props: { params: never }) => ComponentChildren>>
 
 interface Link {

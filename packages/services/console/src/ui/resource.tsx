@@ -23,7 +23,7 @@ export interface Resource<Body> extends Reading<Body> {
 }
 
 interface ResourceOptions {
-  /** The polling interval. With 0, the resource is read once and again after each change. */
+  /** The polling interval. If it is 0, the resource is read only initially and after each change. */
   readonly everyMs?: number
   /** If set, the request is a POST. Used for previews. */
   readonly body?: unknown
@@ -32,7 +32,7 @@ interface ResourceOptions {
 /** How late a response may be before the displayed data is marked as stale. */
 const GRACE_MS = 7000
 
-/** Data from just-unmounted components. The next tab reuses it, so that the shared heading does not flicker. */
+/** Data from components that were just unmounted. The next tab reuses it, so that the heading does not flicker. */
 const handedOver = new Map<string | undefined, Reading<unknown>>()
 
 function handOver(path: string, reading: Reading<unknown>): void {
@@ -59,7 +59,7 @@ export function useResource<Body>(path: string | undefined, options: ResourceOpt
       } catch (thrown) {
         if ((abort.reason as Error | undefined)?.name === 'AbortError') return false
         const error = asApiError(thrown)
-        // Remove the data from the page if it has been deleted or the user may no longer see it.
+        // Remove the data from the page if it has been deleted or if the user has lost access to it.
         reading.value = isFinal(error) ? { error } : { ...reading.peek(), error }
         return false
       }

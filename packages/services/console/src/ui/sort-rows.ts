@@ -2,7 +2,7 @@ export type SortValue = string | number | bigint | null | undefined
 
 const names = new Intl.Collator('en', { numeric: true })
 
-/** Digits compare as numbers, so that offsets sort correctly. Rows without a value always come last. */
+/** Digit strings are compared as numbers, so that offsets sort correctly. Rows without a value always come last. */
 export function sortRows<Row>(rows: readonly Row[], valueOf: (row: Row) => SortValue, isDescending: boolean): Row[] {
   return rows
     .map((row) => ({ row, value: valueOf(row) ?? null }))

@@ -2,7 +2,7 @@ import { durationText } from '@gregor/base/format'
 import { now } from '../io/clock.ts'
 import { timeZone } from '../io/preferences.ts'
 
-/** Formats as `2026-03-01 14:05:09.123` in the selected time zone, or as a number if it is not a valid date. */
+/** Formats a time as `2026-03-01 14:05:09.123` in the selected time zone. An invalid date is shown as a number. */
 export function timeText(ms: number): string {
   const offsetMs = timeZone.value === 'utc' ? 0 : new Date(ms).getTimezoneOffset() * 60_000
   const shifted = new Date(ms - offsetMs)
@@ -11,7 +11,7 @@ export function timeText(ms: number): string {
 
 export const zoneText = (): string => (timeZone.value === 'utc' ? 'UTC' : 'local time')
 
-/** Shows a time to the second, with the date unless it is today. `exact` always shows the date and milliseconds. */
+/** Shows a time with seconds. Adds the date unless it is today. `exact` always adds the date and milliseconds. */
 export function Time({ ms, exact = false }: { readonly ms: number; readonly exact?: boolean }) {
   const full = timeText(ms)
   const today = timeText(now.peek()).slice(0, 11)

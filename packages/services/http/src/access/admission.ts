@@ -19,7 +19,7 @@ export interface Visit {
   readonly canLogIn: boolean
   /** Resolves with a Set-Cookie header, or fails with 401. */
   readonly logIn: (user: string, password: string) => Promise<string>
-  /** Returns a Set-Cookie header, and the principal that the client has once it is logged out. */
+  /** Returns a Set-Cookie header and the client's principal after the logout. */
   readonly logOut: () => { readonly cookie: string; readonly principal: string | undefined }
 }
 
@@ -86,7 +86,7 @@ export class Admission {
     return undefined
   }
 
-  /** Credentials that no listener requires are ignored, because schema registry clients often send them anyway. */
+  /** Ignores credentials if no listener requires them, because schema registry clients often send them anyway. */
   async #byHeader(peer: Peer, { authorization = '' }: Headers): Promise<Identity | undefined> {
     const [scheme = '', value = ''] = authorization.split(/ +/)
     if (scheme.toLowerCase() === 'bearer' && takesTokens(peer)) return this.#byToken(peer, value)
@@ -138,7 +138,7 @@ const takesPasswords = ({ listeners }: Peer): boolean =>
 const takesTokens = ({ listeners }: Peer): boolean =>
   listeners.some(({ sasl }) => sasl?.mechanisms.some(({ name }) => name === 'OAUTHBEARER'))
 
-/** If any listener requires no login, returns the user from the client certificate, or else the anonymous principal. */
+/** If a listener allows access without a login, returns the client certificate's user or the anonymous principal. */
 function withoutLogin({ listeners, arrival }: Peer): Identity | undefined {
   const open = listeners.filter(({ sasl }) => sasl === undefined)
   const listener = open.find(({ name }) => name === arrival.tls?.listener) ?? open[0]

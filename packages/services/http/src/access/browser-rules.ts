@@ -6,7 +6,7 @@ import type { Route } from '../route.ts'
 
 type Settings = Pick<HttpNode, 'config' | 'metadata'>
 
-/** These headers go on every response. They stop browsers from loading other origins or running inline code. */
+/** Every response has these headers. They stop browsers from loading from other origins or running inline code. */
 export const safetyHeaders: Headers = {
   'content-security-policy':
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; " +
@@ -23,7 +23,7 @@ export const isAdminApi = ({ path }: Route): boolean => path.startsWith(`${ADMIN
 export const isFromConsole = (route: Route, headers: Headers): boolean =>
   route.path.startsWith('/console/') || (isAdminApi(route) && headers['x-gregor-console'] !== undefined)
 
-/** Rejects cross-site requests, because a page on any site can reach every port that the user's browser can. */
+/** Rejects cross-site requests. A page on any site can reach every port that the user's browser can reach. */
 export function checkBrowserRules(
   route: Route,
   { url, headers }: { readonly url: string; readonly headers: Headers },
@@ -43,7 +43,7 @@ export function checkBrowserRules(
   if (!isReading && (isAdminApi(route) || isFromConsole(route, headers))) checkChange(route, headers, node)
 }
 
-/** Prevents DNS rebinding, in which an attacker points a host name at this broker to make requests look same-site. */
+/** Prevents DNS rebinding: an attacker could point a host name at this broker to fake same-site requests. */
 function checkHost(host: string, node: Settings): void {
   const name = withoutPort(host)
   if (name === 'localhost' || /^(?:\d+\.\d+\.\d+\.\d+|\[[\da-f:.]+\])$/.test(name)) return

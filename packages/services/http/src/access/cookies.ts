@@ -29,7 +29,7 @@ export class Cookies {
     return this.#header('', 0, isSecure)
   }
 
-  /** Returns the user in a Cookie header, or undefined if the cookie is missing or invalid. */
+  /** Returns the user that a Cookie header identifies, or undefined if the cookie is missing or invalid. */
   userOf(header: string, versionOf: (user: string) => string | undefined): string | undefined {
     const start = `${this.#name}=`
     const cookie = header.split(/; */).find((each) => each.startsWith(start)) ?? ''

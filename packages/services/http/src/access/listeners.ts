@@ -2,7 +2,7 @@ import { isAnyHost } from '@gregor/base'
 import type { SaslSettings } from '@gregor/config'
 import { HttpError } from '../http-error.ts'
 
-/** A Kafka client listener. HTTP has no access rules of its own: it admits a client if one of these listeners would. */
+/** A Kafka client listener. HTTP has no access rules of its own. It admits any client that such a listener admits. */
 export interface KafkaListener {
   readonly name: string
   /** The IP address that the listener binds to. It may be a wildcard address. */
@@ -16,7 +16,7 @@ export interface Arrival {
   readonly remoteAddress: string
   readonly remotePort: number
   readonly localAddress: string
-  /** True for `schema.registry.port` and `rest.port`, which unlike the admin port are never opened just for metrics. */
+  /** True for `schema.registry.port` and `rest.port`. Unlike the admin port, they are never opened just for metrics. */
   readonly isAtClientPort: boolean
   /** The listener whose certificates were used, and the user in the client certificate. Undefined for plaintext. */
   readonly tls?: { readonly listener: string; readonly user: string | undefined } | undefined
@@ -53,7 +53,7 @@ function tlsObstacle(listener: KafkaListener, arrival: Arrival): string | undefi
   return `Clients of the listener ${name} use TLS. Use https:// on this port.`
 }
 
-/** The admin port is often open for Prometheus, and must not bypass the bind address or firewall of a listener. */
+/** The admin port is often open for Prometheus. It must not bypass a listener's bind address or firewall. */
 function networkObstacle(listener: KafkaListener, arrival: Arrival): string | undefined {
   if (isFromThisHost(arrival)) return undefined
   const { name, address, sasl } = listener

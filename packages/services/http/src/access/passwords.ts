@@ -29,7 +29,7 @@ export class Passwords {
   readonly #thread = new Semaphore(1)
   /** The client addresses of the attempts that are waiting for the thread. */
   readonly #waiting: string[] = []
-  /** Cached by a digest of user, password and credential, because every basic-auth request needs a password check. */
+  /** Every basic-auth request needs a check, so checks are cached by a digest of user, password and credential. */
   readonly #checks = new Map<string, Promise<boolean>>()
 
   constructor(users: Users | undefined, random: Random) {
@@ -37,7 +37,7 @@ export class Passwords {
     this.#key = random.bytes(32)
   }
 
-  /** Returns a secret that changes with the user's password, or undefined if the listener has no such user. */
+  /** Returns a secret that changes whenever the password does. Returns undefined if the listener has no such user. */
   versionOf(listener: KafkaListener, user: string): string | undefined {
     const secrets = passwordMechanisms(listener).map(({ name, accounts }) =>
       name === 'PLAIN' ? accounts.get(user) : this.#users!.credential(user, name)?.storedKey.toString('base64')

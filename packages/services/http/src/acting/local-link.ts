@@ -14,10 +14,10 @@ export interface LocalLinkPorts {
   readonly pauses: Map<string, number>
 }
 
-/** Smaller requests do not wait for memory, so that the console still responds when producers have used it all. */
+/** Smaller requests do not wait for memory, so the console still responds when producers have used up all memory. */
 const SMALL_BYTES_MAX = 16 * 1024
 
-/** Passes a client's requests to this broker's dispatcher, like a connection to the Kafka port. */
+/** Passes a client's requests to this broker's dispatcher, just as a connection to the Kafka port does. */
 export class LocalLink implements Link {
   readonly #ports: LocalLinkPorts
   readonly #name: string

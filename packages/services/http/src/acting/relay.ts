@@ -29,7 +29,7 @@ const TIMEOUT_MS_BY_DEFAULT = 30_000
 const privateHeaders = new Set(['authorization', 'cookie', 'connection'])
 
 /**
- * Connects to any broker on behalf of a client. The local broker is called directly, and other brokers over gRPC. Also
+ * Connects to any broker on behalf of a client. Calls the local broker directly and uses gRPC for other brokers. Also
  * serves the streams that other brokers relay to this one.
  */
 export class Relay {
@@ -126,7 +126,7 @@ export class Relay {
     return this.#options.answer({ ...rest, headers: headersOf(headers), chunks, end }, client)
   }
 
-  /** Returns the response, or the reason why there is none. */
+  /** Returns the response, or the reason why there was no response. */
   #askThere(
     broker: number,
     message: { readonly client: Client; readonly question: RelayedQuestion },

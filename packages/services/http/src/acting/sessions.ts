@@ -25,7 +25,7 @@ const ADMIN_TIMEOUT_MS = 4000
 /** Opens sessions for the operations and Kafka clients that run inside the broker. */
 export class Sessions {
   readonly #ports: SessionPorts
-  /** Each broker's API versions, cached to save a round trip. They change only with the metadata. */
+  /** Caches each broker's API versions to save a round trip. The versions change only when the metadata changes. */
   readonly #versions = new Map<number, ApiVersionsResponse>()
 
   constructor(ports: SessionPorts) {

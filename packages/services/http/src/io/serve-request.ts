@@ -14,7 +14,7 @@ export interface NodeExchange {
   readonly arrival: Arrival
 }
 
-/** A client that stops reading is disconnected after this time if other requests are waiting for its memory. */
+/** A client that stops reading is disconnected after this long, if other requests need the memory that it holds. */
 const STALLED_MS = 5000
 
 /** Passes a request to the service and sends the response. Never rejects. */
@@ -65,7 +65,7 @@ async function send({ status, headers, body }: HttpResponse, target: Target): Pr
     response.setHeader('content-length', bytes.length)
     await write(bytes, target)
   }
-  // A client that stopped reading must not keep the connection of an aborted request open.
+  // Once a request is aborted, a client that has stopped reading must not keep the connection open.
   if (target.signal.aborted && response.writableLength > 0) response.setTimeout(STALLED_MS)
   response.end()
 }

@@ -20,7 +20,7 @@ export class Bodies {
     this.#scheduler = scheduler
   }
 
-  /** The body counts as used memory until `done` aborts. */
+  /** The body counts toward the memory budget until `done` is aborted. */
   async read(chunks: AsyncIterable<Buffer>, bytesMax: number, done: AbortSignal): Promise<Buffer> {
     const body = await within(this.#scheduler, ARRIVAL_MS, this.#collect(chunks, bytesMax, done))
     if (body !== undefined) return body
@@ -56,8 +56,8 @@ export class Bodies {
 }
 
 /**
- * Rejects a compressed body, which would otherwise be stored in the record as is. Other encodings are allowed, because
- * some clients put their charset in this header.
+ * Rejects a compressed body. Otherwise the compressed bytes would be stored in the record. Other encodings are allowed,
+ * because some clients put their charset in this header.
  */
 export function requirePlainBody({ 'content-encoding': encoding = '' }: Headers): void {
   if (!/^(?:gzip|x-gzip|deflate|br|zstd|snappy|compress)\b/i.test(encoding)) return

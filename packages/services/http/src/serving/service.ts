@@ -34,7 +34,7 @@ export interface HttpServiceOptions {
   readonly streamsMax: number
 }
 
-/** At shutdown, requests get this long to finish, and then parts get this long to close. */
+/** At shutdown, requests get this long to finish. The parts then get the same time to close. */
 const GRACE_MS = 1000
 /** The interval at which a running request checks whether its login has expired. */
 const LOGIN_CHECK_MS = 1000
@@ -81,7 +81,7 @@ export class HttpService {
     node.metrics.onScrape(() => node.metrics.gauge(httpMetrics.streams).set(this.#streams))
   }
 
-  /** Responds to a client through `send`. Rejects if the response has started and cannot be completed. */
+  /** Responds to a client through `send`. The promise rejects if the response has started but cannot be completed. */
   serve(incoming: Incoming, arrival: Arrival, send: (response: HttpResponse) => Promise<void>): Promise<void> {
     return this.#track(incoming, async () => {
       const response = await this.#respondToClient(incoming, arrival)

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import { errors } from './errors.ts'
 import { canonicalText, type Fields, objectIn, objectsIn, present, textIn } from './fields.ts'
 
-/** A schema's metadata and rules. The registry stores and merges them, and clients execute the rules. */
+/** A schema's metadata and rules. The registry only stores and merges them. Clients execute the rules. */
 export interface Contract {
   readonly metadata?: Fields | undefined
   readonly ruleSet?: Fields | undefined
@@ -29,7 +29,7 @@ export function ruleSetIn(fields: Fields, name: string): Fields | undefined {
   return ruleSet
 }
 
-/** Rejects a misspelled rule list name, because clients would never run those rules. Stored rules are not checked. */
+/** Rejects a rule list with a misspelled name, because clients would never run it. Stored rules are not checked. */
 export function requireKnownRuleKeys(ruleSet: Fields | undefined): void {
   const known = [...ruleLists, 'enableAt']
   const unknown = Object.entries(ruleSet ?? {}).find(([key, value]) => value !== null && !known.includes(key))
@@ -59,7 +59,7 @@ export function contractDigest(contract: Contract): string {
 export const isSameContract = (a: Contract, b: Contract): boolean =>
   contractDigest(a) === contractDigest(b) && namedVersion(a) === namedVersion(b)
 
-/** Metadata, rules and references are compared on the event loop, so new ones must be small. */
+/** New metadata, rules and references must be small, because they are compared on the event loop. */
 export function requireSmall(fields: object): void {
   if (JSON.stringify(fields).length <= 128 * 1024) return
   throw errors.tooLarge('Metadata, rules and the list of references must not exceed 128 KiB in total.')

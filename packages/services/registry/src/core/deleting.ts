@@ -44,8 +44,8 @@ export function deleteVersion(
 }
 
 /**
- * Returns the other schemas with this id. They are rewritten after `version`, so that it still owns the id after
- * compaction.
+ * Returns the other schemas that have this id. They are rewritten after `version`, so that `version` still owns the id
+ * after compaction.
  */
 function versionsSharingId(state: RegistryState, version: Version): Version[] {
   if (state.ownerOfId(version) !== version) return []
@@ -67,7 +67,7 @@ export function purge(state: RegistryState, versions: readonly Version[]): Entry
   return [...highestIdEntries(state, contexts), ...removals]
 }
 
-/** Records the highest ids if another registry has deleted them, because compaction would otherwise erase them. */
+/** If another registry has deleted the highest ids, this writes them down. Otherwise compaction would erase them. */
 export function idsToKeep(state: RegistryState): Entry[] {
   const isAtRisk = (context: string, id: number): boolean =>
     state.notedIds.get(context) !== id && state.withId(context, id).length === 0

@@ -7,7 +7,7 @@ import { contextOf, defaultContext, globalScope, isSubject, qualified, scopesAro
 
 export type EffectiveConfig = Config & { readonly compatibilityLevel: CompatibilityLevel }
 
-/** Each field comes from the nearest scope that sets it. */
+/** Each field comes from the most specific scope that sets it. */
 export function effectiveConfig(state: RegistryState, scope: string): EffectiveConfig {
   return scopesAround(scope).reduceRight<EffectiveConfig>((outer, name) => ({ ...outer, ...state.configs.get(name) }), {
     compatibilityLevel: 'BACKWARD'
@@ -63,7 +63,7 @@ export function existingVersion(
   return found
 }
 
-/** Returns the subjects to search. An unqualified name is searched in all contexts, the default context first. */
+/** Returns the subjects to search. An unqualified name is looked up in every context, starting with the default one. */
 export function candidateSubjects(state: RegistryState, subject: string): string[] {
   return contextOf(subject) === defaultContext
     ? state.contexts().map((context) => qualified(subject, context))
@@ -82,7 +82,7 @@ export function candidateSubjectWith(
   return candidateSubjects(state, subject).find((namesake) => state.versionsOf(namesake).some(fits))
 }
 
-/** Returns the versions with the given id or GUID. Ids are per context, so `hint` selects the context. */
+/** Returns the versions that have this id or GUID. Each context has its own ids, so `hint` selects the context. */
 export function versionsTagged(state: RegistryState, tag: SchemaTag, hint = globalScope): Version[] {
   if ('guid' in tag) return state.withGuid(tag.guid.toLowerCase())
   const { name } = splitSubject(hint)

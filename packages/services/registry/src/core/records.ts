@@ -28,8 +28,8 @@ export type Entry =
   /** Permanently removes the soft-deleted versions of a scope. */
   | { readonly type: 'CLEAR_SUBJECT'; readonly subject: string; readonly value?: true | undefined }
   /**
-   * Stores the highest id ever assigned in a context. Other registries skip a NOOP without reading its value. The NOOPs
-   * that they write have no subject, so compaction never replaces this record with one of them.
+   * Stores the highest id ever assigned in a context. Other registries skip a NOOP without reading its value. Their own
+   * NOOPs have no subject, so compaction never replaces this record with one of theirs.
    */
   | { readonly type: 'NOOP'; readonly context: string; readonly value?: number | undefined }
 
@@ -90,7 +90,7 @@ export const versionEntry = (value: Version): Entry => ({
 export interface ParsedRecord {
   /** Undefined for record types that only other registries use. */
   readonly entry: Entry | undefined
-  /** The offset that the writer expected the record to get. Only Redpanda adds this. */
+  /** The offset at which the writer expected the record to be stored. Only Redpanda adds this. */
   readonly sequence: number | undefined
 }
 
@@ -142,7 +142,7 @@ function readVersion(value: Fields): Omit<Version, 'subject' | 'version'> {
   return { ...content, id: required(integerIn, value, 'id'), guid, deleted: flagIn(value, 'deleted') ?? false }
 }
 
-/** Extracts the id from an unreadable record, such as a schema of unknown type, because data may still use the id. */
+/** Extracts the id from an unreadable record, such as a schema of an unknown type. Data may still use the id. */
 export function salvageId({ value }: StoreRecord): Entry | undefined {
   try {
     const fields = parseFields(value ?? '')

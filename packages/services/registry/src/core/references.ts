@@ -4,7 +4,7 @@ import { type Content, isLive, type Reference, type Version } from './schema.ts'
 import type { RegistryState } from './state.ts'
 import { contextOf, qualified } from './subject.ts'
 
-/** A schema together with its subject, which also determines the context of its references. */
+/** A schema and its subject. The subject also determines the context of the schema's references. */
 export type Placed = Content & { readonly subject: string }
 
 /** Limits on a schema's direct and transitive references. */

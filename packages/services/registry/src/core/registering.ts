@@ -33,7 +33,7 @@ export function checkMode(state: RegistryState, { subject, id }: Proposal): void
   }
 }
 
-/** A proposal with only metadata or rules reuses the latest schema. */
+/** If a proposal contains only metadata or rules, it reuses the latest schema. */
 export function withSchema(state: RegistryState, proposal: Proposal): Proposal {
   if (proposal.schema.trim() !== '') return proposal
   const latest = state.versionsOf(proposal.subject).findLast(isLive)
@@ -42,8 +42,8 @@ export function withSchema(state: RegistryState, proposal: Proposal): Proposal {
 }
 
 /**
- * Computes the metadata and rules of a new version. They come from the proposal, or otherwise from the latest version.
- * They take precedence over the config's defaults, but not over the config's overrides.
+ * Computes the metadata and rules of a new version. If the proposal has none, they come from the latest version. They
+ * take precedence over the config's defaults, but not over the config's overrides.
  */
 export function contractFor(state: RegistryState, proposal: Proposal): Contract {
   const { subject, metadata, ruleSet } = proposal

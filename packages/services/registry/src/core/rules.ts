@@ -11,7 +11,7 @@ import { qualified } from './subject.ts'
 /** The rules that a deserializer would apply to a record before returning it. */
 export interface ReadRules {
   readonly names: readonly string[]
-  /** Whether a rule transforms the whole encoded payload, so that the schema alone cannot decode it. */
+  /** True if a rule transforms the whole encoded payload. The schema alone cannot decode such a payload. */
   readonly transformPayload: boolean
 }
 
@@ -34,9 +34,9 @@ function activeRules({ ruleSet }: Contract, list: string, direction: 'READ' | 'W
 const nameOf = (rule: Fields): string => `"${String(rule['name'])}" (${wordIn(rule, 'type') || 'no type'})`
 
 /**
- * Returns the rules that apply when writing with a schema. These are the schema's own rules, the rules of its
- * references, and the rules configured for its subject or for any of `subjects`. A config also applies to schemas that
- * were registered before the config was set.
+ * Returns the rules that apply when a record is written with a schema. These are the schema's own rules, the rules of
+ * its references, and the rules configured for its subject or for any of `subjects`. A config also applies to schemas
+ * that were registered before the config was set.
  */
 export function writeRulesOf(state: RegistryState, schema: Placed, subjects: readonly string[]): string[] {
   const contracts = subjects.map((subject) => configured(state, unaliased(state, qualified(subject)), schema))

@@ -28,7 +28,7 @@ export interface Version extends Content {
 
 export interface Draft extends Content {
   readonly id?: number | undefined
-  /** -1 means the next version, unless the latest version is identical. */
+  /** -1 means the next version. If the latest version is identical, it is used instead. */
   readonly version?: number | undefined
 }
 
@@ -74,7 +74,7 @@ export function readDraft(fields: Fields): Draft {
   return { ...content, id: id < 0 ? undefined : id, version: version === 0 ? undefined : version }
 }
 
-/** Returns the fields shared by records and responses, omitting default values. */
+/** Returns the fields that records and responses have in common. Omits fields that have their default value. */
 export function contentFields({ schemaType, references, metadata, ruleSet, schema }: Content): Fields {
   return {
     schemaType: schemaType === 'AVRO' ? undefined : schemaType,

@@ -32,7 +32,7 @@ export class RegistryState {
   readonly #highestIds = new Map<string, number>()
   readonly #notedIds = new Map<string, number>()
   readonly #arrivals: ContextId[] = []
-  /** Maps Gregor's encoding of a key to the other encodings of that key in the topic. */
+  /** Maps Gregor's encoding of a key to any other encodings that the topic contains for that key. */
   readonly #foreignKeys = new Map<string, Set<string>>()
   readonly #sizes = new Map<string, number>()
   #bytes = 0
@@ -56,7 +56,7 @@ export class RegistryState {
     return this.#notedIds
   }
 
-  /** The ids in assignment order. The list is append-only, so that indexing can resume where it stopped. */
+  /** The ids in the order they were assigned. The list is append-only, so that indexing can resume where it stopped. */
   get arrivals(): readonly ContextId[] {
     return this.#arrivals
   }
@@ -132,8 +132,8 @@ export class RegistryState {
   }
 
   /**
-   * If two Redpanda nodes write the same sequence number, the second write is ignored. Comparing with the offset is not
-   * enough, because a copied topic has different offsets.
+   * If two Redpanda nodes write the same sequence number, the second write is ignored. It is not enough to compare the
+   * sequence number with the offset, because a copied topic has different offsets.
    */
   #lostRace(sequence: number | undefined, offset: number): boolean {
     if (sequence === undefined) return false

@@ -40,7 +40,7 @@ export function hasPrefix(subject: string, prefix: string): boolean {
   return context === wanted.context && name.startsWith(wanted.name)
 }
 
-/** Returns a scope and the scopes that it inherits from, nearest first. */
+/** Returns a scope and the scopes that it inherits from, starting with the most specific. */
 export const scopesAround = (scope: string): readonly string[] => [
   scope,
   scopeOfContext(contextOf(scope)),

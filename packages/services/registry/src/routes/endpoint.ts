@@ -3,7 +3,7 @@ import { Call } from './call.ts'
 import { responseType, preferredType } from './media-types.ts'
 
 export interface Endpoint extends Omit<Route, 'handle'> {
-  /** Returns the value to send as JSON. A string or stream is sent unchanged, and null means no content. */
+  /** Returns the value to send as JSON. A string or stream is sent unchanged. Null means that there is no content. */
   readonly respond: (call: Call) => unknown
 }
 

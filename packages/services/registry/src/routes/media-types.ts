@@ -11,7 +11,7 @@ const bodyTypes = new Set([...responseTypes, 'application/octet-stream', ''])
 export const BODY_BYTES_MAX = 3 * 1024 * 1024
 const DEPTH_MAX = 100
 
-/** Returns the client's preferred media type, or undefined if it accepts none that we support. */
+/** Returns the client's preferred media type, or undefined if the client accepts none of the supported types. */
 export function responseType(accept = ''): string | undefined {
   if (accept.trim() === '') return preferredType
   const ranges = accept

@@ -12,7 +12,7 @@ interface Row {
   readonly method: Method
   readonly path: string
   readonly does: string
-  /** The permission required when the scope is a subject. */
+  /** The permission that is required if the scope is a subject. */
   readonly permission: string
   readonly respond: (call: Call, scope: string) => Promise<Fields>
 }

@@ -7,7 +7,7 @@ import { schemasTopic, Unavailable } from './schemas-log.ts'
 /** The path on which the leader of `_schemas` accepts changes from other brokers. */
 export const changesPath = '/schemas/changes'
 
-/** This status means that the broker changed nothing, and that the sender should look up the leader again. */
+/** This status means that the broker changed nothing. The sender should look up the leader again. */
 export const MISDIRECTED = 421
 
 export async function forward<Name extends ChangeName>(

@@ -10,7 +10,7 @@ export interface Time {
   readonly stopping: AbortSignal
 }
 
-/** Retries `attempt` while the leader is unavailable, so that a failover is transparent to clients. */
+/** Retries `attempt` while the leader is unavailable, so that clients do not notice a failover. */
 export async function retryUnavailable<Value>(time: Time, attempt: () => Promise<Value>): Promise<Value> {
   const { clock, scheduler, stopping } = time
   const context = { clock, stopping, retryTimeoutMs: RETRY_TIMEOUT_MS, pause: (ms: number) => pause(scheduler, ms) }

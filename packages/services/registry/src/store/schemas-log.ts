@@ -18,16 +18,16 @@ export class Unavailable extends Error {
   override readonly name = 'Unavailable'
 }
 
-/** The interface to `_schemas`. A call for a term that has ended fails with `Unavailable`. */
+/** The interface to `_schemas`. A call fails with `Unavailable` if its term has ended. */
 export interface SchemasLog {
   /** Returns the current term, or undefined if the topic does not exist. */
   term(): Promise<Term | undefined>
   create(): Promise<void>
-  /** Prepares the topic for writes by this registry, or throws if it is unsuitable. */
+  /** Prepares the topic so that this registry can write to it. Throws if the topic is unsuitable. */
   claim(): Promise<void>
   /** Returns the offset after the last acknowledged record. */
   end(term: Term): Promise<number>
-  /** Reads committed records starting at an offset, waiting up to `waitMs` for the first one. */
+  /** Reads committed records from an offset. Waits up to `waitMs` for the first record. */
   read(
     term: Term,
     offset: number,

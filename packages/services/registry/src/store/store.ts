@@ -35,7 +35,7 @@ export class Store {
     return this.reader.state
   }
 
-  /** Whether the leader is currently reachable, or no leader is needed yet. */
+  /** True if the leader is currently reachable or if no leader is needed yet. */
   async isAvailable(): Promise<boolean> {
     try {
       await this.reader.catchUp()

@@ -23,7 +23,7 @@ const defaultConfigs = Object.entries({
 })
 const protection = 'gregor.protected'
 
-/** Queries the active controller, which learns about a new topic before this broker does. */
+/** Queries the active controller, because it learns about a new topic before this broker does. */
 export async function topicExists(node: HttpNode): Promise<boolean> {
   const { errorCode, errorMessage } = await requestCreation(node, 1, { validateOnly: true })
   if (errorCode === ErrorCode.REQUEST_TIMED_OUT || errorCode === ErrorCode.NOT_CONTROLLER) {
@@ -52,8 +52,8 @@ function requestCreation(node: HttpNode, replicationFactor: number, { validateOn
 }
 
 /**
- * Until this registry first writes to `_schemas`, it is an ordinary topic. Another registry may use it, or an operator
- * may fill it from a copy. After the first write, the topic is protected.
+ * `_schemas` is an ordinary topic until this registry first writes to it. Until then, another registry may use it, or
+ * an operator may copy records into it. After the first write, the topic is protected.
  */
 export async function claimTopic(node: HttpNode): Promise<void> {
   const set = node.metadata.image.configOverrides(ConfigResourceType.topic, schemasTopic)
@@ -63,7 +63,7 @@ export async function claimTopic(node: HttpNode): Promise<void> {
     ...defaultConfigs.filter(([name]) => !set.has(name))
   ]
   if (missing.length > 0) await configure(node, missing)
-  // A controller from an earlier release does not know this key. The first change after the upgrade sets it.
+  // A controller on an older release does not know this key. The first change after the upgrade sets it.
   if (!set.has(protection)) await configure(node, [[protection, 'true']], ErrorCode.INVALID_CONFIG)
 }
 

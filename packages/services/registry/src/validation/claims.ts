@@ -29,7 +29,7 @@ export class Claim {
   }
 }
 
-/** Records are parsed without yielding, and millions of empty headers compress to almost nothing, hence this limit. */
+/** Parsing does not yield to the event loop. Without this limit, a tiny batch could hold millions of empty headers. */
 const HEADERS_MAX = 100_000
 const headerNames = { key: Buffer.from(schemaHeaders.key), value: Buffer.from(schemaHeaders.value) }
 

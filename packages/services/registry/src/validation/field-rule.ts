@@ -14,7 +14,7 @@ export interface FieldRule {
   readonly strategy: string
 }
 
-/** Returns the validator for keys or values that refer to the schema `tag`, based on the local registry copy. */
+/** Returns a validator for keys or values that refer to the schema `tag`. It uses the local copy of the registry. */
 export async function validatorOf(
   { store, comparer }: Registry,
   rule: FieldRule,

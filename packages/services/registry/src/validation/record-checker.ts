@@ -16,17 +16,17 @@ import { type FieldRule, type FieldValidator, validatorOf } from './field-rule.t
 interface Ports {
   readonly registry: Registry
   readonly scheduler: Scheduler
-  /** Decompresses a batch in a worker thread, within the request memory limit. */
+  /** Decompresses a batch in a worker thread. The result counts toward the request memory limit. */
   readonly unpack: (batch: Buffer) => Promise<Result<Buffer, RecordsFault>>
 }
 
 const BYTES_PER_YIELD = 64 * 1024
 /** Validation stops after this many invalid records. */
 const NAMED_MAX = 1000
-/** Maximum number of batches decompressed concurrently. Each can be far larger than its request. */
+/** How many batches may be decompressed at once. A decompressed batch can be far larger than its request. */
 const UNPACKED_MAX = 2
 
-/** Checks that a batch's records refer to schemas registered for their topic. Payloads are not validated. */
+/** Checks that each record refers to a schema that is registered for the topic. Does not validate payloads. */
 export class RecordChecker {
   readonly #ports: Ports
   readonly #unpacked = new Semaphore(UNPACKED_MAX)

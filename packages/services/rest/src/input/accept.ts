@@ -1,4 +1,4 @@
-/** Returns the offered media type that the Accept header prefers. The earlier offer wins a tie. */
+/** Returns the media type in `offers` that the Accept header prefers. In a tie, the earlier offer wins. */
 export function preferred<Type extends string>(accept: string | undefined, offers: readonly Type[]): Type | undefined {
   const ranges = (accept?.trim() || '*/*')
     .toLowerCase()

@@ -4,7 +4,7 @@ const [quote, backslash, openBrace, closeBrace, openBracket, closeBracket, space
 
 const DOCUMENTS_PER_TURN = 500
 
-/** Yields the JSON documents in batches. On an error, the preceding documents are yielded before it is thrown. */
+/** Yields the JSON documents in batches. If a document is invalid, yields the preceding ones and then throws. */
 export async function* documentsOf(chunks: AsyncIterable<Buffer>, bytesMax: number): AsyncGenerator<Buffer[]> {
   const splitter = new DocumentSplitter(bytesMax)
   for await (const chunk of chunks) {

@@ -36,8 +36,8 @@ export const queryOf = ({ query }: Pick<HttpRequest, 'query'>): Fields =>
   new Fields(new Map([...query].filter(([, value]) => value !== '')), RestCode.malformed)
 
 /**
- * Reads the fields of losslessly parsed JSON, and reports invalid ones with Confluent's error codes. Absent fields and
- * nulls are undefined. Numbers and booleans may be quoted, as Confluent's clients send them.
+ * Reads the fields of losslessly parsed JSON. Invalid fields are reported with Confluent's error codes. Absent and null
+ * fields are read as undefined. Numbers and booleans may be quoted, because Confluent's clients send them that way.
  */
 export class Fields {
   readonly #object: JsonObject

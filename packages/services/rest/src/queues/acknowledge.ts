@@ -48,7 +48,7 @@ function responseOf(results: readonly Result[]): HttpResponse {
   const records = results.reduce((sum, result) => sum + result.records, 0)
   const lockMs = results.find((result) => result.lockMs !== undefined)?.lockMs
   const failures = results.flatMap(({ error }) => error ?? [])
-  // Prefer a 503, so that the status shows whether retrying the failed receipts may help.
+  // Prefer a 503, so that the client can tell from the status whether a retry may help.
   const error = failures.find(({ status }) => status === 503) ?? failures[0]
   if (error === undefined) return json({ records, lockMs })
   const failedReceipts = results.flatMap((result) => result.failedReceipts ?? [])

@@ -7,11 +7,11 @@ import { type Taker, Takers, type TakeRequest } from './takers.ts'
 export const RECORDS_PER_TAKE_MAX = 500
 /** The size limit of a fetch from one leader. A larger batch is still returned in full. */
 const FETCH_BYTES_MAX = 1 << 20
-/** A fetch round serves the requests that were waiting at its start. It is short because clients may disconnect. */
+/** A fetch round serves the requests that were pending when it began. It is short because clients may disconnect. */
 const ROUND_MS_MAX = 250
-/** A member without waiting requests or locks leaves after this time, so that the group can be reset or deleted. */
+/** A member leaves once it has had no requests or locks for this long. The group can then be reset or deleted. */
 const IDLE_MS_MAX = 5000
-/** An empty take fails once a partition has been unavailable this long. A new group needs time to initialize. */
+/** An empty take request fails if a partition stays unavailable this long. New groups need time to initialize. */
 const UNAVAILABLE_MS_MAX = 5000
 const IDLE_CHECK_MS = 1000
 
@@ -34,8 +34,8 @@ export interface MemberOptions {
 
 /**
  * A share group member that serves any number of HTTP workers. It acquires only as many records as the workers are
- * waiting for. The member stays subscribed only while a partition's share state may be uninitialized, because a
- * subscription takes partition assignments away from other members.
+ * waiting for. A subscription takes partition assignments away from other members, so this member unsubscribes once the
+ * share state of every partition is known to be initialized.
  */
 export class QueueMember {
   readonly #options: MemberOptions
@@ -103,7 +103,7 @@ export class QueueMember {
     this.#busyAtMs = this.#nowMs
   }
 
-  /** Requests never time out during a round, because the records acquired for them would lose a delivery attempt. */
+  /** Requests never time out during a round. Otherwise the records acquired for them would lose a delivery attempt. */
   async #round(takers: readonly Taker[]): Promise<void> {
     const wanted = takers.reduce((sum, { recordsMax }) => sum + recordsMax, 0)
     const leftMs = this.#obstacle === undefined ? Math.min(...takers.map(({ endMs }) => endMs)) - this.#nowMs : Infinity

@@ -3,7 +3,7 @@ import { onAbort } from '@gregor/http'
 
 export interface TakeRequest {
   readonly recordsMax: number
-  /** The monotonic time at which the request returns empty. */
+  /** The monotonic time at which the request gives up and returns no records. */
   readonly endMs: number
   /** Ends the wait without records. */
   readonly signal: AbortSignal

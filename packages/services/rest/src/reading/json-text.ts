@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer'
 /** Larger data is treated as binary. Parsing and escaping it would take too much memory and block the event loop. */
 export const TEXT_BYTES_MAX = 4 << 20
 
-/** Returns the bytes as one line if they are JSON, preserving number formatting, duplicate keys and key order. */
+/** If the bytes are JSON, returns them as one line. Preserves number formatting, duplicate keys and key order. */
 export function asJsonLine(bytes: Buffer): string | undefined {
   if (bytes.length > TEXT_BYTES_MAX || !isUtf8(bytes)) return undefined
   const text = bytes.toString()

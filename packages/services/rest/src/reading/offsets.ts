@@ -17,7 +17,7 @@ import { errors } from '../errors.ts'
 
 export type Begin = (places: readonly TopicPartition[]) => Promise<FetchPosition[]>
 
-/** Returns the positions for a timestamp or a `logPlace`, with retries. */
+/** Returns the positions for a timestamp or a `logPlace`. Retries if necessary. */
 export function positionsAt(
   session: Session,
   places: readonly TopicPartition[],
@@ -27,7 +27,7 @@ export function positionsAt(
   return retry(session, () => offsetsAt(session.cluster, places, timestamp, isolation))
 }
 
-/** Reads and commits a group's offsets without being a member. */
+/** Reads and commits a group's offsets without joining the group. */
 export class GroupOffsets {
   readonly #session: Session
   readonly #group: string
@@ -49,13 +49,13 @@ export class GroupOffsets {
     })
   }
 
-  /** Returns the committed offsets, and uses `begin` for the partitions that have none. */
+  /** Returns the committed offsets. A partition that has no committed offset starts at `begin`. */
   async orElse(partitions: readonly TopicPartition[], begin: Begin): Promise<FetchPosition[]> {
     const committed = await this.of(partitions)
     return [...committed, ...(await begin(without(partitions, committed)))]
   }
 
-  /** Makes one commit attempt. Without an identity, it succeeds only if the group has no members. */
+  /** Attempts the commit once. If no identity is given, the commit succeeds only if the group has no members. */
   async tryCommit(offsets: readonly CommittedOffset[], identity = noMember): Promise<void> {
     if (offsets.length === 0) return
     const { cluster, pause } = this.#session

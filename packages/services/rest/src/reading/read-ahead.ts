@@ -5,7 +5,7 @@ interface Holder {
   dropBuffered(): void
 }
 
-/** Limits the memory for records prefetched by HTTP consumers. Slow clients are evicted so they never block others. */
+/** Limits the memory that HTTP consumers use for prefetching. Evicts slow clients, so that they never block others. */
 export class ReadAhead {
   readonly #bytesMax: number
   /** Ordered from least to most recently active. */
@@ -16,7 +16,7 @@ export class ReadAhead {
     this.#bytesMax = bytesMax
   }
 
-  /** Records a holder's size, and evicts other holders if necessary. The given holder is never evicted. */
+  /** Updates a holder's size. Evicts other holders if necessary, but never this one. */
   hold(holder: Holder, bytes: number): void {
     this.release(holder)
     if (bytes === 0) return

@@ -26,9 +26,9 @@ interface SchemaNote {
   readonly id: number
   /** The Protobuf message type, unless it is the first one in the schema. */
   readonly message: string | undefined
-  /** The stored bytes, if encoding the JSON would produce different bytes. */
+  /** The stored bytes. Set only if the JSON would encode to different bytes. */
   readonly base64: string | undefined
-  /** Rules that a deserializer would have run. If there are any, the JSON may contain ciphertext. */
+  /** The rules that a deserializer would have run. If any were skipped, the JSON may contain ciphertext. */
   readonly skippedRules: readonly string[] | undefined
 }
 
@@ -51,7 +51,7 @@ interface Framed {
   readonly payload: Payload
 }
 
-/** Throws while the registry is unavailable, because falling back to undecoded data would change the output format. */
+/** Throws if the registry is unavailable. A fallback to raw data would change the output format. */
 export class Decoder {
   readonly #context: Pick<HttpRequest, 'caller' | 'node'>
   readonly #schemas = new LruMap<Result<KnownSchema, string>>(SCHEMAS_MAX)

@@ -12,17 +12,17 @@ interface Unencoded {
   readonly header?: Uint8Array | undefined
 }
 
-/** Encodes JSON into keys or values in the wire format of Kafka clients' serializers. Null is left as null. */
+/** Encodes JSON as keys or values, in the wire format that Kafka serializers use. Null stays null. */
 export class Encoder {
   readonly schema: ResolvedSchema
-  /** Set if the schema has write rules that prevent encoding with it. */
+  /** Set if the schema cannot be used for encoding because it has write rules. */
   readonly ruleProblem: string | undefined
   readonly #node: HttpNode
 
   static async find(request: HttpRequest, choice: SchemaChoice): Promise<Encoder> {
     const subjects = [`${request.param('topic')}-${choice.field}`, ...(choice.subject ? [choice.subject] : [])]
     const schema = await findSchema(request, choice)
-    // Schema text has no rules, so it may match a version that predates them. Check the latest version's rules too.
+    // Schema text has no rules, so it may match a version that predates the rules. Also check the latest version.
     const withLatest = choice.id === undefined && choice.text !== undefined
     return new Encoder(request.node, schema, registryOf(request.node).whyNotWritable(schema, subjects, { withLatest }))
   }

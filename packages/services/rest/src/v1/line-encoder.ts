@@ -12,7 +12,7 @@ const ENCODERS_MAX = 100
 /** A key or value that still has to be encoded with a schema. */
 export interface Pending {
   readonly json: Json
-  /** Undefined to use the schema from the query string. */
+  /** If undefined, the schema in the query string is used. */
   readonly id?: number | undefined
   readonly message?: string | undefined
   /** The bytes from which `json` was decoded. */

@@ -6,7 +6,7 @@ import { type Fields, queryOf } from '../input/fields.ts'
 import { isEventId, type Offsets, parseEventId } from './event-id.ts'
 
 export interface ReadOptions {
-  /** A timestamp, a `logPlace`, or offsets. Partitions without an offset are read from the beginning. */
+  /** A timestamp, a `logPlace`, or offsets. If a partition has no offset, it is read from the beginning. */
   readonly from: number | Offsets
   readonly partition: number | undefined
   readonly group: string | undefined
@@ -44,7 +44,7 @@ function fromOf(query: Fields): ReadOptions['from'] {
   if (isEventId(from)) return parseEventId(from, '"from"').offsets
   const expected = 'earliest, latest, a time as in 2026-11-21T12:00:00Z, or offsets as in 0:12,1:7'
   const time = query.time('from', expected)!
-  // An offset without a partition would be parsed as a time in 1970, and would select the beginning of the log.
+  // A bare offset would be parsed as a time in 1970 and would select the beginning of the log.
   if (/^\d+$/.test(from) && time > 0 && time < EARLIEST_PLAUSIBLE_MS)
     throw query.wrong('from', `${expected}. For offset ${time} of partition 0, send 0:${time}`)
   return time

@@ -27,7 +27,7 @@ export async function readTopic(request: HttpRequest): Promise<HttpResponse> {
   )
 }
 
-/** Streams the events as JSON lines. Lines other than records have an `event` field. */
+/** Streams the events as JSON lines. Every line that is not a record has an `event` field. */
 function lineStream({ node, signal }: HttpRequest, produce: (send: SendEvents) => Promise<void>): HttpResponse {
   return content(linesType, async ({ write }) => {
     let writtenAtMs = node.clock.monotonicMs()

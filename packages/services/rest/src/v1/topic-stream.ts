@@ -16,7 +16,7 @@ import { eventIdText, type Offsets } from './event-id.ts'
 import type { ReadOptions } from './read-options.ts'
 import { recordsAsJson } from './record-json.ts'
 
-/** How often a stream checks for new partitions, and whether its topic still exists. */
+/** How often a stream checks whether its topic has gained partitions or has been deleted. */
 const TOPIC_AGE_MS_MAX = 1000
 /** Each event id lists all partitions, so topics with more partitions get fewer records per event-loop iteration. */
 const ID_OFFSETS_PER_TURN = 20_000
@@ -24,11 +24,11 @@ const ID_OFFSETS_PER_TURN = 20_000
 export interface StreamPlan extends ReadOptions {
   readonly topic: Topic
   readonly start: readonly FetchPosition[]
-  /** Undefined for a stream that follows the topic. */
+  /** Undefined if the stream tails the topic. */
   readonly ends: Offsets | undefined
 }
 
-/** Runs the steps that can fail before the response starts, while an error can still set the HTTP status. */
+/** Runs the steps that can fail. This happens before the response starts, so that an error can still set the status. */
 export async function planStream(request: HttpRequest, options: ReadOptions): Promise<StreamPlan> {
   const { caller, session } = request
   const { from, partition, group } = options
@@ -115,7 +115,7 @@ export class TopicStream {
     })
   }
 
-  /** Applies rebalances while the send is blocked, so that a stalled client cannot hold reassigned partitions. */
+  /** Handles rebalances while the send is blocked, so that a stalled client cannot hold on to reassigned partitions. */
   async #syncGroupUntil(sent: Promise<void>): Promise<void> {
     for (let isSent = false; !isSent;) {
       const assigned = new Promise<false>((resolve) => (this.#onAssignment = () => resolve(false)))
@@ -148,7 +148,7 @@ export class TopicStream {
     return eventIdText({ offsets, member: this.#subscription?.member })
   }
 
-  /** A member without partitions is not complete: it waits for an assignment. */
+  /** A member that has no partitions is not done yet. It is waiting for an assignment. */
   #isComplete(): boolean {
     return this.#recordsLeft === 0 || (this.#consumer.positions.length > 0 && this.#consumer.isFinished)
   }

@@ -17,7 +17,7 @@ const UPLOAD_BYTES_MIN = 64 << 10
 const countUpload = concurrencyLimit(32, 'large line uploads')
 
 const writtenFields = ['key', 'keySchema', 'value', 'valueSchema', 'headers', 'partition', 'timestamp']
-/** Reads add these fields, so they are accepted and ignored. */
+/** These fields appear in the output of a read, so they are accepted but ignored. */
 const ignoredFields = ['topic', 'offset', 'id']
 
 interface LineWriting {
@@ -25,7 +25,7 @@ interface LineWriting {
   readonly encoder: LineEncoder
   /** Defaults for the fields that a line does not set. */
   readonly common: Omit<OutgoingRecord, 'value'>
-  /** Whether each line is a value, or a complete record in the format that reads return. */
+  /** Whether each line is just a value or a complete record. Complete records use the same format as read responses. */
   readonly lines: 'values' | 'records'
 }
 
@@ -34,7 +34,7 @@ interface Block {
   readonly bytes: number
 }
 
-/** Writes a body of any length as it arrives. On an error, the response identifies the lines that were not written. */
+/** Writes a body of any length as it arrives. After an error, the response says which lines were not written. */
 export async function writeLines(request: HttpRequest, writing: LineWriting): Promise<HttpResponse> {
   if (Number(request.headers['content-length'] ?? Infinity) >= UPLOAD_BYTES_MIN) countUpload(request)
   const tally = new Tally()
@@ -115,7 +115,7 @@ function recordOf(text: Buffer, line: number, { common, lines, encoder }: LineWr
   }
 }
 
-/** Converts a string to UTF-8, `{"base64": …}` to its bytes, and any other value to its JSON text. */
+/** Encodes a string as UTF-8 and decodes `{"base64": …}`. Any other value is stored as JSON text. */
 function bytesIn(fields: Fields, name: string): Buffer | null {
   const value = fields.json(name)
   if (value === undefined) return null

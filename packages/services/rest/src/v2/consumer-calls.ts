@@ -19,7 +19,7 @@ export interface Call {
 const NAME_LENGTH_MAX = 249
 /** The limit exists because each instance keeps its topic names in memory. */
 const SUBSCRIBED_TOPICS_MAX = 500
-/** The last two values come from Kafka's old consumer, and clients still send them. */
+/** The last two values come from Kafka's old consumer. Clients still send them. */
 const resets = {
   earliest: 'earliest',
   latest: 'latest',

@@ -32,8 +32,8 @@ export type Topics = MemberOptions['subscription']
 
 /**
  * A consumer that persists between requests. Call its methods through `exclusively`. As in Kafka's Java consumer, each
- * read confirms the records of the previous read. `autoCommit` commits records only after they are confirmed, and their
- * partitions cannot be reassigned before then.
+ * read confirms the records of the previous read. `autoCommit` commits only confirmed records. A partition cannot be
+ * reassigned until its records are confirmed.
  */
 export class ConsumerInstance {
   readonly settings: ConsumerSettings
@@ -92,7 +92,7 @@ export class ConsumerInstance {
       onRevoke: (positions) => this.#release(positions),
       onAssignment: () => this.#syncWhileIdle()
     })
-    // Resolve the start offsets now, so that `latest` refers to the time of the subscription and not of the first read.
+    // Resolve the start offsets now, so that `latest` means the time of the subscription rather than of the first read.
     await this.#subscription.sync()
   }
 
@@ -143,7 +143,7 @@ export class ConsumerInstance {
     return records
   }
 
-  /** By default, commits the positions after all records read so far. */
+  /** By default, commits everything that has been read so far. */
   async commit(offsets: readonly CommittedOffset[] = this.#consumer.positions): Promise<void> {
     await this.#commit(offsets)
     if (this.#uncommitted(this.#consumer.positions).length > 0) return
@@ -151,7 +151,7 @@ export class ConsumerInstance {
     this.#syncWhileIdle()
   }
 
-  /** Commits only if the client requested the close, because a lost client may not have processed its last records. */
+  /** Commits only if the client asked to close. A client that vanished may not have processed its last records. */
   async close({ confirmed }: { readonly confirmed: boolean }): Promise<void> {
     this.#isClosed = true
     this.#endRead()
@@ -189,7 +189,7 @@ export class ConsumerInstance {
     for (const position of positions) this.#committed.delete(partitionText(position))
   }
 
-  /** Applies a rebalance between reads, so that new members need not wait. If this fails, the next read retries. */
+  /** Handles a rebalance between reads, so that new members need not wait. On failure, the next read retries. */
   #syncWhileIdle(): void {
     this.exclusively(async () => (this.#isProcessing ? undefined : this.#subscription?.sync())).catch(this.#logFailure)
   }

@@ -15,9 +15,9 @@ import { IDLE_MS_MAX, Instances } from './instances.ts'
 import { TIMEOUT_MS_MAX } from './poll.ts'
 
 /*
- * An instance exists only on the broker that created it, and other brokers forward requests to that broker. A generated
- * instance id contains the broker's id. A name chosen by the client cannot include it, because clients build URLs from
- * the name. Brokers locate such instances by querying each other.
+ * An instance exists only on the broker that created it. Other brokers forward requests to that broker. A generated
+ * instance id contains the broker's id. If the client chooses a name, the broker's id cannot be added, because clients
+ * build URLs from the name. Brokers locate such instances by querying each other.
  */
 
 const generatedId = /^gregor-(\d{1,10})-[\w-]{22}$/
@@ -61,7 +61,7 @@ export async function createInstance(
     `Consumer instance ${name} already exists. Use it, delete it, or choose another name.`
   )
   if (here.has(key)) throw exists
-  // Add the instance first, so that if two brokers create the same name concurrently, one of them sees the conflict.
+  // Add the instance first. If two brokers create the same name concurrently, one of them then sees the conflict.
   here.add(key, () => new ConsumerInstance(request, name, settings))
   if (chosenName !== undefined && (await findHost(request, name)) !== undefined) {
     await here.delete(key)
@@ -75,7 +75,7 @@ export const deleteInstance = onHostBroker(async (request) => {
   return noContent
 })
 
-/** Wraps a handler so that it runs on the broker that hosts the instance in the path. */
+/** Wraps a handler so that it runs on the broker that hosts the requested instance. */
 export function onHostBroker(
   handle: (request: HttpRequest, instance: ConsumerInstance) => Promise<HttpResponse>
 ): Route['handle'] {

@@ -9,7 +9,7 @@ export const schemaTypeOf = { avro: 'AVRO', jsonschema: 'JSON', protobuf: 'PROTO
 
 export const typeOf = (format: Format): string => `application/vnd.kafka.${format}.v2+json`
 
-/** Media types without an embedded format. Clients of API v1 send the same requests. */
+/** Media types that have no embedded format. API v1 clients send the same requests. */
 export const plainTypes = [
   'application/vnd.kafka.v2+json',
   'application/json',
@@ -33,7 +33,7 @@ export function responseType({ headers }: HttpRequest, offers = [...plainTypes, 
   return type
 }
 
-/** Checks the Accept header before the handler runs. Sends the result as JSON, or 204 if it is undefined. */
+/** Checks the Accept header, runs the handler, and sends the result as JSON. An undefined result becomes a 204. */
 export const jsonHandler =
   (handle: (request: HttpRequest) => unknown) =>
   async (request: HttpRequest): Promise<HttpResponse> => {

@@ -39,7 +39,7 @@ export class Page {
     return [...this.#firsts.values()]
   }
 
-  /** Adds the records, and seeks the consumer back to any that do not fit or cannot be rendered. */
+  /** Adds the records. If a record does not fit or cannot be rendered, the consumer is rewound to it. */
   async fill(records: readonly ConsumerRecord[], consumer: HttpConsumer): Promise<void> {
     let taken = 0
     try {
@@ -64,7 +64,7 @@ export class Page {
       throw errors.misfit(
         `The value at offset ${offset} of ${place} cannot be read as ${this.#format}: ${value.error}. Read it as binary, or continue at offset ${offset + 1}.`
       )
-    // Most topics have plain keys regardless of their value format. Karapace clients expect such keys in base64.
+    // Most topics have plain keys regardless of their value format. Karapace clients expect such keys to be in base64.
     const keyText = key.ok ? key.value : asBase64(record.key!)
     const item = `{"topic":"${topic}","key":${keyText},"value":${value.value},"partition":${partition},"offset":${offset},"timestamp":${timestamp}}`
     this.#items.push(item)

@@ -8,21 +8,21 @@ import { Page } from './page.ts'
 
 export const TIMEOUT_MS_DEFAULT = 1000
 export const TIMEOUT_MS_MAX = 60_000
-/** After the first records arrive, the response waits this long for more, for example from other leaders. */
+/** After the first records arrive, the response waits this long for more. Other leaders may still be responding. */
 const LINGER_MS = 100
 
 export interface PollOptions {
   readonly format: Format
   /** The default if the request has no timeout. */
   readonly timeoutMs: number
-  /** The response is held until the timeout, unless the keys and values total at least this many bytes. */
+  /** The response is delayed until the keys and values total this many bytes or the timeout expires. */
   readonly bytesMin: number
   readonly signal: AbortSignal
   /** Called before each poll while the response is still empty. The assignment may change only at these points. */
   readonly prepare?: () => Promise<void> | undefined
 }
 
-/** Returns the next records as a JSON array, and leaves the consumer positioned just after the last of them. */
+/** Returns the next records as a JSON array. Afterwards, the consumer is positioned just past the last record. */
 export async function poll(request: HttpRequest, consumer: HttpConsumer, options: PollOptions): Promise<string> {
   const { clock } = request.node
   const { signal } = options
@@ -40,7 +40,7 @@ export async function poll(request: HttpRequest, consumer: HttpConsumer, options
         endMs = Math.min(deadline, clock.monotonicMs() + LINGER_MS)
     } while (!page.isFull && !signal.aborted && clock.monotonicMs() < endMs)
   } catch (error) {
-    // Return the records read before the failure. If the failure persists, the next read reports it.
+    // Return the records that were read before the failure. If the failure persists, the next read reports it.
     if (page.isEmpty) throw error
   }
   if (!signal.aborted) return page.text

@@ -65,7 +65,7 @@ async function list(request: HttpRequest, cluster: ResourcePath): Promise<object
   if (missing.length > 0) throw errors.unavailable(`The list would be incomplete: ${missing.join('; ')}`)
   const data: object[] = []
   for (const { id } of groups) {
-    // Permission to list groups does not imply permission to describe them or their topics.
+    // A caller that may list groups is not necessarily allowed to describe them or their topics.
     const group = await describe(session, id).catch((error: unknown) =>
       restErrorOf(error).status === 403 ? undefined : Promise.reject(error)
     )

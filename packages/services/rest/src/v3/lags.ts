@@ -22,7 +22,7 @@ export const v3LagRoutes: readonly Route[] = [
   )
 ]
 
-/** Returns the largest lag first. Fails if a partition has no leader, because a partial total could look healthy. */
+/** Sorts by lag, largest first. Fails if a partition has no leader, because a partial total could look healthy. */
 async function lags(request: HttpRequest, cluster: ResourcePath) {
   const { session } = request
   const { id, members } = await groupInPath(request)

@@ -21,7 +21,7 @@ interface Job {
   outcome?: object | HttpError
 }
 
-/** Writes records that succeed or fail independently. Returns a receipt or an error for each, in order. */
+/** Writes records. Each one succeeds or fails independently. Returns a receipt or an error per record, in order. */
 export async function produceEach(
   request: HttpRequest,
   writer: TopicWriter,

@@ -69,7 +69,7 @@ interface Collection<Item> {
   /** For the reference page: 'the partitions of a topic'. */
   readonly what: string
   readonly permission: string
-  /** The path of an item relative to the list, and the item field that each path parameter matches. */
+  /** Gives an item's path relative to the list, and maps each path parameter to a field of the item. */
   readonly item: {
     readonly path: string
     readonly keys: Readonly<Record<string, keyof Item>>

@@ -39,7 +39,7 @@ export class TopicWriter {
     this.#keylessPartition = led.length === 0 ? 0 : led[node.random.int(led.length)]!.partitionIndex
   }
 
-  /** The limit for how much of a request is buffered: the topic's max.message.bytes, clamped to `bodyBytes`. */
+  /** The maximum number of bytes to buffer per request. It is the topic's max.message.bytes, clamped to `bodyBytes`. */
   get recordBytesMax(): number {
     const { metadata, nodeId, config } = this.#context.node
     const overrides = metadata.image.configOverrides(ConfigResourceType.topic, this.topic.name)

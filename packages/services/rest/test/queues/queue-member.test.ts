@@ -4,7 +4,7 @@ import type { Delivery, Outcome, TakeOptions, Verdict } from '@gregor/client'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 import { type Consumer, QueueMember } from '../../src/queues/queue-member.ts'
 
-/** A consumer whose fetch rounds are completed by the test. */
+/** A consumer that lets the test complete each fetch round. */
 class ScriptedConsumer implements Consumer {
   obstacle: string | undefined
   locksHeld = 0

@@ -11,7 +11,7 @@ import { fakeRequest } from '../support/fake-request.ts'
 const batchRecords = 4
 const end = 10
 
-// Otherwise the first fetch would wait for zstd to load in real time.
+// Otherwise the first fetch would have to wait in real time while zstd loads.
 beforeAll(() => prepareZstd())
 
 function batchAround(offset: number, record: Partial<NewRecord>): Buffer {
@@ -22,7 +22,7 @@ function batchAround(offset: number, record: Partial<NewRecord>): Buffer {
   return batch
 }
 
-/** Creates a consumer of three partitions whose fetches stay pending until the test responds. */
+/** Creates a consumer for three partitions. Its fetches stay pending until the test responds. */
 function reading(record: Partial<NewRecord> = {}) {
   const leaders = [1, 2, 1]
   const fetches: { readonly broker: number; answer(errorCode?: number): void; fail(): void }[] = []
@@ -115,7 +115,7 @@ test('fails when the Read permission is revoked', async () => {
 })
 
 /**
- * Creates a consumer of one partition whose fetches return a storage error while `fails` is true. Every third failing
+ * Creates a consumer for one partition. Its fetches return a storage error while `fails` is true. Every third failing
  * fetch returns an empty result instead.
  */
 function withStorageErrors(fails: (elapsedMs: number, offset: number) => boolean) {

@@ -2,7 +2,7 @@ import { PartitionIndex, TopicId } from '@gregor/base'
 import { parseObject, type TierObject } from '@gregor/tier/core/object-keys'
 import { keyOf } from './partitions/histories.ts'
 
-/** Parses an object key, or returns undefined unless it names a segment. `partitionKey` comes from `keyOf`. */
+/** Parses the object key of a segment. Returns undefined for any other key. `partitionKey` comes from `keyOf`. */
 export function segmentOf(key: string): (TierObject & { readonly partitionKey: string }) | undefined {
   const object = parseObject({ key, sizeBytes: Infinity })
   if (object === undefined) return undefined

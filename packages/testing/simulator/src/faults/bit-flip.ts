@@ -13,7 +13,7 @@ import {
 import type { SeededRandom } from '../world/random.ts'
 import { mainDir, spareDir } from '../world/sim-disk.ts'
 
-/** Matches the paths of internal topics, whose logs are compacted. */
+/** Matches the paths of internal topics. Their logs are compacted. */
 const INTERNAL = '/__'
 
 interface Batch {

@@ -11,17 +11,17 @@ import type { SimCluster } from '../world/sim-cluster.ts'
 const LATE_CALLS_MS = 200
 const LIMIT_MS = 60_000
 
-/** Returns how many times a run restores its backup. Uses a separate generator, so other runs are unaffected. */
+/** Returns how many times a run restores its backup. A separate random generator keeps other runs unchanged. */
 export function drawRestores(seed: number, hasBucket: boolean): number {
   const random = new SeededRandom(seed ^ 0xbac0)
   return random.chance(hasBucket ? 0.3 : 0.03) ? random.pick([1, 1, 2])! : 0
 }
 
 /**
- * Backs up all nodes, lets the cluster write more records, and then discards those records by restoring the backup.
- * Workloads and checkers do not see the discarded history and treat the period as a full cluster outage. If a discarded
- * record appears later, that is a violation. Objects uploaded during the period stay in the bucket, and deleted objects
- * are put back.
+ * Backs up all nodes, lets the cluster write more records, and then restores the backup, which discards those records.
+ * Workloads and checkers never see the discarded history. To them, the period looks like a full cluster outage. It is a
+ * violation if a discarded record appears later. Objects that were uploaded during the period stay in the bucket.
+ * Objects that were deleted are put back.
  */
 export async function restoreBackup(cluster: SimCluster, restores: number): Promise<void> {
   const { nodes, network, bucket, watch } = cluster

@@ -3,7 +3,7 @@ import type { BucketStep } from '../world/sim-bucket.ts'
 
 type Step = QueueStep | BucketStep
 
-/** Faults that trigger the next time a queue client or a bucket call reaches a given step. */
+/** Holds faults that fire the next time a queue client or a bucket call reaches a given step. */
 export class Steps {
   readonly #waiting = new Map<Step, (nodeId: number) => void>()
 
@@ -12,7 +12,7 @@ export class Steps {
     this.#waiting.set(step, act)
   }
 
-  /** Reports that the step was reached in a request to the broker `nodeId`. */
+  /** Reports that a request to broker `nodeId` has reached the step. */
   taken(step: Step, nodeId: number): void {
     const act = this.#waiting.get(step)
     this.#waiting.delete(step)

@@ -70,7 +70,7 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
     const route = random.pick(links)
     if (route === undefined) return false
     cluster.network.cut(...route)
-    // Most cuts last until the leader has removed the follower from the ISR.
+    // Most link failures last until the leader has removed the follower from the ISR.
     later(random.between(1_500, 6_000), () => cluster.network.heal(...route))
     return true
   },
@@ -139,7 +139,7 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
           // Set this again, because a wipe in the meantime may have reset the flag.
           node.lostDir = true
         }
-        // The log directory becomes usable only after a restart.
+        // The log directory becomes usable again only after a restart.
         if (replaced || random.chance(0.7)) killAndBoot(context, node)
       })
     }),
@@ -207,7 +207,7 @@ function failDisk<Key extends keyof typeof diskFaultMs>(
   later(random.skewed(leastMs, mostMs), () => (storage.faults[key] = workingDisk()[key]))
 }
 
-/** The leaders of these topics act as share coordinators or group coordinators, or receive dead letters. */
+/** The leaders of these topics are share coordinators, group coordinators or recipients of dead letters. */
 const topicsBehindQueues = ['__share_group_state', '__share_group_state', '__consumer_offsets', queueTopics.deadLetters]
 
 /** Clients can still reach the node, so it keeps acting as leader until it learns that it was replaced. */
@@ -268,7 +268,7 @@ function withLossyNode(context: FaultContext, act: (node: SimNode) => void): boo
   return true
 }
 
-/** A replica on a failed disk is not electable, so if one node may lose its disk, no other node's disk may fail. */
+/** A replica on a failed disk is not electable. If one node may lose its disk, all other disks must survive. */
 function disksAtRisk({ cluster }: FaultContext): readonly SimNode[] {
   return cluster.lossyNode === undefined ? cluster.nodes : [cluster.lossyNode]
 }

@@ -2,8 +2,8 @@ import type { SeededRandom } from '../world/random.ts'
 import type { SimCluster } from '../world/sim-cluster.ts'
 
 /**
- * Restarts two or more nodes with each other's addresses, as can happen to pods. Every host keeps resolving the
- * nodes' names to the old addresses until its own DNS cache expires.
+ * Restarts two or more nodes and swaps their addresses, as can happen with pods. Each host keeps resolving the node
+ * names to the old addresses until its own DNS cache expires.
  */
 export function swapAddresses(
   cluster: SimCluster,

@@ -5,8 +5,8 @@ const unhandled: unknown[] = []
 let watching = false
 
 /**
- * Synchronously runs all pending microtasks. Node.js does this after each event loop callback, but one loop iteration
- * per simulated event would dominate the run time. Has no effect when called from a microtask.
+ * Synchronously runs all pending microtasks. Node.js does this after each event loop callback, but it would be too slow
+ * to run one loop iteration per simulated event. This function has no effect if it is called from a microtask.
  */
 export const drainMicrotasks = microtaskCheckpoint()
 

@@ -15,7 +15,7 @@ const SEED_MS_MAX = 30_000
 
 process.exitCode = await main()
 
-/** Tests the mutants and returns the exit code. After testing every mutant, it also writes the reference page. */
+/** Tests the mutants and returns the exit code. If all mutants were tested, it also writes the reference page. */
 async function main(): Promise<number> {
   const { values } = parseArgs({
     options: {
@@ -51,7 +51,7 @@ function check(mutants: readonly Mutant[]): number {
   return problems.length === 0 ? 0 : 1
 }
 
-/** Results are returned in mutant order, regardless of which finishes first. */
+/** Returns the results in the order of the mutants, regardless of which run finishes first. */
 async function tryAll(
   mutants: readonly Mutant[],
   { tryOne, jobs }: { readonly tryOne: (mutant: Mutant) => Promise<MutantResult>; readonly jobs: number }

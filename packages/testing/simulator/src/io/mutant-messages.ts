@@ -9,7 +9,7 @@ export interface MutantTask {
   readonly lastSeed: number
 }
 
-/** Messages from a worker: the start of each seed, a failure, or an error that prevents it from running. */
+/** A worker reports that a seed has started, that a seed has failed, or that the worker cannot run. */
 export type MutantProgress =
   | { readonly type: 'begins'; readonly seed: number }
   | { readonly type: 'failed'; readonly seed: number; readonly invariant: string; readonly message: string }

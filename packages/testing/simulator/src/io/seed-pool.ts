@@ -2,10 +2,10 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import type { SeedResult, SeedTask } from './seed-messages.ts'
 
-/** A seed that takes longer is considered stuck. Most seeds take a second, though far more on a busy machine. */
+/** A seed that takes longer is considered stuck. Most seeds take a second, but a busy machine needs far longer. */
 const SEED_MS_MAX = 900_000
 const worker = fileURLToPath(new URL('./seed-worker.js', import.meta.url))
-/** Runs allocate millions of short-lived objects, so a larger young generation saves 10% of the time. */
+/** Each run allocates millions of short-lived objects, so a larger young generation cuts the run time by 10%. */
 const execArgv = ['--max-semi-space-size=64', '--single-threaded-gc']
 
 interface SeedPoolOptions {

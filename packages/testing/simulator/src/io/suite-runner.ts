@@ -18,7 +18,7 @@ interface JestReport {
   }[]
 }
 
-/** Tests a mutant by running one of its package's test files against the mutated compiled code. */
+/** Tests a mutant. Runs one test file of the affected package against the mutated build. */
 export class SuiteRunner {
   /** Whether each test file passes without a mutant. A file that fails anyway cannot catch a mutant. */
   readonly #passesClean = new Map<string, Promise<boolean>>()

@@ -20,7 +20,7 @@ import { shareGroupMutants } from './share-groups.ts'
 import { tierMutants } from './tier.ts'
 import { transactionMutants } from './transactions.ts'
 
-/** Every planted bug, from the lowest layer up, including those that the simulator does not catch. */
+/** Every planted bug, starting with the lowest layer. Includes the bugs that the simulator does not catch. */
 export const allMutants: readonly Mutant[] = [
   ...raftElectionMutants,
   ...raftReplicationMutants,

@@ -1,6 +1,6 @@
 import type { Token } from './code-tokens.ts'
 
-/** A function, method, constant or field, as the token range from its name up to but excluding `end`. */
+/** The token range of a function, method, constant or field. It starts at the name, and `end` is exclusive. */
 export interface Declaration {
   readonly name: string
   readonly start: number

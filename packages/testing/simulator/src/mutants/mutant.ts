@@ -1,6 +1,6 @@
 /**
- * A planted bug that tests whether the simulator can find it. It is a small change to the compiled code, applied while
- * a dedicated process loads that code. The production code has no knowledge of mutants.
+ * A bug that is planted to test whether the simulator finds it. It is a small change to the compiled code. A dedicated
+ * process applies the change as it loads the code, so the production code knows nothing about mutants.
  */
 export interface Mutant {
   /** A unique kebab-case name that starts with the area of the code. */
@@ -11,27 +11,27 @@ export interface Mutant {
   readonly find: string
   readonly replace: string
   readonly breaks: string
-  /** The known bug that this mutant reintroduces, identified by its code in docs/reference/codes.md. */
+  /** The known bug that this mutant reintroduces. The value is the bug's code in docs/reference/codes.md. */
   readonly bug?: string
-  /** The codes of the invariants that may detect the bug, from docs/reference/codes.md. */
+  /** The invariants that may detect the bug. Their codes are listed in docs/reference/codes.md. */
   readonly violates: readonly string[]
   /** Set if the bug affects only share groups. Every seed then uses share groups. */
   readonly queues?: true
   /** Set if the bug affects only tiered topics. Every seed then uses tiered storage. */
   readonly tier?: true
-  /** Set if the simulator rarely triggers the bug. Otherwise the simulator must find it. */
+  /** Set if the simulator rarely triggers the bug. If this is not set, the simulator must find the bug. */
   readonly outside?: Outside
 }
 
-/** Describes a bug that a test file must catch instead of the simulator. */
+/** Describes a bug that a test file, rather than the simulator, must catch. */
 interface Outside {
-  /** The test file that must fail when the bug is planted, relative to the project root. */
+  /** The test file that must fail when the bug is planted. The path is relative to the project root. */
   readonly suite: string
   /** One sentence that explains why the simulator rarely finds the bug. */
   readonly why: string
 }
 
-/** Thrown if a mutant cannot be planted because the code has changed since it was written. */
+/** Thrown if a mutant cannot be planted because its target code has changed. */
 export class MutantError extends Error {
   override readonly name = 'MutantError'
 }

@@ -111,7 +111,7 @@ function renamed(code: string, names: ReadonlyMap<string, string>): string {
   return result + code.slice(copied)
 }
 
-/** Explains which function was removed or changed, and where similar code is now. */
+/** Explains which function was removed or changed, and points to similar code. */
 function mismatchText(mutant: Mutant, files: readonly CodeFile[], others: number): string {
   const { name, in: where, find } = mutant
   const problem = others > 0 ? `occurs ${others + 1} times in` : 'does not occur in'

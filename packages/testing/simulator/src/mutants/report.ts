@@ -4,7 +4,7 @@ export interface MutantResult {
   readonly mutant: Mutant
   /** 'hung' means that several seeds exceeded the real-time limit. */
   readonly outcome: 'caught' | 'missed' | 'hung'
-  /** Number of seeds run, including the one that caught the mutant. Undefined if a test file was run instead. */
+  /** How many seeds ran, including the one that caught the mutant. Undefined if a test file was run instead. */
   readonly seeds: number | undefined
   /** The name of the invariant, error or test that caught the mutant. */
   readonly foundBy: string | undefined
@@ -97,7 +97,7 @@ function elsewhereRow(result: MutantResult): string {
 const escaped = (text: string): string => text.replaceAll('|', '\\|')
 const firstLine = (text = ''): string => text.split('\n')[0]!.slice(0, 300)
 
-/** Returns the median of sorted numbers, or the higher of the two middle values. */
+/** Returns the median of sorted numbers. For an even count, returns the higher of the two middle values. */
 function median(ascending: readonly number[]): number {
   return ascending[Math.floor(ascending.length / 2)] ?? 0
 }

@@ -7,16 +7,16 @@ import type { Draw } from './drawn.ts'
 /** If clocks were minutes apart, every job could be due or expired on one leader but not on the next. */
 const CLOCK_ERROR_SHARE = 1 / 2_000
 
-/** Uses a separate generator, so that runs without queues are unaffected. */
+/** A separate random generator keeps runs without queues unchanged. */
 export const hasQueues = (seed: number): boolean => new SeededRandom(seed ^ 0x4254).chance(0.1)
 
-/** Replaces groups and transactions with share groups. The fault phase is longer, as locks last a second or more. */
+/** Replaces groups and transactions with share groups. Locks last a second or more, so the fault phase is longer. */
 export function withQueues(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x1191)
   const safetyMs = draw.safetyMs + 2_000
   return {
     ...draw,
-    // Most faults should hit active groups rather than the creation of their state.
+    // Most faults should hit groups that are already active, not groups whose state is still being created.
     warmUpMs: random.chance(0.8) ? 1_200 : 0,
     safetyMs,
     queues: drawQueues(random, safetyMs),

@@ -2,7 +2,7 @@ import { withFault } from '../faults/rates.ts'
 import { SeededRandom } from '../world/random.ts'
 import type { Distance, Draw } from './drawn.ts'
 
-/** In one run in five, one or two nodes have high latency. In one run in ten, links between replicas are cut. */
+/** In 20% of runs, one or two nodes have high latency. In 10% of runs, links between replicas are cut. */
 export function withDistances(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x517e)
   const faults = random.chance(0.9) ? draw.faults : withFault(draw.faults, 'cutReplicaLink', random)

@@ -20,7 +20,7 @@ export interface DrawOptions {
   readonly tier?: boolean
 }
 
-/** Most seeds enable only a few kinds of faults, so that each kind hits an otherwise healthy cluster. */
+/** Most seeds enable only a few kinds of faults, so that each fault hits an otherwise healthy cluster. */
 export function drawRun(seed: number, { queues = false, tier = false }: DrawOptions = {}): Draw {
   const random = new SeededRandom(seed ^ 0x510e)
   const basic = drawFaultyRun(seed)
@@ -32,7 +32,7 @@ export function drawRun(seed: number, { queues = false, tier = false }: DrawOpti
   return withScaling({ ...draw, faults, restores: drawRestores(seed, tier || hasTier(seed)) }, seed)
 }
 
-/** Replaces a run's faults with occasional process slowdowns that last long enough for other nodes to notice. */
+/** Replaces a run's faults with occasional process slowdowns. They last long enough that other nodes notice them. */
 function withOnlySlowProcesses(draw: Draw, random: SeededRandom): Draw {
   const network = { ...draw.network, raftLoss: 0, raftDuplication: 0, raftReordering: 0 }
   const faults = new Map([['slow', random.between(20, 60)]] as const)
@@ -43,7 +43,7 @@ function withOnlySlowProcesses(draw: Draw, random: SeededRandom): Draw {
 
 function drawFaultyRun(seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x5eed)
-  // A separate generator, so that runs with one log directory are unaffected.
+  // A separate random generator keeps runs with one log directory unchanged.
   const dirsRandom = new SeededRandom(seed ^ 0xd125)
   const twoDirs = dirsRandom.chance(0.25)
   const groups = drawGroups(seed)
@@ -86,13 +86,13 @@ function withHostFaults(faults: FaultRates, seed: number): FaultRates {
   return shortages.chance(0.7) ? withSwaps : withFault(withSwaps, 'noDescriptors', shortages)
 }
 
-/** Most clusters have as many nodes as replicas. Runs with reassignments usually have more. */
+/** In most runs, the node count equals the replication factor. Runs with reassignments usually have more nodes. */
 function drawNodeCount(random: SeededRandom, moves: boolean): number {
   const drawn = random.chance(0.8) ? 3 : random.chance(0.4) ? 4 : 5
   return moves && drawn === 3 && random.chance(0.8) ? 4 : drawn
 }
 
-/** Uses a separate generator, so that runs without reassignments are unaffected. */
+/** A separate random generator keeps runs without reassignments unchanged. */
 function drawMovesInterval(seed: number): number | undefined {
   const random = new SeededRandom(seed ^ 0x30f5)
   return random.chance(0.12) ? random.pick([50, 150, 500]) : undefined
@@ -108,7 +108,7 @@ function drawShape(random: SeededRandom, nodeCount: number): WorkloadShape {
   return { topics }
 }
 
-/** Uses a separate generator, so that the other parameters of a run are unaffected. */
+/** A separate random generator keeps the other parameters of a run unchanged. */
 function drawTransactions(seed: number): WorkloadShape | undefined {
   const random = new SeededRandom(seed ^ 0x7a25)
   if (random.chance(0.5)) return undefined
@@ -120,7 +120,7 @@ function drawTransactions(seed: number): WorkloadShape | undefined {
   }
 }
 
-/** Most runs use one group protocol, and some use both. */
+/** Most runs use one group protocol. Some use both. */
 function drawGroups(seed: number): Draw['groups'] {
   const random = new SeededRandom(seed ^ 0x6209)
   const classic = random.chance(0.6)

@@ -20,7 +20,7 @@ export interface Draw extends WorkloadDraw {
   readonly faults: FaultRates
   /** Whether slow processes are the only fault. */
   readonly calm: boolean
-  /** Simulated time during which clients run before the faults begin. */
+  /** How long clients run before the faults begin, in simulated time. */
   readonly warmUpMs: number
   /** How many times the cluster is restored from a backup after the warm-up. Undefined means never. */
   readonly restores?: number

@@ -16,7 +16,7 @@ import type { Draw } from './drawn.ts'
 
 export interface RunOptions extends DrawOptions {
   readonly onTrace?: (line: string) => void
-  /** Receives the nodes' log output, which is discarded by default. */
+  /** Receives the nodes' log output. By default, the output is discarded. */
   readonly logger?: (clock: () => number) => Logger
 }
 
@@ -36,7 +36,7 @@ export interface RunReport {
 /** How long each phase may take, in simulated time. */
 const limitsMs = { boot: 60_000, topics: 30_000, heal: 90_000, idle: 30_000, check: 120_000 }
 
-/** The scrubber starts ten seconds after startup, and the logs in a run are small. */
+/** The scrubber starts ten seconds after startup. It finishes quickly, because the logs in a run are small. */
 const SCRUB_MS = 15_000
 
 /** How long clients keep starting new work while the cluster heals. */
@@ -162,7 +162,7 @@ class Run {
     )
     await this.#untilSettled('again')
 
-    // A flipped bit in data that is never read is found only by the scrubber, so wait for a full pass.
+    // Only the scrubber finds a flipped bit in data that nobody reads, so wait for a full pass.
     if (cluster.nodes.some(({ damaged }) => damaged)) {
       await cluster.run(SCRUB_MS)
       await this.#untilSettled('after the scrub')
@@ -173,7 +173,7 @@ class Run {
     await this.#await(() => cluster.watch.atEnd(), 'check of checkers')
   }
 
-  /** L3: every replica rejoins the ISR under load. Staying out even after the producers stop violates L1. */
+  /** L3: every replica rejoins the ISR under load. A replica that is still out after the producers stop violates L1. */
   async #healUnderLoad(): Promise<void> {
     const cluster = this.#cluster
     const writing = this.#workloads.filter((workload) => workload.stopAllButProducers !== undefined)

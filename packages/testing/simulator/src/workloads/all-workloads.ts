@@ -39,7 +39,7 @@ export function wholeShape({ shape, transactions, queues, topicConfigs }: Worklo
   return { topics: topics.map((topic) => ({ ...topic, configs: { ...topicConfigs, ...topic.configs } })) }
 }
 
-/** Creates the workloads that run during the fault phase, after their topics have been created. */
+/** Creates the workloads that run during the fault phase. Their topics must already exist. */
 export function createWorkloads(worldOf: WorldOf, draw: WorkloadDraw, environment: QueueEnvironment): Workload[] {
   const { shape, transactions, groups, queues, moves } = draw
   const workloads = [createLogWorkload(worldOf, shape, draw.log), createConfigsWorkload(worldOf, shape)]

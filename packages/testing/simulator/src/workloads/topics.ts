@@ -11,7 +11,7 @@ const SEGMENT_BYTES_MIN = 4096
 const SEGMENT_BYTES_SPREAD = 12 * 1024
 /** With a codec other than 'producer', batches queue up while the broker recompresses them. */
 const compressionTypes = ['producer', 'producer', 'gzip', 'lz4']
-/** Attempts in the final check before a topic is considered lost. */
+/** The final check considers a topic lost after this many attempts. */
 const ATTEMPTS_MAX = 200
 const SILENCES_MAX = 10
 
@@ -122,7 +122,7 @@ export class TopicsWorkload implements Workload {
     return wanted.map(({ name }) => name)
   }
 
-  /** Checks that every broker knows every created topic, with a leader for each partition. */
+  /** Checks that every broker knows every topic that was created, and knows a leader for each partition. */
   async check(): Promise<void> {
     await Promise.all(this.#world.brokerIds.map((nodeId) => this.#checkBroker(nodeId)))
     this.#client.close()
@@ -151,7 +151,7 @@ export class TopicsWorkload implements Workload {
 
 function drawConfigs({ random }: ClientWorld): { readonly name: string; readonly value: string }[] {
   const segmentBytes = SEGMENT_BYTES_MIN + random.int(SEGMENT_BYTES_SPREAD)
-  // Disable the timestamp check, or brokers whose clocks have jumped backwards would reject client writes.
+  // Disable the timestamp check. Otherwise a broker whose clock has jumped backwards would reject client writes.
   const timestamps = { name: 'message.timestamp.after.max.ms', value: '9223372036854775807' }
   return [
     { name: 'segment.bytes', value: String(segmentBytes) },

@@ -39,7 +39,7 @@ export class ClientConnections {
     return connection
   }
 
-  /** Called when a process has exited. If its host is still running, the host resets its connections. */
+  /** Called when a process has exited. If the host is still running, it resets the process's connections. */
   gone(process: SimProcess, hostRuns: boolean): void {
     if (this.#listeners.get(process.host)?.process === process) this.#listeners.delete(process.host)
     for (const connection of this.#connections) {

@@ -1,4 +1,4 @@
-/** In-process simulations of processes, disks and a network, shared by the simulator and `@gregor/testing`. */
+/** In-process simulations of processes, disks and a network. Both the simulator and `@gregor/testing` use them. */
 export type { SimEvent } from './event-queue.ts'
 export { type NetworkProfile, SimNetwork } from './network.ts'
 export { PeerWorld } from './peers.ts'

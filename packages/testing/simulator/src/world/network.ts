@@ -4,7 +4,7 @@ import type { WorldTime } from './world-time.ts'
 
 /** How a run's network behaves in the absence of faults. */
 export interface NetworkProfile {
-  /** The range of one-way latencies, skewed toward the low end. */
+  /** The range of one-way latencies. Most values are near the low end. */
   readonly delayMs: { readonly least: number; readonly most: number }
   /** Probabilities that a Raft message is lost, duplicated or reordered. Other traffic uses ordered connections. */
   readonly raftLoss: number
@@ -16,21 +16,21 @@ export interface NetworkProfile {
 
 interface Route {
   cut: boolean
-  /** Counts the cuts, so that a timer can detect whether the cut that started the timer is still in effect. */
+  /** How many times the route has been cut. A timer uses this to check whether its own cut is still in effect. */
   cuts: number
   extraDelayMs: number
   /** The route's extra latency in the absence of faults, on top of the base latency. */
   distanceMs: number
 }
 
-/** A connection between two hosts, which breaks if one side hears nothing from the other for too long. */
+/** A connection between two hosts. It breaks if one side hears nothing from the other for too long. */
 export interface Conversation {
   readonly hosts: readonly [number, number]
   /** Breaks the connection. Each side notices independently. */
   breakNow(): void
 }
 
-/** How long a silent connection is considered alive: up to 4 s until the rpc keepalive ping, then a 4 s timeout. */
+/** How long a silent connection counts as alive. The rpc keepalive ping is sent within 4 s and has a 4 s timeout. */
 const keepaliveMs = { least: 4_000, most: 8_500 }
 
 /** The retransmission interval for unacknowledged messages. */
@@ -105,7 +105,7 @@ export class SimNetwork {
     this.#route(from, to).extraDelayMs = extraDelayMs
   }
 
-  /** Breaks each open connection that matches `concerned` when its keepalive times out, if `still()` is true. */
+  /** Breaks each open connection that matches `concerned` at its keepalive timeout, unless `still()` is false. */
   afterKeepalive(concerned: (conversation: Conversation) => boolean, still = (): boolean => true): void {
     const present = [...this.#conversations].filter(concerned)
     for (const conversation of present) {
@@ -149,7 +149,7 @@ export class SimNetwork {
     this.time.plan({ delayMs: this.delayMs(from, to.host), process: to, label, run: deliver })
   }
 
-  /** Delivers a message that is resent until it arrives, like the TCP reset sent in reply to each new packet. */
+  /** Resends a message until it arrives. This models a TCP reset, which is sent in reply to every new packet. */
   carryEventually(from: number, to: SimProcess, message: Message): void {
     if (to.dead) return
     if (this.passes(from, to.host)) return this.carry(from, to, message)
@@ -177,7 +177,7 @@ interface Message {
 
 type Packet = Message & { readonly number: number }
 
-/** One direction of a connection. Data arrives in order, possibly late, or not at all if the connection breaks. */
+/** One direction of a connection. Data may be delayed but arrives in order. It is lost if the connection breaks. */
 export class Pipe {
   readonly from: number
   readonly to: number

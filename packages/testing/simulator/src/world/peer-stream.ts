@@ -16,7 +16,7 @@ interface EndOptions {
   readonly outgoing: Codec
   readonly incoming: Codec
   readonly windowBytes: number
-  /** Splits a message into parts that are lost, duplicated or delayed separately, if the receiver tolerates that. */
+  /** Splits a message into parts that are lost, duplicated or delayed separately. The receiver must tolerate that. */
   readonly scatter?: (message: unknown, deliver: (part: unknown, extraDelayMs: number | undefined) => void) => void
 }
 
@@ -174,7 +174,7 @@ export class SimStream implements Conversation {
     network.begin(this)
   }
 
-  /** Each side notices the break independently, and a dead process notices nothing. */
+  /** Each side notices the broken connection independently. A dead process notices nothing. */
   breakNow(): void {
     this.near.finish(lost)
     this.far.finish(lost)

@@ -87,7 +87,7 @@ export class PeerWorld {
     }
   }
 
-  /** Called when a process has exited. If its host is still running, the host resets its connections. */
+  /** Called when a process has exited. If the host is still running, it resets the process's connections. */
   gone(process: SimProcess, hostRuns: boolean): void {
     if (this.#servers.get(process.host)?.process === process) this.#servers.delete(process.host)
     const isOwn = ({ near, far }: SimStream): boolean => near.process === process || far.process === process
@@ -186,7 +186,7 @@ export class PeerWorld {
     const { network, onRaftSent } = this.#options
     const { random, profile } = network
     for (const message of batch) if (message.type !== 'snapshotChunk') onRaftSent(process, message)
-    // An empty batch acknowledges a snapshot, and snapshots use an ordinary reliable connection.
+    // An empty batch acknowledges a snapshot. Snapshots use an ordinary, reliable connection.
     if (
       batch.length === 0 ||
       (profile.raftLoss === 0 && profile.raftDuplication === 0 && profile.raftReordering === 0)

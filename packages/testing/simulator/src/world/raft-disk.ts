@@ -7,7 +7,7 @@ interface Content {
   readonly hardState: HardState | undefined
   readonly snapshot: Snapshot | undefined
   readonly entries: readonly Entry[]
-  /** How the member on this disk was initialized, or undefined if it has not been. */
+  /** How the member on this disk was initialized, or undefined if it is uninitialized. */
   readonly origin: QuorumOrigin | undefined
   /** The sequence number of the write that produced this state. */
   readonly number: number
@@ -19,9 +19,9 @@ const nothing: Content = { hardState: undefined, snapshot: undefined, entries: [
 const EARLIER_MAX = 8
 
 /**
- * Models the metadata log as a database with one sequential write-ahead file, like LevelDB. A power failure keeps the
- * synced data and a prefix of the unsynced data. Damage at the tail rolls the database back to an earlier, consistent
- * state. Only the marker stored next to the log reveals that loss.
+ * Models the metadata log as a database with one sequential write-ahead file, like LevelDB. The synced data and a
+ * prefix of the unsynced data survive a power failure. Damage at the tail rolls the database back to an earlier,
+ * consistent state. Only a marker that is stored next to the log reveals that loss.
  */
 export class RaftDisk {
   #content = nothing
@@ -107,7 +107,7 @@ export class RaftDisk {
 export interface SimRaftStorageOptions {
   readonly disk: RaftDisk
   readonly expectExisting: boolean
-  /** Resolves when the disk completes the operation, and rejects on a disk error. Never settles for a dead process. */
+  /** Resolves when the disk completes the operation. Rejects on a disk error. Never settles if the process has died. */
   readonly wait: (kind: 'read' | 'write' | 'sync') => Promise<void>
   readonly onWritten: (write: RaftWrite) => void
 }

@@ -33,7 +33,7 @@ export class SeededRandom implements Random {
     return least + this.fraction() * (most - least)
   }
 
-  /** Returns a value that is usually near `least` and rarely near `most`, like disk and network latencies. */
+  /** Models disk and network latencies: the result is usually near `least` and rarely near `most`. */
   skewed(least: number, most: number): number {
     return least + (most - least) * this.fraction() ** 4
   }

@@ -50,7 +50,7 @@ export class SimBucket {
     this.#options = options
   }
 
-  /** Returns a process's client for the bucket. Listings use small pages. */
+  /** Returns a bucket client for a process. The client lists objects in small pages. */
   attach(process: SimProcess): Bucket {
     const bucket = new MemoryBucket(this.objects)
     bucket.pageSize = 10

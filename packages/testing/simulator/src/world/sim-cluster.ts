@@ -16,7 +16,7 @@ import { Watch } from './watch.ts'
 export interface SimClusterOptions {
   readonly seed: number
   readonly nodeCount: number
-  /** The first `voterCount` nodes are voters, and the rest are only brokers. Defaults to all nodes. */
+  /** The first `voterCount` nodes are voters. The rest are only brokers. By default, all nodes are voters. */
   readonly voterCount?: number
   readonly network: NetworkProfile
   readonly disk: DiskProfile
@@ -48,10 +48,10 @@ export class SimCluster implements ObservedCluster {
   readonly trace: Trace
   readonly #clients: ClientConnections
   readonly #clientHosts: number[] = []
-  /** Whether data survives the loss of one disk, which requires min.insync.replicas of at least 2 on every topic. */
+  /** Whether data survives the loss of one disk. This requires a min.insync.replicas of at least 2 on every topic. */
   readonly toleratesLoss: boolean
   readonly logDirs: readonly string[]
-  /** Set once all nodes are up, and cleared by the first fault other than a slow process. */
+  /** Set once all nodes are up. Any fault other than a slow process clears it. */
   onlySlow = false
   /** The only node that may lose its disk in this run. */
   lossyNode: SimNode | undefined

@@ -5,7 +5,7 @@ import type { SeededRandom } from './random.ts'
 import type { SimProcess } from './sim-process.ts'
 import type { WorldTime } from './world-time.ts'
 
-/** The latency ranges of disk operations, skewed toward the low end. */
+/** The latency ranges of disk operations. Most values are near the low end. */
 export interface DiskProfile {
   readonly syncMs: { readonly least: number; readonly most: number }
   readonly writeMs: { readonly least: number; readonly most: number }
@@ -20,7 +20,7 @@ export interface DiskFaults {
   /** The probability that a sync, write or read fails with EIO. */
   errors: number
   slowMs: number
-  /** Whether every operation in the second log directory, which is on a separate disk, fails with EIO. */
+  /** Whether every operation in the second log directory fails with EIO. That directory is on a separate disk. */
   spareFails: boolean
 }
 
@@ -30,15 +30,15 @@ export function workingDisk(): DiskFaults {
 
 const opening: ReadonlySet<FileOperation['kind']> = new Set(['open', 'replace'])
 
-/** Some disks report that they are full only on sync. */
+/** Some disks do not report that they are full until a sync. */
 function isWriting(kind: FileOperation['kind'], path: string): boolean {
   return kind === 'write' || kind === 'replace' || kind === 'folder' || (kind === 'sync' && path.endsWith(LOG_SUFFIX))
 }
 
-/** How long the metadata log waits for free space, as the real LevelDB storage does. */
+/** How long the metadata log waits for free space. The real LevelDB storage also waits. */
 const METADATA_WAIT_MS = 10_000
 
-/** The log directory that contains the metadata log, and a second one on a separate disk that some clusters have. */
+/** The main log directory contains the metadata log. Some clusters have a second log directory on a separate disk. */
 export const mainDir = '/data'
 export const spareDir = '/spare'
 
@@ -47,7 +47,7 @@ export class SimDisk {
   readonly raft = new RaftDisk()
   readonly faults: DiskFaults = workingDisk()
   fileSystem: MemoryFileSystem = memoryFileSystem()
-  /** Number of operations that have failed since the last reset, excluding resource shortages. */
+  /** How many operations have failed since the last reset. Failures caused by a resource shortage do not count. */
   failures = 0
   shortages = 0
   readonly #time: WorldTime
@@ -66,7 +66,7 @@ export class SimDisk {
     return this.fileSystem
   }
 
-  /** Simulates a killed process, whose writes survive in the page cache. */
+  /** Simulates a killed process. Its writes survive in the page cache. */
   kill(): void {
     this.fileSystem = this.fileSystem.kill()
   }
@@ -89,7 +89,7 @@ export class SimDisk {
     this.fileSystem = memoryFileSystem({ content: await this.#contentOf([mainDir]) })
   }
 
-  /** Copies the disk while the node is down. Returns a function that restores the copy and can be called repeatedly. */
+  /** Copies the disk while the node is down. The returned function restores the copy. It can be called repeatedly. */
   async backUp(): Promise<() => void> {
     const content = await this.#contentOf([mainDir, spareDir])
     const restoreRaft = this.raft.backUp()
@@ -113,7 +113,7 @@ export class SimDisk {
     return content
   }
 
-  /** Applies disk latency and faults to the metadata log, which does not use file operations in the simulation. */
+  /** Applies disk latency and faults to the metadata log. In the simulation, that log does not use file operations. */
   readonly raftWait = async (process: SimProcess, kind: 'read' | 'write' | 'sync'): Promise<void> => {
     const retry = new ShortageRetry({ clock: process, scheduler: process, logger: silentLogger })
     retry.waitUpTo(METADATA_WAIT_MS)
@@ -121,7 +121,7 @@ export class SimDisk {
     if (process.dead) await new Promise(() => {})
   }
 
-  /** Whether a fault has occurred that justifies a process exit. */
+  /** Whether the disk has had a fault that justifies a process exit. */
   get hasFailed(): boolean {
     return this.failures + this.shortages > 0
   }
@@ -131,7 +131,7 @@ export class SimDisk {
     this.shortages = 0
   }
 
-  /** Runs before each file operation, and may delay or fail it. */
+  /** Runs before each file operation. It may delay the operation or make it fail. */
   before(process: SimProcess, { kind, path }: FileOperation): Promise<void> | undefined {
     const { full, noDescriptors, errors, slowMs, spareFails } = this.faults
     if (spareFails && path.startsWith(spareDir)) throw this.#failed('EIO', path)

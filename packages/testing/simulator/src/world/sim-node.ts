@@ -31,7 +31,7 @@ const THREAD_MS_MAX = 20
 
 const SUPERVISE_MS = 1_000
 
-/** One machine in the cluster: a disk, and the successive processes that run on it. */
+/** One machine in the cluster. It has a disk and runs one process after another. */
 export class SimNode implements ObservedNode {
   readonly id: number
   readonly storage: SimDisk
@@ -42,7 +42,7 @@ export class SimNode implements ObservedNode {
   #process: SimProcess | undefined
   #running: RunningNode | undefined
   #stopping = false
-  /** Whether the node must be restarted after a clean shutdown, as it must once the faults have ended. */
+  /** Whether the node must be restarted after a clean shutdown. This is required once the faults have ended. */
   #keptUp = false
   damaged = false
   lostDir = false
@@ -146,7 +146,7 @@ export class SimNode implements ObservedNode {
     if (this.#process?.frozen === true) this.#process.thaw()
   }
 
-  /** Makes a running node's wall clock jump to `aheadMs` ahead of simulated time. */
+  /** Sets a running node's wall clock to simulated time plus `aheadMs`. */
   setClock(aheadMs: number): void {
     this.#process!.clockError.wallOffsetMs = aheadMs
     this.clockRange.leastMs = Math.min(this.clockRange.leastMs, Math.floor(aheadMs))
@@ -175,7 +175,7 @@ export class SimNode implements ObservedNode {
     })
   }
 
-  /** Wipes the disk of a stopped node, which then restarts as a new node. */
+  /** Wipes the disk of a stopped node. The node then restarts as a new node. */
   wipe(): void {
     this.#environment.note(`wipe ${this.id}`)
     this.wipes++
@@ -207,7 +207,7 @@ export class SimNode implements ObservedNode {
     this.#environment.clients.gone(process, hostRuns)
   }
 
-  /** Handles a process that exits on its own, which is allowed only after a disk failure. */
+  /** Handles a process that exits on its own. Such an exit is allowed only after a disk failure. */
   #exits(process: SimProcess, error: Error): void {
     if (process.dead) return
     const { time, watch, note } = this.#environment

@@ -5,13 +5,13 @@ import type { WorldTime } from './world-time.ts'
 export interface ClockError {
   /** The speed of the monotonic clock. 1.02 means 2% fast. */
   readonly rate: number
-  /** The offset of the wall clock, which clock jumps can change. */
+  /** The offset of the wall clock. Clock jumps change it. */
   wallOffsetMs: number
 }
 
 export const perfectClock = (): ClockError => ({ rate: 1, wallOffsetMs: 0 })
 
-/** Runs in zero simulated time. A frozen process's events are held, and a dead process never runs again. */
+/** A process takes no simulated time to run. While it is frozen, its events are held. A dead process never runs. */
 export class SimProcess implements Clock, Scheduler, EventOwner {
   readonly name: string
   readonly host: number

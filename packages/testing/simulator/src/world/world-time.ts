@@ -14,7 +14,7 @@ export interface WorldTime {
   readonly nowMs: number
   /** The start time, in milliseconds since the Unix epoch. */
   readonly beganAtMs: number
-  /** Events of a dead process are dropped, and events of a frozen process are added to its `held` list. */
+  /** If the process is dead, the event is dropped. If it is frozen, the event is added to its `held` list. */
   plan(event: PlannedEvent): SimEvent
   /** Reschedules a held event to run now. */
   replan(event: SimEvent): void

@@ -80,7 +80,7 @@ class Scenario {
     return this
   }
 
-  /** Stores or deletes node 1's first batch in the bucket. */
+  /** Uploads node 1's first batch to the bucket, or deletes it from the bucket. */
   bucket(change: 'stores' | 'deletes'): this {
     const bytes = this.node(1).logs.get(key)!.batches[0]!
     const objectKey = `root/${partitionZero.topicId}/0/${'0'.repeat(20)}-0-0-0-${bytes.length}-ab`
@@ -89,7 +89,7 @@ class Scenario {
     return this
   }
 
-  /** Makes node 1 the leader in epoch 0, with one batch committed on all replicas. */
+  /** Makes node 1 the leader in epoch 0, and commits one batch on all replicas. */
   committedOne(): this {
     return this.leads(1, 0)
       .logs([1, 2, 3], (log) => log.append(0, 'a'))

@@ -1,5 +1,5 @@
-// Calls every advertised API in every version against a fully populated cluster. A field that is set in one version
-// must be set in all versions that have it, and no version may cause an error.
+// Calls every version of every advertised API against a fully populated cluster. If a field is set in one version, it
+// must be set in all versions that have it. No version may cause an error.
 import { ErrorCode } from '@gregor/protocol'
 import { beforeAll, describe, expect, test } from '@jest/globals'
 import { apiSchemas } from '../../../../shared/protocol/src/generator/schemas.ts'
@@ -15,7 +15,9 @@ beforeAll(async () => {
   full = await FullCluster.start()
 }, 60_000)
 
-/** Errors from a broker that is not the leader or coordinator, which tell the client to use another broker. */
+/**
+ * These errors come from a broker that is not the leader or coordinator. They tell the client to use another broker.
+ */
 const notHere = new Set<string>(['NOT_LEADER_OR_FOLLOWER', 'NOT_COORDINATOR'])
 const passing = new Set<string>([
   'CONCURRENT_TRANSACTIONS',

@@ -96,7 +96,7 @@ export const questions: Readonly<Record<string, Question>> = {
         }
       ]
     }),
-    // Some of these fields are for followers and snapshots, which do not use this API. The rest require deleted
+    // Some of these fields are only for followers and snapshots, which do not use this API. The rest need deleted
     // records.
     empty: [
       'responses.partitions.logStartOffset',
@@ -424,7 +424,7 @@ export const questions: Readonly<Record<string, Question>> = {
       responsePartitionLimit: 5,
       cursor: null
     }),
-    // Not set while there are eligible leader replicas.
+    // This field is not set as long as eligible leader replicas exist.
     empty: ['topics.partitions.lastKnownElr']
   },
   ShareGroupHeartbeat: {

@@ -48,7 +48,7 @@ interface Link {
 /** A partition with a non-zero index. */
 const partition = 1
 const startMsMax = 60_000
-/** The partition's first leader is the broker that dies, so the partition ends up with a second leader. */
+/** The partition's first leader is the broker that dies, so the partition gets a second leader. */
 const assignments = [
   [1, 2, 3],
   [3, 1, 2],
@@ -58,7 +58,7 @@ const firstRecordMs = 1_700_000_000_000
 /** A timestamp before the second leader's first record. */
 export const laterRecordMs = firstRecordMs + 1500
 
-/** Three brokers, one of which is dead, with topics, transactions in every state, and groups of every type. */
+/** A cluster of three brokers, one of them dead. It has topics, transactions in every state, and all group types. */
 export class FullCluster {
   readonly links = new Map<number, Link>()
   topicId: string = ZERO_TOPIC_ID
@@ -154,7 +154,7 @@ export class FullCluster {
     })
   }
 
-  /** Returns the broker's log directory that does not hold partition 1 of the topic. */
+  /** Returns the log directory on this broker that does not contain partition 1 of the topic. */
   async otherDirOf(topic: string, broker: number): Promise<string> {
     const request = { topics: [{ topic, partitions: [partition] }] }
     const { results } = await this.links.get(broker)!.request(DescribeLogDirsApi, 4, request)
@@ -253,7 +253,7 @@ export class FullCluster {
     })
   }
 
-  /** Creates a share group without members and with start offset 1. */
+  /** Creates a share group that has no members. Its start offset is 1. */
   async placeShareGroup(groupId: string): Promise<string> {
     const topics = [{ topicName: 'full', partitions: [{ partitionIndex: partition, startOffset: 1 }] }]
     await this.#until(`${groupId} has an offset`, async () => {

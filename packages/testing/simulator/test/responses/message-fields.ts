@@ -1,4 +1,4 @@
-// Schema-driven helpers that find which fields a message version has, and which of them are set.
+// Helpers that use the schema to find out which fields a message version has and which of them are set.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import type { Api } from '@gregor/protocol'
 import type { ApiSchema, Field, Struct } from '../../../../shared/protocol/src/schema/schema.ts'
@@ -56,7 +56,7 @@ export function placesIn(fields: readonly Field[], above: FieldPath = { path: ''
   })
 }
 
-/** Yields the paths of all fields with a meaningful value. Defaults do not count, nor do -1 and 0 meaning "unknown". */
+/** Yields the path of every field that has a meaningful value. Ignores defaults, and a -1 or 0 that means "unknown". */
 export function* filledIn(fields: readonly Field[], message: Message, above = ''): Generator<string> {
   for (const field of fields) {
     const value = message[field.name]

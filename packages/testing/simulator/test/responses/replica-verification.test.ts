@@ -1,4 +1,4 @@
-// kafka-replica-verification compares the records of all replicas, and fetches from each with a special replica id.
+// kafka-replica-verification compares the records of all replicas. It uses a special replica id to fetch from them.
 import { beforeAll, expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
 import { FetchApi } from '@gregor/protocol/messages/fetch'

@@ -5,7 +5,7 @@ import { SimCluster } from '../../src/world/sim-cluster.ts'
 import { perfectClock } from '../../src/world/sim-process.ts'
 import { Trace } from '../../src/world/trace.ts'
 
-/** Starts a cluster whose votes are slow to become durable. Resolves with the term in which it starts serving. */
+/** Starts a cluster that takes a long time to persist votes. Resolves with the term in which it starts serving. */
 async function start(seed: number): Promise<number> {
   const cluster = new SimCluster({
     seed,
@@ -35,6 +35,6 @@ async function start(seed: number): Promise<number> {
 test('slow disks do not cause repeated elections, because a member backs off after voting for another candidate', async () => {
   const terms: number[] = []
   for (let seed = 1; seed <= 10; seed++) terms.push(await start(seed))
-  // Competing candidates that retry with the same short timeout need four or more terms on average.
+  // If competing candidates all retried with the same short timeout, they would need four or more terms on average.
   expect(terms.reduce((sum, term) => sum + term, 0) / terms.length).toBeLessThan(3.5)
 }, 60_000)

@@ -38,7 +38,7 @@ const victims: Readonly<Record<string, (stage: Stage, source: BrokerId) => numbe
 const casesOf = (steps: Steps) =>
   Object.keys(victims).flatMap((victim) => Object.keys(steps).map((step) => [victim, step] as const))
 
-/** Creates topics with one partition on brokers 1 to 3, and then adds a fourth broker. */
+/** Creates single-partition topics on brokers 1 to 3, and then adds a fourth broker. */
 async function threeAndOne(topics: readonly string[]): Promise<Stage> {
   const stage = await Stage.start({}, 4)
   stage.cluster.watch.watch([new MoveRules()])
@@ -53,7 +53,7 @@ async function threeAndOne(topics: readonly string[]): Promise<Stage> {
   return stage
 }
 
-/** Kills and restarts a node, and expects the target to still receive all records of t-0. */
+/** Kills and restarts a node. The target must still receive all records of t-0. */
 async function expectMoveDespiteDeath(stage: Stage, victim: number): Promise<void> {
   const node = stage.cluster.node(victim)
   node.kill()

@@ -1,4 +1,5 @@
-// Recovers the quorum from a lagging survivor while the other nodes are down. They later return with their old disks.
+// Recovers the quorum from a lagging survivor while the other nodes are down. Those nodes later return with their old
+// disks.
 import { BrokerId, silentLogger } from '@gregor/base'
 import { parseBrokerConfig } from '@gregor/config'
 import { planRecovery } from '@gregor/controller'
@@ -108,7 +109,7 @@ test('the surviving node serves clients on its own if the other nodes never retu
   const stage = await survivorBehind()
   for (const id of [2, 3]) stage.cluster.node(id).kill()
   await recover(stage)
-  // Run the recovery again, as an operator would after a crash hid the result of the first run.
+  // Run the recovery again. An operator would do so if a crash had hidden the result of the first run.
   await recover(stage)
   stage.cluster.node(1).boot()
   await stage.until(() => stage.cluster.node(1).running?.readiness.ready === true, 15_000)

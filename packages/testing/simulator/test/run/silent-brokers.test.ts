@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { Stage } from '../support/stage.ts'
 
-/** Measures how long partitions wait for a new leader after their leader freezes without closing its connections. */
+/** Measures how long partitions wait for a new leader when the old one freezes with its connections still open. */
 async function outageMs(which: 'a controller' | 'a broker'): Promise<number> {
   const stage = await Stage.start({}, 3)
   // Create enough partitions that every node leads one.

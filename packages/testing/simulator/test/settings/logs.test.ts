@@ -6,12 +6,12 @@ import { Stage } from '../support/stage.ts'
 const hour = 3_600_000
 
 /**
- * Tests topic settings that are inherited from the broker. Each test runs with a topic config, a setting in the config
- * file, and a dynamic broker config. Each row gives the location, key and value.
+ * Tests settings that topics inherit from the broker. Each test runs three times: with a topic config, with a setting
+ * in the config file, and with a dynamic broker config. Each row gives the location, key and value.
  */
 type Setting = readonly [where: 'topic' | 'file' | 'running', key: string, value: string]
 
-/** Starts a node with this setting and a topic `t`, and checks retention every second. */
+/** Starts a node that has this setting and a topic `t`. The node checks retention every second. */
 async function stageWith([where, key, value]: Setting, more: Readonly<Record<string, string>> = {}): Promise<Stage> {
   const file = where === 'file' ? { [key]: value } : {}
   const stage = await Stage.start({ 'log.retention.check.interval.ms': 1000, ...more, ...file })
@@ -137,7 +137,7 @@ const intervals: Setting[] = [
 test.each(intervals)(
   'index.interval.bytes, log.index.interval.bytes: the index gets one entry per interval (%s: %s=%s)',
   async (...place) => {
-    // A few entries fill this index and roll the segment.
+    // It takes only a few entries to fill this index and roll the segment.
     const stage = await stageWith(place, { 'log.index.size.max.bytes': '60' })
     for (let record = 0; record < 9; record++) await stage.produce('t')
     expect(await stage.segmentCount('t')).toBeGreaterThan(1)

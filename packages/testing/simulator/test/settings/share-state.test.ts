@@ -1,4 +1,4 @@
-// Tests the path from a caller to the share coordinator and its log, on complete nodes.
+// Uses complete nodes to test the path from a caller to the share coordinator and its log.
 import { LeaderEpoch, PartitionIndex } from '@gregor/base'
 import { partitionFor, type SharePartitionKey, type ShareStates, type StateChange } from '@gregor/coordinator'
 import { ErrorCode } from '@gregor/protocol'
@@ -41,7 +41,7 @@ async function keyIn(stage: Stage): Promise<SharePartitionKey> {
   }
 }
 
-/** Starts a cluster with one share partition, whose state has been read by a leader. */
+/** Starts a cluster with one share partition. A leader has already read the partition's state. */
 async function inUse(settings: Readonly<Record<string, number>>, nodeCount: number) {
   const stage = await Stage.start(settings, nodeCount)
   const key = await keyIn(stage)

@@ -4,7 +4,10 @@ import { PartitionChecker } from '../../src/checkers/partitions/partition-checke
 import { Stage } from '../support/stage.ts'
 import { SteadyWriter, type WriterOptions } from './steady-writer.ts'
 
-/** Complete nodes with default settings and one replicated partition, for tests of latency and network cuts. */
+/**
+ * A cluster for latency and network failure tests. It has complete nodes, default settings and one replicated
+ * partition.
+ */
 export class Sites {
   readonly stage: Stage
   /** The active controller at the start. */
@@ -37,7 +40,7 @@ export class Sites {
     return newest.topicByName('t')!.partitions[0]!
   }
 
-  /** Creates the partition, led by the first replica, and writes to it for a second. */
+  /** Creates the partition with the first replica as its leader, and writes to it for one second. */
   async write(replicas: readonly number[], options: Partial<WriterOptions> = {}): Promise<SteadyWriter> {
     const assignments = [{ partitionIndex: 0, brokerIds: replicas }]
     const topics = [{ name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs: [] }]

@@ -19,8 +19,8 @@ export interface WriterOptions {
 const timeoutMs = 30_000
 
 /**
- * Writes at a fixed rate. Like librdkafka, it looks up the leader only after NOT_LEADER_OR_FOLLOWER or a closed
- * connection. It sends the lookup to its current broker for as long as that connection stays open.
+ * Writes at a fixed rate. Like librdkafka, it looks up the leader only after NOT_LEADER_OR_FOLLOWER or after a
+ * connection closes. It sends the lookup to its current broker as long as that connection is open.
  */
 export class SteadyWriter {
   readonly acknowledged: { readonly atMs: number; readonly tookMs: number; readonly by: number }[] = []

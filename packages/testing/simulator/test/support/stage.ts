@@ -15,7 +15,7 @@ const perfect = { rate: 1, wallOffsetMs: 0 }
 /** How long any response may take, in simulated time. */
 const waitLimitMs = 60_000
 
-/** Runs complete nodes in simulated time from the text of their config files, to test the effect of a setting. */
+/** Runs complete nodes in simulated time to test the effect of a setting. Each node parses a config file. */
 export class Stage {
   readonly cluster: SimCluster
   readonly #client: Client
@@ -66,7 +66,7 @@ export class Stage {
     this.#check()
   }
 
-  /** Checks `done` after every event, so that no time passes once it is true. */
+  /** Checks `done` after every event, so that time stops as soon as `done` returns true. */
   async until(done: () => boolean, withinMs = waitLimitMs): Promise<void> {
     const { time, watch } = this.cluster
     await time.run(time.nowMs + withinMs, () => watch.failure !== undefined || done())
@@ -114,13 +114,13 @@ export class Stage {
     return answer?.responses[0]!.partitionResponses[0]!.errorCode
   }
 
-  /** A node's log of the first partition of a topic. */
+  /** Returns a node's log for the topic's first partition. */
   log(topic: string, node = 1): PartitionLog {
     const { controller, logs } = this.node(node)
     return logs.get(controller.image.topicByName(topic)!.id, PartitionIndex(0))!
   }
 
-  /** The file names of a node's log for the first partition of a topic. */
+  /** Returns the names of the files in a node's log for the topic's first partition. */
   async files(topic: string, node = 1): Promise<string[]> {
     return this.cluster.node(node).disk.list(`/data/${topic}-0`)
   }

@@ -36,7 +36,7 @@ async function withMistake(nodes = 1, configs: Record<string, string> = shortLoc
   const stage = await startTiered({}, nodes)
   await stage.createTopic('t', configs, nodes)
   await write(stage, named('early', 3))
-  // This record stays on the brokers, so the backup contains it. It is uploaded later, in the discarded history.
+  // This record stays on the brokers, so the backup contains it. Its later upload is part of the discarded history.
   await write(stage, ['last'], 0)
   await stage.pass(1000)
   const restore = await backUp(stage)

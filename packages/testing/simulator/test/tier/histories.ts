@@ -66,7 +66,7 @@ export async function settled<Value>(stage: Stage, work: Promise<Value>): Promis
 
 export const restoreAll = { from: 'simulated', topics: [], force: true, dryRun: false, acceptLoss: false }
 
-/** Starts a new cluster with a copy of the bucket, as after the loss of the original cluster. */
+/** Starts a new cluster with a copy of the bucket, as if the original cluster had been lost. */
 export const startElsewhere = ({ cluster }: Stage): Promise<Stage> =>
   Stage.start({ ...bucketSettings, 'remote.log.manager.task.interval.ms': 200 }, 1, {
     seed: cluster.seed + 1,
@@ -79,7 +79,7 @@ export async function restoreElsewhere(stage: Stage): Promise<Stage> {
   return next
 }
 
-/** Rewrites the bucket in the format of earlier versions, without stamps and history notes. Returns the object keys. */
+/** Converts the bucket to the older format, which has no stamps or history notes. Returns the object keys. */
 export function asEarlierVersion({ cluster: { bucket } }: Stage): string[] {
   for (const [key, bytes] of Array.from(bucket.objects)) {
     bucket.objects.delete(key)

@@ -1,4 +1,4 @@
-// Tests reads from a partition whose oldest records are only in the bucket, on complete nodes.
+// Uses complete nodes to test reads from a partition whose oldest records exist only in the bucket.
 import { ConfigResourceType } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
 import { ShareAcknowledgeApi } from '@gregor/protocol/messages/share-acknowledge'
@@ -101,7 +101,7 @@ describe('a fetch', () => {
     const stage = await startTiered()
     await stage.createTopic('t', { ...shortLocally, 'local.retention.ms': '3000', 'file.delete.delay.ms': '0' })
     await fill(stage, 't', [0, 0])
-    // Restart the node, because records that a process has written itself are served from its memory.
+    // Restart the node, because a process serves the records that it wrote from memory.
     stage.cluster.node(1).kill()
     stage.cluster.node(1).boot()
     await stage.until(() => stage.cluster.isSettled())

@@ -1,4 +1,4 @@
-// Tests what the replicas of a tiered partition keep and replicate, on complete nodes.
+// Uses complete nodes to test what the replicas of a tiered partition keep and replicate.
 import { ConfigResourceType } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
 import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'
@@ -147,7 +147,7 @@ test('uploads and reads continue after a move to another log directory (KAFKA-16
 })
 
 describe('broker-level defaults', () => {
-  /** Four segments of 670 bytes, two of which are old. */
+  /** There are four 670-byte segments. Two of them are old. */
   test.each([
     [{}, { localStartOffset: 0, tierEndOffset: 3 }],
     [{ 'log.local.retention.ms': hour }, { localStartOffset: 2, tierEndOffset: 3 }],

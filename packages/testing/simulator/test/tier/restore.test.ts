@@ -59,7 +59,7 @@ function undelete(stage: Stage, node = 1, more = {}): Promise<RecoveredTopic | u
   return recovery.undelete(recovery.deletedTopics()[0]!, { ...options, ...more })
 }
 
-/** Returns the offsets that a read_committed consumer receives, and marks the ones whose record is large. */
+/** Returns the offsets that a read_committed consumer receives. The offsets of large records are flagged. */
 async function read(stage: Stage, from = 0): Promise<string[]> {
   const got: string[] = []
   for (let fetchOffset = from, end = Infinity, attempts = 0; fetchOffset < end && attempts < 50; attempts++) {

@@ -47,7 +47,7 @@ export async function fill(stage: Stage, topic: string, agesMs: readonly number[
   }
 }
 
-/** Creates a topic `t` with offsets 0 to 2 only in the bucket, 3 in both tiers and 4 only on the brokers. */
+/** Creates a topic `t`. Offsets 0 to 2 are only in the bucket, 3 is in both tiers, and 4 is only on the brokers. */
 export async function twoTiers(stage: Stage, replicationFactor = 1): Promise<Stage> {
   await stage.createTopic('t', shortLocally, replicationFactor)
   await fill(stage, 't', [4 * hour, 3 * hour, 2 * hour, 2_000, 1_000])
@@ -64,7 +64,7 @@ export interface Fetching {
   readonly rackId?: string
 }
 
-/** Sends one Fetch for the first partition of each topic, at the given offset. */
+/** Sends a single Fetch that reads each topic's first partition at the given offset. */
 export async function fetch(
   stage: Stage,
   offsets: Readonly<Record<string, number>>,
@@ -132,7 +132,7 @@ export interface Producer {
   readonly producerEpoch: number
 }
 
-/** A null transactional id creates a producer that is only idempotent. */
+/** If the transactional id is null, the producer is idempotent but not transactional. */
 export async function newProducer(stage: Stage, transactionalId: string | null): Promise<Producer> {
   const node = transactionalId === null ? 1 : await coordinatorOf(stage, transactionalId, 1)
   const request = { transactionalId, transactionTimeoutMs: 600_000, producerId: -1, producerEpoch: -1 }

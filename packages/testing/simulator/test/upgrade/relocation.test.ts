@@ -1,6 +1,6 @@
-// Tests the repair of a cluster whose internal topics use Kafka's key placement, while its brokers look keys up by
-// masked hashes. test/interop/placement.test.ts tests the same repair with real Kafka and the second release, on one
-// node and without faults.
+// Tests the repair of a cluster in which the internal topics use Kafka's key placement but the brokers use masked
+// hashes to look up keys. test/interop/placement.test.ts tests the same repair with real Kafka and the second release.
+// That test uses one node and no faults.
 import { LeaderEpoch, type Random } from '@gregor/base'
 import { partitionFor } from '@gregor/coordinator'
 import { coordinatorVersion, finalizedLevel, internalTopics } from '@gregor/metadata'
@@ -21,7 +21,7 @@ const versions = {
   current: { ...coordinatorVersion },
   // Kafka's placement, without a feature level in the metadata.
   kafka: { ...coordinatorVersion, firstLevel: 1 },
-  // Masked hashes, and no broker advertises support for relocating state.
+  // Uses masked hashes. No broker advertises that it can relocate state.
   second: { ...coordinatorVersion, name: 'unknown.version' }
 }
 afterEach(() => {
@@ -30,7 +30,7 @@ afterEach(() => {
 })
 
 const SEEDS = Number(process.env['RELOCATION_SEEDS'] ?? 1)
-/** With 6 partitions, as with 50, most partitions swap keys with another partition, and two keep their own keys. */
+/** As with 50 partitions, most of these 6 partitions swap keys with another partition. Two keep their own keys. */
 const settings = {
   'offsets.topic.num.partitions': 6,
   'transaction.state.log.num.partitions': 6,
@@ -59,8 +59,8 @@ async function restartAs(stage: Stage, version: keyof typeof versions): Promise<
 }
 
 /**
- * Raises the leader epoch of broker 1's partitions far above the others. This also raises the coordinator epoch in
- * their markers.
+ * Makes the leader epochs of broker 1's partitions far higher than the others. This also raises the coordinator epoch
+ * in their markers.
  */
 async function raiseEpochs(stage: Stage): Promise<void> {
   const { image, client } = stage.node(1).controller

@@ -2,7 +2,7 @@ import { buildRecordBatch, setBaseOffset, setLeaderEpoch } from '@gregor/protoco
 import { PartitionHistory } from '../../src/workloads/history/partition-history.ts'
 import type { Send, SendKind } from '../../src/workloads/history/sends.ts'
 
-/** Builds a history of client sends, responses and reads by hand. */
+/** Builds a handwritten history of sends, responses and reads. */
 export class Scenario {
   readonly history = new PartitionHistory('orders', 0)
   #number = 0
@@ -54,7 +54,7 @@ export class Scenario {
   }
 }
 
-/** Returns a batch as stored by the leader of `epoch` at `offset`. */
+/** Returns a batch as the leader of `epoch` would store it at `offset`. */
 export function placed({ bytes }: Send, offset: number, epoch: number): Buffer {
   const copy = Buffer.from(bytes)
   setBaseOffset(copy, 0, offset)

@@ -22,7 +22,7 @@ import { breaks } from './batches.ts'
 const topics = [{ name: 'orders', partitions: 2, replicationFactor: 3, minInsyncReplicas: 2 }]
 const PRODUCER_ID = 7
 
-/** Builds by hand the contents of two partitions and the responses to their producers. */
+/** A handwritten scenario: the contents of two partitions, and the responses that their producers received. */
 class Scenario {
   readonly history = new TransactionHistory({ topics })
   readonly #items = new Map<TransactionLog, ServedItem[]>()

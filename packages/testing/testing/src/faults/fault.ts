@@ -1,6 +1,6 @@
 import type { ApiName, ErrorCode } from '@gregor/protocol'
 
-/** Selects the requests that a fault affects: the next requests that match all given fields. */
+/** Selects the requests that a fault affects. A request must match all of the given fields. */
 export interface FaultScope {
   /** Affect only this topic. The rest of the request is handled normally. */
   readonly topic?: string
@@ -62,7 +62,7 @@ export class PlannedFault implements Fault {
     return this.left > 0 && this.api === request.api && broker === request.broker && clientId === request.clientId
   }
 
-  /** Uses up one occurrence of the fault. Returns false if concurrent requests have already used them all. */
+  /** Uses up one occurrence of the fault. Returns false if concurrent requests have already used every occurrence. */
   trigger(): boolean {
     if (this.left === 0) return false
     this.left--

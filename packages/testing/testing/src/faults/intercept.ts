@@ -22,7 +22,7 @@ interface Call {
 
 type Response = Message | undefined
 
-/** Intercepts client requests to inject faults, and to hold the requests while the process is paused. */
+/** Intercepts client requests to inject faults. Also holds requests back while the process is paused. */
 export function interceptWith(faults: readonly PlannedFault[], process: SimProcess): InterceptRequests {
   return (apis, image) =>
     new ApiRegistry(
@@ -49,7 +49,7 @@ async function serve(call: Call, faults: readonly PlannedFault[]): Promise<Respo
   return whenAwake(call.process, await applyFaults(call, faults))
 }
 
-/** A paused process neither handles requests nor sends responses that are already prepared. */
+/** A paused process handles no requests and sends no responses, not even those that are ready. */
 function whenAwake<Value>(process: SimProcess, value: Value): Promise<Value> | Value {
   if (!process.frozen) return value
   return new Promise((resolve) => process.defer(() => resolve(value)))
@@ -95,7 +95,7 @@ async function injectIntoRequest(call: Call, fault: PlannedFault, next: Next): P
   }
 }
 
-/** Used for requests that can apply to topics that they do not list. All such requests are read-only. */
+/** Handles requests that can cover topics without listing them. All such requests are read-only. */
 async function injectIntoResponse(call: Call, fault: PlannedFault, next: Next): Promise<Response> {
   const { api, request, handler, context } = call
   const list = inResponses[api]!

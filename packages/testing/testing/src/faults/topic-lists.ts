@@ -23,7 +23,7 @@ export const inRequests: Partial<Record<ApiName, TopicList>> = {
   DescribeProducers: { topics: 'topics', partitions: 'partitionIndexes' }
 }
 
-/** These requests can apply to topics that they do not list: all topics, or the topics in a fetch session. */
+/** These requests can cover topics without listing them, namely all topics or the topics in a fetch session. */
 export const inResponses: Partial<Record<ApiName, TopicList>> = {
   Fetch: { topics: 'responses', partitions: 'partitions' },
   Metadata: { topics: 'topics' }
@@ -37,7 +37,7 @@ export function scopesOf(api: ApiName): { readonly topic: boolean; readonly part
   return { topic: list !== undefined, partition: list?.partitions !== undefined }
 }
 
-/** Splits a message into the selected topics and partitions, and everything else. An empty part is undefined. */
+/** Splits a message in two: the selected topics and partitions, and everything else. An empty part is undefined. */
 export function divide(
   message: Message,
   { topics, partitions }: TopicList,
@@ -62,7 +62,7 @@ export function join(main: Message, added: Message): Message {
   return { ...main, ...Object.fromEntries(joined) }
 }
 
-/** A topic that is in both lists keeps one entry, with the partitions of both. */
+/** If a topic is in both lists, its two entries are merged into one that has all the partitions. */
 function joinTopics(main: readonly Message[], added: readonly Message[]): readonly Message[] {
   const topics = new Map(main.map((entry) => [keyOf(entry), entry]))
   for (const entry of added) {

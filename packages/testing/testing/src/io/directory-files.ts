@@ -6,7 +6,7 @@ import type { FileHandle, FileSystem } from '@gregor/base'
 import { nodeFileSystem, wrapFileSystem } from '@gregor/log'
 import type { SimDisk, SimProcess } from '@gregor/simulator/world'
 
-/** A directory for a cluster's logs. It is removed at the latest when this process exits. */
+/** A directory for a cluster's logs. If it still exists when this process exits, it is removed then. */
 export interface TemporaryDirectory {
   readonly path: string
   remove(): Promise<void>
@@ -42,7 +42,7 @@ export class DirectoryFiles {
     })
   }
 
-  /** Called after the process has exited. Waits for its pending operations and then closes its open files. */
+  /** Called after the process has exited. Waits for the process's pending operations, and then closes its files. */
   async close(): Promise<void> {
     await Promise.allSettled(this.#inFlight)
     await Promise.all(Array.from(this.#open, (file) => file.close()))

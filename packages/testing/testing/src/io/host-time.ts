@@ -5,7 +5,7 @@ const { clearTimeout, performance, setImmediate, setTimeout } = globalThis
 
 const TIMER_MS_MAX = 2 ** 31 - 1
 
-/** Real time for brokers that run inside a user's process. Their timers do not keep that process alive. */
+/** The real clock, for brokers that run inside a user's process. The brokers' timers do not keep that process alive. */
 export class HostTime implements WorldTime {
   readonly beganAtMs = Date.now()
   readonly #beganMs = performance.now()

@@ -1,6 +1,6 @@
 const { clearInterval, setInterval } = globalThis
 
-/** Keeps the process alive until a promise settles. A running cluster does not prevent the process from exiting. */
+/** Keeps the process alive until a promise settles. A running cluster alone does not keep it alive. */
 export async function keepAlive<Value>(work: Promise<Value>): Promise<Value> {
   const timer = setInterval(() => {}, 2 ** 30)
   try {

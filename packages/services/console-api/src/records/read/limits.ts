@@ -1,14 +1,14 @@
 import { SLICE_BYTES } from './slices.ts'
 
 interface ThrottlePolicy {
-  /** The fraction of time that all console readers on a broker may use together. The rest is for Kafka clients. */
+  /** The fraction of a broker's time that all console readers combined may use. The rest is for Kafka clients. */
   readonly share: number
   /** How much work is allowed before throttling starts. */
   readonly burstMs: number
   readonly sliceBytes: number
 }
 
-/** The burst lets one page load unthrottled. */
+/** The burst is large enough to load one page without throttling. */
 const alone: ThrottlePolicy = { share: 1 / 5, burstMs: 150, sliceBytes: SLICE_BYTES }
 /** While producers are active, slices must be rare enough not to affect the p99 latency of their requests. */
 const withProducers: ThrottlePolicy = { ...alone, share: 1 / 30 }
@@ -30,9 +30,9 @@ export interface Pacing {
   readonly sliceBytes: number
 }
 
-/** Throttles readers in proportion to the duration of their slices, so a busy broker throttles them more. */
+/** Throttles readers in proportion to how long their slices take. A busy broker therefore throttles them more. */
 export class Throttle {
-  /** The work allowed before the next delay. Negative if readers have exceeded their share. */
+  /** How much more work is allowed before the next delay. Negative if readers have exceeded their share. */
   #creditMs = alone.burstMs
   #countedMs = -Infinity
   #recordsIn = 0

@@ -77,7 +77,7 @@ export class Merge {
     return this.#take(hasMore)
   }
 
-  /** Continues without an unreadable partition, which remains in `rest`. */
+  /** Skips an unreadable partition. The partition remains in `rest`. */
   setAside(partition: number): RecordRow[] {
     this.#lanes.get(partition)!.isSetAside = true
     return this.#take(hasMore)

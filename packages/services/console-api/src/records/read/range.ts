@@ -12,7 +12,7 @@ export const isEmpty = ({ from, to }: Span): boolean => from >= to
 export const offsetsIn = (range: readonly Span[]): number =>
   range.reduce((sum, { from, to }) => sum + Math.max(0, to - from), 0)
 
-/** Formats a range as in `0:5-90,1:0-12`, omitting empty spans. */
+/** Formats a range, for example `0:5-90,1:0-12`. Omits empty spans. */
 export function rangeText(range: readonly Span[]): string {
   return range
     .filter((span) => !isEmpty(span))
@@ -25,7 +25,7 @@ export function parseRange(text: string): Span[] {
   return rows.map(([partition, from, to]) => ({ partition: partition!, from: from!, to: to! }))
 }
 
-/** Formats the next offset of each partition, as in `0:90,1:12`. */
+/** Formats the next offset of each partition, for example `0:90,1:12`. */
 export const positionsText = (positions: ReadonlyMap<number, number>): string =>
   Array.from(positions, (position) => position.join(':')).join(',')
 

@@ -21,7 +21,7 @@ export interface Sifted extends Finding {
 
 export type Sift = (wanted: Wanted, order: ScanOrder) => Promise<Sifted>
 
-/** The minimum cost of a slice. Charging for empty slices guarantees that every scan ends. */
+/** The minimum cost of a slice. Even an empty slice has a cost, so every scan eventually ends. */
 const SLICE_COST_MIN = 1024
 const NOTES_MAX = 5
 

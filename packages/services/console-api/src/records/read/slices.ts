@@ -9,7 +9,7 @@ interface Fetched {
   readonly bytes: Buffer
   /** Excludes transaction markers and aborted batches. */
   readonly batches: readonly BatchHeader[]
-  /** The log start offset. The first batch may contain deleted records before it. */
+  /** The log start offset. The first batch may contain deleted records below this offset. */
   readonly startOffset: number
   /** Always greater than the requested offset, even if the records there have been deleted. */
   readonly nextOffset: number
@@ -47,7 +47,7 @@ export class Slicer {
     return sliceOf(fetched, { ...span, to: Math.min(span.to, fetched.nextOffset) })
   }
 
-  /** Logs are read forwards, so step back by an estimate, and retry with a smaller step if the fetch ends too early. */
+  /** Logs can only be read forwards, so this steps back by an estimate, and shortens the step if it overshoots. */
   async #last(span: Span, bytesMax: number): Promise<Slice> {
     const { partition, to } = span
     for (let step = (this.#stepsPerByte.get(partition) ?? FIRST_STEP / bytesMax) * bytesMax; ;) {

@@ -5,7 +5,7 @@ import { Scan, type Sift } from './scan.ts'
 const ROWS_MAX = 50
 const BYTES_MAX = 4 << 20
 
-/** Follows the ends of partitions. During a burst, returns only the newest records, plus the range that was skipped. */
+/** Tails partitions. During a burst, returns only the newest records and the range that was skipped. */
 export class Tail {
   readonly #positions: Map<number, number>
   readonly #sift: Sift

@@ -23,7 +23,7 @@ const SCHEMAS_MAX = 500
 const BATCH_BYTES_MAX = 128 << 20
 const unthrottled: Pacing = { delayMs: 0, sliceBytes: SLICE_BYTES }
 
-/** Reads a topic for one request: fetches slices, decodes them in the worker, and throttles between them. */
+/** Reads a topic for one request. It fetches slices, has the worker decode them, and pauses between slices. */
 export class TopicReader {
   readonly #request: HttpRequest
   readonly #topic: string
@@ -31,7 +31,7 @@ export class TopicReader {
   readonly #readAs: Task['readAs']
   readonly #slicer: Slicer
   readonly #schemas = new Map<string, KnownSchema>()
-  /** The first read of each partition is not throttled, because no row can be shown until all partitions are read. */
+  /** The first read of each partition is not throttled, because no row can be shown until all of those reads finish. */
   readonly #begun = new Set<number>()
   #pacing = unthrottled
 

@@ -7,18 +7,18 @@ import { indentJson } from './indent-json.ts'
 
 export type Side = 'key' | 'value'
 
-/** Bytes with their decoded text. JSON is not distinguished from plain text until the data is displayed. */
+/** Bytes and their decoded text. JSON is treated as plain text until the data is displayed. */
 export interface Decoded extends Pick<Datum, 'schemaId' | 'note'> {
   readonly format: Exclude<DatumFormat, 'JSON'>
   readonly data: Buffer
-  /** Empty for hex, which is generated on demand up to the required length. */
+  /** Empty for hex. Hex text is generated on demand, and only as much as is needed. */
   readonly text: string
   readonly message?: string | undefined
-  /** The base64 payload, if encoding `text` would produce different bytes. */
+  /** The base64 payload. Set only if `text` would encode to different bytes. */
   readonly original?: string | undefined
 }
 
-/** Returns undefined if the data has no schema id, and an error if the schema could not decode it. */
+/** Returns undefined if the data has no schema id. Returns an error if the data does not match the schema. */
 export type DecodeBySchema = (data: Buffer, header: Buffer | null | undefined) => Result<Decoded, string> | undefined
 
 export type Decode = (record: KafkaRecord, side: Side) => Decoded
@@ -46,7 +46,7 @@ export function decodePlain(data: Buffer | null, readAs: ReadAs = 'auto'): Decod
 
 function whyNotText(data: Buffer): string | undefined {
   if (!isUtf8(data)) return 'not UTF-8'
-  // Small binary numbers are valid UTF-8, so data with zero bytes is not treated as text.
+  // Small binary numbers are valid UTF-8, so data that contains a NUL byte is not treated as text.
   return data.includes(0) ? 'has zero bytes' : undefined
 }
 

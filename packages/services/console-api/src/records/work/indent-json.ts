@@ -4,8 +4,8 @@ const DEPTH_MAX = 40
 const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"?|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g
 
 /**
- * Indents JSON token by token without parsing it, which preserves large numbers, `1.10`, duplicate keys and key order.
- * Stops shortly after `lengthMax` characters.
+ * Indents JSON token by token. Because it does not parse the JSON, it preserves large numbers, `1.10`, duplicate keys
+ * and key order. Stops shortly after `lengthMax` characters.
  */
 export function indentJson(json: string, lengthMax: number): string {
   let text = ''

@@ -10,7 +10,7 @@ const HEADERS_MAX = 100
 const HEADERS_LENGTH = 128 << 10
 const HEADER_KEY_LENGTH = 300
 
-/** Renders a record, truncated to the amount of text that a page can display without lag. */
+/** Renders a record. Truncates the text so that the page stays responsive. */
 export function openRecord(partition: number, record: KafkaRecord, decode: Decode, forForm: Decode): OpenedRecord {
   const headers = record.headers.slice(0, HEADERS_MAX)
   return {
@@ -37,7 +37,7 @@ function draftOf(record: KafkaRecord, decode: Decode): RecordDraft | null {
   if (record.headers.length > HEADERS_MAX || recordBytes(record) > VALUE_LENGTH) return null
   const sides = { key: datumDraft(decode(record, 'key')), value: datumDraft(decode(record, 'value')) }
   if (sides.key.text.length + sides.value.text.length > VALUE_LENGTH) return null
-  // The form writes the schema id as a prefix, which consumers would treat as data if the schema header were kept.
+  // The form writes the schema id as a prefix. If the schema header were kept, consumers would read the prefix as data.
   const replaced: string[] = (['key', 'value'] as const)
     .filter((side) => sides[side].encoding === 'schema')
     .map((side) => schemaHeaders[side])

@@ -68,9 +68,7 @@ export class SchemaDecoder {
     this.#codecs = codecs
   }
 
-  /**
-   * The most frequent unknown schemas. Binary numbers can look like a new schema id in every record, hence the limit.
-   */
+  /** The most frequent unknown schemas. The list is capped, because binary numbers can look like endless schema ids. */
   get wanted(): SchemaTag[] {
     const missed = [...this.#missed.values()].toSorted((a, b) => b.times - a.times)
     return missed.slice(0, WANTED_MAX).map(({ tag }) => tag)

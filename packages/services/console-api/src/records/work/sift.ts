@@ -9,9 +9,9 @@ import type { Matches } from './filter.ts'
 /** A row shows at most ROW_LENGTH characters of its key and value combined. */
 const KEY_LENGTH = 80
 const ROW_LENGTH = 300
-/** In a highly compressed slice, processing stops after the batch that takes the decompressed size past this limit. */
+/** Once a slice has decompressed to more than this many bytes, processing stops after the current batch. */
 const openedBytesMax = 8 * SLICE_BYTES
-/** The maximum number of records from one batch that are buffered to reverse their order. */
+/** Records are buffered to reverse their order. This is the most that are buffered from one batch. */
 const HELD_MAX = 50_000
 /** The header limit for one record. A header takes two bytes in the log, but about a hundred in memory. */
 const HEADERS_MAX = 10_000

@@ -34,7 +34,7 @@ export interface Task {
 
 export interface Done {
   readonly result: Result<JobResults[Job['kind']], string>
-  /** Unknown schemas that would improve the result. */
+  /** Schemas that the worker does not have yet and that would improve the result. */
   readonly wanted: readonly SchemaTag[]
 }
 
@@ -43,7 +43,7 @@ let codecs: Codecs | undefined
 /** Decoding must run in the worker, because a producer can write records that take a long time to decode. */
 export async function runTask(task: Task): Promise<Done> {
   await prepareZstd()
-  // Load the schema formats only if needed, because loading them takes longer than decoding a page without schemas.
+  // Load the schema formats only on demand. Loading them takes longer than decoding a page that uses no schemas.
   if ([...task.schemas.values()].some((schema) => schema.ok))
     codecs ??= new Codecs(await import('@gregor/schemas/engine'))
   const schemas = new SchemaDecoder(task.schemas, codecs)

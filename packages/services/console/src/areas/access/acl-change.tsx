@@ -7,7 +7,7 @@ const change =
   async (acls: readonly AclEntry[]): Promise<readonly AclEntry[]> =>
     acls.length === 0 ? [] : (await api.post<{ acls: AclEntry[] }>(route, { acls })).acls
 
-/** Both functions resolve with the ACLs that they changed, so that each can undo the other. */
+/** Both functions return the ACLs that they changed, so that each function can undo the other. */
 export const addAcls = change('/admin/v1/acls')
 export const deleteAcls = change('/admin/v1/acls/remove')
 

@@ -23,8 +23,8 @@ export const userCommand = (verb: 'add' | 'remove', name: string): string =>
 
 /**
  * Asks the broker to generate a password, and shows the password in a dialog. The dialog is rendered outside the page
- * for two reasons. An undo can open it from any page, and users who change their own password are logged out while the
- * dialog is still open.
+ * for two reasons. First, an undo can open it from any page. Second, users who change their own password are logged out
+ * while the dialog is still open.
  */
 export async function givePassword(name: string, { replace = false } = {}): Promise<void> {
   const response = await api.post<PasswordResponse>('users', { name, replace })

@@ -113,7 +113,7 @@ function DeleteUser({ name, acls }: DeletedUser) {
   )
 }
 
-/** The user is deleted before the ACLs and restored after them, so that its Deny rules always apply. */
+/** Deletes the user before the ACLs. An undo restores the ACLs first. The user's Deny rules thus always apply. */
 async function deleteUser({ name, acls }: DeletedUser): Promise<void> {
   async function undo(): Promise<void> {
     await addAcls(acls)

@@ -28,7 +28,7 @@ const whyFixed = {
 
 const isSet = ({ source }: ConfigRow): boolean => source !== 'default'
 
-/** Overridden configs come first, and configs without effect come last. */
+/** Overridden configs come first. Configs that have no effect come last. */
 const rankOf = (config: ConfigRow): number =>
   [config.isOwn, isSet(config), config.effect !== 'none', true].indexOf(true)
 
@@ -45,7 +45,7 @@ export function Configs({ keys = /^/, ...owner }: ConfigOwner & { readonly keys?
 }
 
 function ConfigTable({ owner, list }: { readonly owner: ConfigOwner; readonly list: ConfigList }) {
-  // The row as it was when the dialog opened, so that a concurrent change is detected.
+  // A snapshot of the row from when the dialog opened. It is used to detect concurrent changes.
   const edited = useSignal<ConfigRow | undefined>(undefined)
   const search = query.value.get('search') ?? ''
   const onlySet = query.value.has('set')

@@ -99,7 +99,7 @@ export function PartitionStory(props: PartitionDeliveries & { readonly label?: s
   )
 }
 
-/** The broker writes times in UTC. They are shown in the console's time zone, to the second. */
+/** The broker writes times in UTC. This shows them in the console's time zone, with one-second precision. */
 function WithTimes({ text }: { readonly text: string }) {
   const local = (iso: string): string => timeText(Date.parse(iso)).replace(/\.\d+$/, '')
   return <Sentence value={text.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, local)} />

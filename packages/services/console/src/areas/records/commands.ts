@@ -8,7 +8,7 @@ export interface NewRecord extends RecordDraft {
 
 const produce = (topic: string): string => gregor('produce', topic, '--lines', 'json')
 
-/** `gregor produce` does not support schemas, so a record with a schema is posted to `url`, as in the form. */
+/** `gregor produce` does not support schemas. For a record with a schema, the command posts to `url` instead. */
 export function writeCommand(topic: string, record: NewRecord, url: string): string {
   const { key, value, headers, partition, timestamp } = record
   if ([key, value].some(({ encoding, isNull }) => encoding === 'schema' && !isNull)) {

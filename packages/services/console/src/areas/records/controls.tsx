@@ -32,7 +32,7 @@ function useDraft(text: string, kind = ''): Signal<string> {
   return draft
 }
 
-/** A selection applies immediately, and typed text applies on Enter. */
+/** A dropdown choice takes effect immediately. Typed text takes effect on Enter. */
 export function Controls({ topic, view }: { readonly topic: TopicSummary; readonly view: View }) {
   const { from } = view
   const search = useDraft(view.search)
@@ -90,7 +90,7 @@ export function Controls({ topic, view }: { readonly topic: TopicSummary; readon
   )
 }
 
-/** Converts typed input to its form in the URL. Returns undefined if it cannot be parsed. */
+/** Converts typed input to the format used in the URL. Returns undefined if the input cannot be parsed. */
 function placeOf(from: string, typed: string): string | undefined {
   if (typed === '' || from === 'key') return typed
   if (from === 'time') return parseTypedTime(typed, timeZone.value, nowMs())?.toString()

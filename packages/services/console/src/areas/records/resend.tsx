@@ -7,7 +7,7 @@ import { TopicField } from './topic-field.tsx'
 interface Props {
   readonly topic: string
   readonly records: readonly RecordPlace[]
-  /** Receives the records that were not written, so that a retry does not duplicate those that were. */
+  /** Called with the records that were not written, so that a retry resends only those. */
   readonly onLeft: (records: readonly RecordPlace[]) => void
 }
 

@@ -7,7 +7,7 @@ interface Streams {
   readonly tail: TailProgress
 }
 
-/** The caller stops reading after the final event, so reaching the end of the stream means that the stream failed. */
+/** The caller stops reading after the final event. If the stream ends before that event, it has failed. */
 export async function* eventsOf<Kind extends keyof Streams>(
   kind: Kind,
   topic: string,
@@ -37,7 +37,7 @@ function failureOf(data: string): ApiError {
   return new ApiError(failure.error_code, failure.message)
 }
 
-/** True for errors of the broker or a proxy that are likely to be temporary. */
+/** True if an error from the broker or a proxy is likely to be temporary. */
 export const isTransient = ({ status }: ApiError): boolean => [0, 429, 502, 503, 504].includes(status)
 
 export const RETRY_MS = 1000

@@ -26,7 +26,7 @@ const keeping = [
   ['cleanup.policy=compact', 'Latest record of each key']
 ] as const
 
-/** Text that is not a number is sent unchanged, so that the broker reports the invalid field. */
+/** Non-numeric text is sent unchanged, so that the broker reports the invalid field. */
 const countOf = (text: string): number | string | null => (/^\d+$/.test(text) ? Number(text) : text || null)
 
 async function create(name: string, settings: object = {}): Promise<void> {

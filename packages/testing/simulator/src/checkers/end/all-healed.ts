@@ -8,9 +8,9 @@ import { eventually } from './eventually.ts'
 const REMOVED_FILES_MAX = 16
 
 /**
- * L1: after healing, all brokers are unfenced and have the same metadata, and every partition has a leader and a full
- * ISR. P17: no reassignment is still running, and former replicas have deleted their logs. L2: nothing has leaked: no
- * file is open twice or needlessly, and no bytes are waiting to be written.
+ * L1: after healing, all brokers are unfenced and have the same metadata. Every partition has a leader and a full ISR.
+ * P17: no reassignment is still running, and former replicas have deleted their logs. L2: nothing has leaked. No file
+ * is open twice or left open needlessly, and no bytes are waiting to be written.
  */
 export class AllHealed implements Checker {
   readonly #cluster: ObservedCluster
@@ -70,7 +70,7 @@ export class AllHealed implements Checker {
     }
   }
 
-  /** Checks that no directory remains for a partition that was reassigned away, whether or not its log is open. */
+  /** Checks that a partition's directory is gone once the partition has moved away, whether or not its log is open. */
   async #checkDirectories({ id, disk }: ObservedNode, image: MetadataImage): Promise<void> {
     const replicas = new Set(Array.from(image.partitionsOf(BrokerId(id)), nameOf))
     for (const dir of await disk.list('/')) {

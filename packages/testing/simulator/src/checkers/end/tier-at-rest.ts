@@ -5,13 +5,13 @@ import { keyOf } from '../partitions/histories.ts'
 import { coveredFrom, segmentOf } from '../segment-objects.ts'
 import { eventually } from './eventually.ts'
 
-/** A re-elected leader may learn its new epoch up to this long after the first node that learns it. */
+/** A re-elected leader may learn its new epoch up to this long after the first node does. */
 const HANDOVER_MS = 500
 
-/** O4: after healing, the bucket has every closed segment from the log start offset on. O5: it has nothing older. */
+/** O4: after healing, the bucket has every closed segment from the log start onward. O5: it has nothing older. */
 export class TierAtRest implements Checker {
   readonly #cluster: ObservedCluster
-  /** The upload that created each existing object, by key. */
+  /** Maps the key of each existing object to the upload that created it. */
   readonly #arrivals = new Map<string, BucketChange>()
   /** Each partition's latest leader epoch, and the earliest time at which any node knew that epoch. */
   readonly #leaderships = new Map<string, { readonly epoch: number; readonly sinceMs: number }>()
@@ -60,7 +60,7 @@ export class TierAtRest implements Checker {
       throw new Violation('O5', `${name} starts at ${log.logStartOffset}, but the bucket still has ${left.key}`)
   }
 
-  /** A leader finds unknown objects only when it lists the bucket after 15 minutes, which is longer than any run. */
+  /** A leader finds unknown objects only by listing the bucket. That happens after 15 minutes, and runs are shorter. */
   #isKnown(objectKey: string, partitionKey: string, leaderId: number): boolean {
     const { nodeId, sentMs, arrivedMs, isLate } = this.#arrivals.get(objectKey)!
     const sinceMs = this.#leaderships.get(partitionKey)?.sinceMs ?? 0

@@ -11,8 +11,8 @@ import { nameOf } from '../partitions/history.ts'
 import { minInsyncReplicasOf } from './min-insync-replicas.ts'
 
 /**
- * P16, checked on the controller's decisions: replicas may be removed only in two cases. Either the remaining replicas
- * have every committed record and are enough to accept writes, or the reassignment that added the replicas is
+ * P16: the controller may remove replicas in only two cases. In the first, the remaining replicas have every committed
+ * record and there are enough of them to accept writes. In the second, the reassignment that added the replicas is
  * cancelled. A removal always bumps the leader epoch.
  */
 export class MoveRules implements Checker {
@@ -38,7 +38,7 @@ export class MoveRules implements Checker {
 interface Step {
   readonly before: PartitionImage
   readonly after: PartitionImage
-  /** The replicas before the reassignment, if one is in progress. */
+  /** The replicas before the current reassignment, if there is one. */
   readonly original: readonly BrokerId[]
   readonly is: Reassignment | undefined
   readonly image: MetadataImage

@@ -5,8 +5,8 @@ import { nameOf } from '../partitions/history.ts'
 import { minInsyncReplicasOf } from './min-insync-replicas.ts'
 
 /**
- * P1, checked on the controller's decisions: a leader epoch has one leader, and leader and partition epochs only
- * increase. P9: the ELR is empty while the ISR has min.insync.replicas members, and no ISR contains a fenced broker.
+ * Checks the controller's decisions. P1: a leader epoch has one leader. Leader epochs and partition epochs only
+ * increase. P9: the ELR is empty while the ISR has min.insync.replicas members. No ISR contains a fenced broker.
  */
 export class PartitionStates implements Checker {
   /** The highest metadata index checked so far. Each index is checked on the first node that applies it. */

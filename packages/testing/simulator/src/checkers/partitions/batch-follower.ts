@@ -17,7 +17,7 @@ import type { Batch, HostedLog, LogPosition } from './history.ts'
 import type { PartitionRule } from './rule.ts'
 
 /**
- * Tracks the batches of every replica as they are appended, truncated and committed, for the BatchIdentity rules.
+ * Tracks every replica's batches as they are appended, truncated and committed. The BatchIdentity rules use this.
  * Compacted topics are excluded, because a follower may receive different batches than the leader originally had.
  */
 export class BatchFollower implements PartitionRule {
@@ -30,7 +30,7 @@ export class BatchFollower implements PartitionRule {
   opened(hosted: HostedLog): void {
     const { copy, log } = hosted
     if (isCompacted(log.config)) copy.batches = undefined
-    // Data lost in a crash is not a truncation. Other rules check what a crash may lose.
+    // Data loss in a crash does not count as a truncation. Other rules check what a crash may lose.
     cut(hosted)
     if (endOf(hosted) !== hosted.logEnd) copy.batches = undefined
     this.#commit(hosted, 0)
@@ -75,7 +75,7 @@ export class BatchFollower implements PartitionRule {
   }
 }
 
-/** A log that starts after the tiered data must still know the transactions of the tiered batches. */
+/** A log that starts after the tiered data must still know about the transactions in the tiered batches. */
 function tieredBatches({ history, logStart, localStart }: HostedLog): Batch[] {
   return [...history.uploaded.values()]
     .filter(({ lastOffset }) => lastOffset >= logStart && lastOffset < localStart)

@@ -3,7 +3,7 @@ import { type HostedLog, type LogPosition, mayHaveBeenRecreated, type PartitionH
 import type { PartitionRule } from './rule.ts'
 
 /**
- * P5: a leader's high watermark advances only while enough replicas are in sync, and only up to the offset that the
+ * P5: a leader's high watermark advances only while enough replicas are in sync. It never passes the offset that the
  * whole maximal ISR has flushed. P6: every ISR or ELR member has all committed records from the moment it joins.
  */
 export class CommittedIsDurable implements PartitionRule {

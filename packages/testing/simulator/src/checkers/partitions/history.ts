@@ -13,9 +13,9 @@ export interface Batch {
   readonly transaction?: { readonly producerId: number; readonly ends: boolean } | undefined
 }
 
-/** The known state of one node's replica on one disk, across process restarts. */
+/** What is known about one node's replica on one disk. It survives process restarts. */
 export interface Copy {
-  /** Identifies the disk by the number of times the node had been wiped before. */
+  /** Identifies the disk. This is the number of times that the node had been wiped before it used this disk. */
   readonly wipes: number
   /** All records below this offset were made durable on this replica and have not been truncated since. */
   durable: number
@@ -52,9 +52,9 @@ export interface PartitionHistory {
   readonly objects: Map<string, TierObject>
   /** The batches that were ever uploaded to the bucket, by base offset. */
   readonly uploaded: Map<number, Batch>
-  /** Nodes that were removed as a replica at some point. If such a node is added again, its log starts empty. */
+  /** Nodes that were once removed from the replica set. If such a node is added again, its log starts empty. */
   readonly left: Set<number>
-  /** True if the topic never allowed unclean elections or acks before flush. No committed record may then be lost. */
+  /** True if committed records must not be lost: the topic never allowed unclean elections or acks before a flush. */
   strict: boolean
 }
 
@@ -76,15 +76,15 @@ export interface HostedLog {
   epochStart: number
   /** Whether the replica is leader and has established its high watermark. */
   serves: boolean
-  /** Whether the node's metadata changed during this event, so the leader may have acted on an older view. */
+  /** True if the node's metadata changed during this event. The leader may then have acted on an older view. */
   learned: boolean
 }
 
 export type LogPosition = Readonly<Pick<HostedLog, 'logStart' | 'localStart' | 'highWatermark' | 'flushed' | 'logEnd'>>
 
 /**
- * Whether a node may legitimately have lost its replica. This requires a damaged log, a failed log directory or a
- * reassignment, and the controller must no longer consider the replica electable.
+ * Whether a node may legitimately have lost its replica. The cause must be a damaged log, a failed log directory or a
+ * reassignment. In addition, the controller must no longer consider the replica electable.
  */
 export function mayHaveBeenRecreated(
   { id, damaged, lostDir }: ObservedNode,

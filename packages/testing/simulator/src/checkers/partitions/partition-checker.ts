@@ -29,12 +29,12 @@ interface Hosting {
 interface Watched {
   readonly incarnation: number
   readonly hostings: Map<string, Hosting>
-  /** Leadership events since the last observation, in order, each with the log end offset at that moment. */
+  /** The leadership events since the last observation, in order. Each includes the log end offset at that time. */
   readonly leaderships: { readonly event: LeadershipEvent; readonly logEnd: number }[]
   learned: boolean
 }
 
-/** Tracks logs, leadership and partition metadata on all nodes, for the rules P1 to P15 and O1 to O3. */
+/** Tracks logs, leadership and partition metadata on all nodes. Checks the rules P1 to P15 and O1 to O3. */
 export class PartitionChecker implements Checker {
   readonly #histories: Histories
   readonly #watched = new Map<number, Watched>()
@@ -155,7 +155,7 @@ export class PartitionChecker implements Checker {
       hosted.epochStart = logEnd
       if (!event.leading) continue
       for (const rule of this.#rules) rule.leads?.(hosted)
-      // The new leader now exposes to clients the records that it had as a follower.
+      // Clients can now read the records that the new leader received as a follower.
       const shown = Math.min(hosted.highWatermark, hosted.history.committedEnd)
       noteExposed(hosted)
       for (const rule of this.#rules) rule.moved?.(hosted, { ...hosted, highWatermark: shown })

@@ -3,8 +3,8 @@ import { type Batch, type HostedLog, whereOf } from './history.ts'
 import type { PartitionRule } from './rule.ts'
 
 /**
- * T3: a leader exposes records to read_committed consumers up to the start of the oldest undecided transaction, but
- * never past the high watermark. A transaction is undecided until its marker is committed.
+ * T3: read_committed consumers can read up to the start of the oldest undecided transaction, but never past the high
+ * watermark. A transaction is undecided until its marker is committed.
  */
 export class StableOffset implements PartitionRule {
   moved(hosted: HostedLog): void {

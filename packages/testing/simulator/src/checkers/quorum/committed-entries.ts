@@ -3,12 +3,12 @@ import { Violation } from '../../types.ts'
 import type { Member, QuorumRule, Written } from './rule.ts'
 
 /**
- * R4: every committed entry is in the log of each leader of a later term (Raft §5.4). R5: no two members commit or apply
- * different entries at one index.
+ * R4: the leader of every later term has each committed entry in its log (Raft §5.4). R5: no two members commit or
+ * apply different entries at the same index.
  */
 export class CommittedEntries implements QuorumRule {
   readonly #terms = new Map<number, number>()
-  /** The highest commit index known to any member in each term. */
+  /** Maps each term to the highest commit index that any member knew in that term. */
   readonly #endByTerm = new Map<number, number>()
   /** The index up to which each member's committed entries have been compared. */
   readonly #compared = new WeakMap<Member['log'], number>()
@@ -55,7 +55,7 @@ export class CommittedEntries implements QuorumRule {
     }
   }
 
-  /** By the log matching property, checking the last committed entry covers all earlier entries. */
+  /** Because of the log matching property, it is enough to check the last committed entry. */
   #checkLeader({ node, log }: Member, now: RaftStatus): void {
     const end = this.#committedBefore(now.term)
     if (now.lastIndex < end) {

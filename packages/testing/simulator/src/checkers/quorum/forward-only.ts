@@ -2,7 +2,7 @@ import type { RaftStatus } from 'raft-ts'
 import { Violation } from '../../types.ts'
 import type { Member, QuorumRule } from './rule.ts'
 
-/** R8: a process's term, commit index and applied index never decrease, and it applies only committed entries. */
+/** R8: a process's term, commit index and applied index never decrease. The process applies only committed entries. */
 export class ForwardOnly implements QuorumRule {
   observed({ node }: Member, now: RaftStatus, before: RaftStatus | undefined): void {
     if (now.appliedIndex > now.commitIndex) {

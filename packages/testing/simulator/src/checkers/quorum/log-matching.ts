@@ -12,8 +12,8 @@ interface Known {
 const TERMS_MAX = 2 ** 20
 
 /**
- * R3: entries with the same index and term are identical on all members, and so are all preceding entries (Raft §5.3).
- * Only the previous entry's term is compared, and the rest follows by induction.
+ * R3: if two entries have the same index and term, they are identical, and so are all preceding entries (Raft §5.3).
+ * Only the previous entry's term is compared. The rest follows by induction.
  */
 export class LogMatching implements QuorumRule {
   readonly #known = new Map<number, Known>()

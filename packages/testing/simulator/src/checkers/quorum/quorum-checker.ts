@@ -22,7 +22,7 @@ interface WatchedMember extends Member {
   isDirty: boolean
 }
 
-/** Tracks what the members of the metadata quorum write, send and apply, for the rules R1 to R9 and R11. */
+/** Tracks what the members of the metadata quorum write, send and apply. Checks the rules R1 to R9 and R11. */
 export class QuorumChecker implements Checker {
   readonly #members = new Map<number, WatchedMember>()
   readonly #rules: readonly QuorumRule[]
@@ -94,7 +94,7 @@ export class QuorumChecker implements Checker {
   }
 }
 
-/** Applies a disk write to the model, and returns the entries that it removed. */
+/** Applies a disk write to the model. Returns the entries that the write removed. */
 function store({ node, log }: WatchedMember, { snapshot, entries }: RaftWrite): readonly StoredEntry[] {
   if (snapshot !== undefined) log.install(snapshot)
   const replaced = entries.flatMap((entry) => storeOne(node, log, entry))

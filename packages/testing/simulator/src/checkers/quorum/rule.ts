@@ -3,15 +3,15 @@ import type { RaftMessage, RaftStatus } from 'raft-ts'
 import type { ObservedNode } from '../../types.ts'
 import type { StoredEntry, StoredLog } from './stored-log.ts'
 
-/** A quorum member, across process restarts. */
+/** A quorum member. This object survives process restarts. */
 export interface Member {
   readonly node: ObservedNode
   /** The log on the member's disk. It is replaced after a wipe. */
   readonly log: StoredLog
-  /** Identifies the log by the number of earlier logs that the node has lost, whether or not it also lost its disk. */
+  /** Identifies the log. This is the number of logs that the node lost earlier, with or without losing its disk. */
   readonly wipes: number
   readonly incarnation: number
-  /** The status at the last observation of this process, or undefined before the first. */
+  /** The status when this process was last observed, or undefined if it has not been observed yet. */
   readonly status: RaftStatus | undefined
 }
 

@@ -6,8 +6,8 @@ import type { Member, QuorumRule, Written } from './rule.ts'
 const FIRST_TERM = 1
 
 /**
- * R6: term and vote are durable before any message reveals them, the term on a disk never decreases, and a member votes
- * only once per term, even across crashes. Pre-votes are exempt, because their term has not started.
+ * R6: a member persists its term and vote before any message reveals them. The term on a disk never decreases. A member
+ * votes only once per term, even across crashes. Pre-votes are exempt, because their term has not started.
  */
 export class VotesDurable implements QuorumRule {
   readonly #votes = new Map<string, number>()

@@ -35,7 +35,7 @@ export class BrokerLink {
     this.#clientId = clientId
   }
 
-  /** Calls `done` exactly once, with the response, or with undefined if the outcome of the request is unknown. */
+  /** Calls `done` exactly once. It receives the response, or undefined if the outcome of the request is unknown. */
   request<Request, RequestInput, Response, ResponseInput>(
     { api, version, message, timeoutMs }: LinkRequest<Request, RequestInput, Response, ResponseInput>,
     done: (response: Response | undefined) => void

@@ -9,8 +9,8 @@ export const CoordinatorKind = { group: 0, transaction: 1 } as const
 export type CoordinatorKind = (typeof CoordinatorKind)[keyof typeof CoordinatorKind]
 
 /**
- * A client process that runs as one asynchronous function. When the process dies, its pending promises never settle, so
- * the function stops where it is, like the code of a killed process.
+ * A client process that runs as one asynchronous function. When the process dies, its pending promises never settle.
+ * The function therefore stops where it is, just as a killed process would.
  */
 export class ClientProcess {
   readonly client: Client

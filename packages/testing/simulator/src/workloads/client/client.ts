@@ -35,7 +35,7 @@ export class Client {
     this.#requestTimeoutMs = 2000 + world.random.int(3000)
   }
 
-  /** Sends a request to one broker. `done` is called once, asynchronously, with undefined if there was no response. */
+  /** Sends a request to one broker. `done` is called once, asynchronously. Undefined means no response. */
   request<Request, RequestInput, Response, ResponseInput>(
     nodeId: number,
     options: RequestOptions<Request, RequestInput, Response, ResponseInput>,
@@ -68,14 +68,14 @@ export class Client {
     this.pause(() => this.refresh(done), failures)
   }
 
-  /** Waits for the retry backoff, which grows with consecutive failures. */
+  /** Waits for the retry backoff. The backoff grows with each consecutive failure. */
   pause(done: () => void, failures = 0): void {
     const factor = Math.min(BACKOFF_FACTOR_MAX, 1 + failures / 3)
     const delayMs = BACKOFF_MS_MIN + this.world.random.int(BACKOFF_MS_SPREAD)
     this.world.scheduler.after(delayMs * factor, done)
   }
 
-  /** Closes all connections, as when the process exits. In-flight requests complete with undefined. */
+  /** Closes all connections, as if the process had exited. In-flight requests resolve to undefined. */
   close(): void {
     const links = this.#links
     this.#links = new Map()

@@ -37,7 +37,7 @@ export class ClusterView {
     }
   }
 
-  /** Records a leader reported by an error response (KIP-951) or by metadata. */
+  /** Stores the leader that an error response (KIP-951) or a metadata response reported. */
   hint(topic: string, partition: number, reported: Leadership): void {
     const known = this.leadership(topic, partition)
     if (known !== undefined && known.leaderEpoch > reported.leaderEpoch) return

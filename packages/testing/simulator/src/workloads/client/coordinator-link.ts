@@ -34,7 +34,7 @@ export class CoordinatorLink {
     return response
   }
 
-  /** Whether the error code, or a missing response, means that the coordinator must be rediscovered. */
+  /** Whether the coordinator must be rediscovered. `errorCode` is undefined if there was no response. */
   isLost(errorCode: number | undefined): boolean {
     const lost = errorCode === undefined || COORDINATOR_LOST.has(errorCode)
     if (lost) this.#nodeId = undefined

@@ -10,13 +10,13 @@ const SET_OPERATION = 0
 /** The final check gives up on an unresponsive broker after this many attempts. Other checks report such brokers. */
 const ATTEMPTS_MAX = 20
 
-/** Sets one config to 1, 2, 3 and so on, one request at a time, through random brokers. */
+/** Sets one config to 1, 2, 3 and so on. It sends one request at a time, each to a random broker. */
 export class ConfigWriter {
   readonly #client: Client
   readonly #world: ClientWorld
   readonly #options: { readonly topic: string; readonly key: string; readonly pauseMs: number }
   #last: number | undefined
-  /** Values with an unknown outcome. Their requests may still take effect, even after a later request. */
+  /** The values whose requests had an unknown outcome. Such a request may still take effect, even after a later one. */
   readonly #unknown = new Set<number>()
   #next = 1
   #broker: number | undefined
@@ -66,7 +66,7 @@ export class ConfigWriter {
     })
   }
 
-  /** Checks that every broker has either the last acknowledged value or a value with an unknown outcome. */
+  /** Checks that every broker has either the last acknowledged value or a value whose write had an unknown outcome. */
   async check(): Promise<void> {
     if (this.#last !== undefined) {
       await Promise.all(this.#world.brokerIds.map((nodeId) => this.#checkBroker(nodeId, this.#last!)))

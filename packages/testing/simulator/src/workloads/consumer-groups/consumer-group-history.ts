@@ -5,7 +5,7 @@ import { partitionNames } from '../groups/partition-names.ts'
 /** The assignment that a member has received from its coordinator. */
 export interface Holder {
   readonly name: string
-  /** The owned partitions as `topic-index`, excluding those that the member has reported as revoked. */
+  /** The owned partitions, as `topic-index`. Excludes those whose revocation the member has confirmed. */
   readonly owned: ReadonlySet<string>
   /** When the member last received a new partition. */
   readonly ownedSinceMs?: number
@@ -36,7 +36,7 @@ export class ConsumerGroupHistory {
     return this.#commits.get(partition)!
   }
 
-  /** C1: a joining member's epoch is at least the highest epoch before its request, and higher for a new member. */
+  /** C1: a joining member's epoch is at least the highest epoch seen before its request. A new member's is higher. */
   joined(who: string, options: { readonly epoch: number; readonly before: number; readonly isNew: boolean }): void {
     const { epoch, before, isNew } = options
     if (epoch > before || (epoch === before && !isNew)) return this.hasEpoch(epoch)

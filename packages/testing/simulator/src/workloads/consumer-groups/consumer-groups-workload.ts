@@ -15,12 +15,12 @@ export interface ConsumerGroupsSettings {
 
 const MEMBERS = 3
 const RESTART_MS_MAX = 1500
-/** The time that a group may take to stabilize, in addition to its timeouts (C5). */
+/** How long a group may take to stabilize, on top of its timeouts (C5). */
 const GRACE_MS = 5000
 const POLL_INTERVAL_MS = 50
 const ATTEMPTS_MAX = 200
 
-/** A KIP-848 consumer group whose members, some of them static, commit offsets, join and leave. */
+/** A KIP-848 consumer group. Its members join, commit offsets and leave. Some of them are static. */
 export class ConsumerGroupsWorkload implements Workload {
   readonly name = 'consumer groups'
   readonly #world: ClientWorld
@@ -114,7 +114,7 @@ export class ConsumerGroupsWorkload implements Workload {
     }
   }
 
-  /** C5: new members form a stable group in time, with every partition assigned. The members then leave. */
+  /** C5: new members form a stable group in time, and every partition is assigned. The members then leave. */
   async #checkStable(process: ClientProcess, coordinator: CoordinatorLink): Promise<void> {
     const limitMs = Math.max(this.#settings.sessionTimeoutMs, this.#rebalanceTimeoutMs) + GRACE_MS
     const deadlineMs = process.nowMs + limitMs

@@ -21,7 +21,7 @@ export interface ConsumerMemberOptions {
   readonly assignor: string | null
   /** Called when an active member exits on its own, so that another process can replace it. */
   readonly onFinished: () => void
-  /** An active member randomly commits, leaves and crashes. Other members only stay in the group. */
+  /** An active member commits, leaves and crashes at random. Other members just stay in the group. */
   readonly activeMember: boolean
 }
 
@@ -154,7 +154,7 @@ export class ConsumerMember implements Holder {
     this.#intervalMs = response.heartbeatIntervalMs
     this.#sendsAllFields = false
     this.#sendsOwned = false
-    // The next response may revoke partitions and get lost. The member then has only the rebalance timeout to comply.
+    // The next response may revoke partitions but never arrive. The member then has only the rebalance timeout.
     const leaseMs = Math.min(this.#options.sessionTimeoutMs, rebalanceTimeoutMs) * SESSION_SHARE
     this.lease = { nodeId, untilMs: sentMs + leaseMs }
     this.#takeEpoch(response, { joins, before, isNew })
@@ -175,7 +175,7 @@ export class ConsumerMember implements Holder {
     this.#epoch = memberEpoch
   }
 
-  /** Immediately releases the partitions that are no longer assigned, and reports that in the next heartbeat. */
+  /** Immediately releases the partitions that are no longer assigned. The next heartbeat reports the release. */
   #takeAssignment(
     { assignment, memberEpoch }: ConsumerGroupHeartbeatResponse,
     { nodeId, sentMs }: { readonly nodeId: number; readonly sentMs: number }

@@ -24,7 +24,7 @@ export function assign(
   })
 }
 
-/** Returns the partitions in an assignment. The list is empty for a member that the leader left out. */
+/** Returns the partitions in an assignment. The list is empty if the leader assigned nothing to the member. */
 export function decodeAssignment(assignment: Buffer): string[] {
   if (assignment.length === 0) return []
   const { assignedPartitions } = decodeVersioned(decodeConsumerProtocolAssignment, assignment)

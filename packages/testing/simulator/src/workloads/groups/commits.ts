@@ -5,21 +5,21 @@ export interface CommitAttempt {
   readonly generation: number
   /** The coordinator that the request was sent to. */
   readonly nodeId: number
-  /** 'unknown' until a response arrives, which may be never. */
+  /** 'unknown' until a response arrives. The response may never arrive. */
   fate: 'unknown' | 'acknowledged' | 'refused'
 }
 
-/** The acknowledged commits at the time an offset fetch was sent. */
+/** The commits that had been acknowledged when an offset fetch was sent. */
 export interface CommitSnapshot {
   readonly nodeId: number
   readonly anywhere: CommitAttempt | undefined
-  /** The latest commit that the queried node had acknowledged itself. */
+  /** The latest commit that the queried node itself had acknowledged. */
   readonly there: CommitAttempt | undefined
 }
 
 /**
- * All commits of one group for one partition, each with a unique offset. Commits take effect in generation order, and
- * within a generation in the order sent. A commit that got no response may still take effect until its generation ends.
+ * One group's commits for one partition. Each has a unique offset. Commits take effect in generation order, and then in
+ * the order they were sent. A commit that got no response may still take effect until its generation ends.
  */
 export class Commits {
   readonly #name: string
@@ -50,15 +50,15 @@ export class Commits {
   }
 
   /**
-   * Checks an offset returned by the coordinator (-1 for none), and returns whether it was stale. A deposed coordinator
-   * may return a stale offset, but not one older than the last commit that it acknowledged itself. An offset that has
-   * been read is treated as acknowledged, because clients must never see a commit that can still be lost.
+   * Checks an offset that the coordinator returned (-1 means none), and returns whether it was stale. A deposed
+   * coordinator may return a stale offset, but never one older than the last commit that it acknowledged. Once an
+   * offset has been read, it counts as acknowledged, because clients must never see a commit that can still be lost.
    */
   read(snapshot: CommitSnapshot, offset: number): 'current' | 'stale' {
     if (!this.#mayBe(offset, snapshot.there)) throw this.#regress(offset, snapshot.there)
     if (!this.#mayBe(offset, snapshot.anywhere)) return 'stale'
     const attempt = this.#attempts[offset - 1]
-    // A delayed commit can overwrite a newer one. Reading the delayed commit must not rewind the acknowledged position.
+    // A delayed commit can overwrite a newer one. If it is read back, it must not rewind the acknowledged position.
     if (attempt !== undefined && !this.#isBeforeLast(attempt)) this.acknowledged(attempt, snapshot.nodeId)
     return 'current'
   }

@@ -65,7 +65,7 @@ export class GroupClient {
     })
   }
 
-  /** Whether the error code, or a missing response, means that the coordinator must be rediscovered. */
+  /** Whether the coordinator must be rediscovered. `errorCode` is undefined if there was no response. */
   isLost(errorCode: number | undefined): boolean {
     return errorCode === undefined || COORDINATOR_LOST.has(errorCode)
   }

@@ -18,7 +18,7 @@ export interface MemberOptions {
   readonly sessionTimeoutMs: number
   readonly rebalanceTimeoutMs: number
   readonly heartbeatMs: number
-  /** An active member randomly commits, leaves and rejoins. Other members only stay in the group. */
+  /** An active member commits, leaves and rejoins at random. Other members just stay in the group. */
   readonly activeMember: boolean
 }
 
@@ -34,7 +34,7 @@ export class GroupMember {
   readonly #client: GroupClient
   readonly #joinVersion: number
   #memberId = ''
-  /** The member id of this static member's previous process, set once this process has replaced it. */
+  /** The member id of this static member's previous process. It is set once this process has replaced that one. */
   #zombieId = ''
   #generation = -1
   #owned: readonly string[] = []
@@ -70,7 +70,7 @@ export class GroupMember {
     this.#find()
   }
 
-  /** Stops like a killed process, but waits for any in-flight commit. */
+  /** Stops as if the process had been killed, except that it waits for any in-flight commit. */
   stop(): void {
     this.#running = false
     if (!this.#committing) this.#client.die()
@@ -208,7 +208,7 @@ export class GroupMember {
     })
   }
 
-  /** C4: commits as the previous process, which does not yet know that it has been replaced. */
+  /** C4: sends a commit from the previous process, which does not yet know that it has been replaced. */
   #commitAsZombie(): void {
     const zombieId = this.#zombieId
     this.#zombieId = ''

@@ -8,7 +8,7 @@ import { GroupMember } from './group-member.ts'
 const groupId = 'group-0'
 const MEMBERS = 3
 
-/** A classic consumer group whose members, some of them static, commit offsets, join and leave. */
+/** A classic consumer group. Its members join, commit offsets and leave. Some of them are static. */
 export function createGroupsWorkload(worldOf: WorldOf, shape: WorkloadShape): Workload {
   const world = worldOf('groups')
   const { random } = world
@@ -29,8 +29,8 @@ export function createGroupsWorkload(worldOf: WorldOf, shape: WorkloadShape): Wo
       })
     })
   const members = create('member', true)
-  // The group waits twice for a dead static member: first in the join phase, and then until its SyncGroup arrives or
-  // its session expires.
+  // The group waits twice for a dead static member. It first waits in the join phase. It then waits until the member's
+  // SyncGroup arrives or the member's session expires.
   const settleMs = rebalanceTimeoutMs + (isStatic ? sessionTimeoutMs : 0)
   return {
     name: 'groups',

@@ -15,8 +15,8 @@ const FENCED = [E.PRODUCER_FENCED, E.INVALID_PRODUCER_EPOCH]
 const MEMBER = [E.UNKNOWN_MEMBER_ID, E.FENCED_INSTANCE_ID, E.ILLEGAL_GENERATION, E.REBALANCE_IN_PROGRESS]
 
 /**
- * The errors that a broker may return to a well-behaved client, per API. Clients can recover from each of them, but
- * mishandle UNKNOWN_SERVER_ERROR and any code that the API does not document (B24).
+ * The errors that each API may return to a well-behaved client. Clients can recover from all of them. They mishandle
+ * UNKNOWN_SERVER_ERROR and any code that the API does not document (B24).
  */
 const EXPECTED_CODES = {
   Metadata: [E.UNKNOWN_TOPIC_OR_PARTITION, E.LEADER_NOT_AVAILABLE],
@@ -68,7 +68,7 @@ const EXPECTED_CODES = {
     E.CONCURRENT_TRANSACTIONS,
     E.INVALID_PRODUCER_EPOCH,
     E.TRANSACTION_ABORTABLE,
-    // The equivalent of TRANSACTION_ABORTABLE for older clients.
+    // Older clients get this instead of TRANSACTION_ABORTABLE.
     E.INVALID_TXN_STATE,
     E.OUT_OF_ORDER_SEQUENCE_NUMBER,
     E.INVALID_TIMESTAMP

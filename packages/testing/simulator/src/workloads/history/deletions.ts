@@ -1,10 +1,10 @@
 /** Tracks the DeleteRecords requests for one partition. */
 export class Deletions {
-  /** Records below this offset may have been deleted, because a client requested it. */
+  /** A client has asked to delete the records below this offset, so they may be gone. */
   asked = 0
-  /** Records below this offset have been deleted, because a deletion was acknowledged. */
+  /** A deletion up to this offset was acknowledged, so the records below it are gone. */
   done = 0
-  /** Whether the topic has a retention size limit. If so, the leader deletes records without a request. */
+  /** Whether the topic has a retention size limit. If so, the leader also deletes records on its own. */
   hasRetention = false
 
   /** The highest possible log start offset. */

@@ -53,9 +53,9 @@ function* batchesOf(history: PartitionHistory, { start, end }: FinalRange): Gene
 }
 
 /**
- * T1: the sequence numbers of a producer id and epoch start at 0 and have no gaps. T2: a producer id's epoch never
- * decreases. Sequences may start later if an earlier batch was never acknowledged, because a restarted leader accepts
- * any sequence from an unknown producer (KIP-360). They may also start later if earlier batches were deleted.
+ * T1: for each producer id and epoch, the sequence numbers start at 0 and have no gaps. T2: a producer id's epoch never
+ * decreases. Sequences may start above 0 if an earlier batch was never acknowledged, because a restarted leader accepts
+ * any sequence from an unknown producer (KIP-360). They may also start above 0 if earlier batches were deleted.
  */
 function checkSequences(history: PartitionHistory, batches: readonly ServedBatch[], { start }: FinalRange): void {
   const last = new Map<number, { readonly epoch: number; readonly next: number }>()
@@ -84,8 +84,8 @@ function hasUnanswered(history: PartitionHistory, { producer, number }: Send): b
 }
 
 /**
- * T1: an idempotent producer's batches appear in the order in which they were created. An abandoned batch may still be
- * in flight when the producer continues with a new id, because a new id does not fence the old one.
+ * T1: an idempotent producer's batches appear in the order they were created. The exception is an abandoned batch,
+ * which may still be in flight when the producer continues with a new id. A new id does not fence the old one.
  */
 function checkOrder(history: PartitionHistory, batches: readonly ServedBatch[]): void {
   const last = new Map<string, number>()

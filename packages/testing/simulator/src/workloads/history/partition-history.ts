@@ -25,7 +25,7 @@ export class PartitionHistory {
   readonly name: string
   readonly #sends = new Sends()
   readonly #served = new Map<number, ServedBatch>()
-  /** The permanent owner of each offset: a send that was consumed there, or acknowledged there with acks=all. */
+  /** Maps each offset to its permanent owner: the send that was consumed or acknowledged (acks=all) at that offset. */
   readonly #owners = new Map<number, Send>()
   /** Maps the last offset of each served batch to its base offset. */
   readonly #bases = new Map<number, number>()
@@ -92,8 +92,8 @@ export class PartitionHistory {
   }
 
   /**
-   * Checks the records returned by a fetch from `fetchOffset`, and returns the next offset to fetch. Batches must be
-   * contiguous, because these topics have neither compaction nor control records.
+   * Checks the records that a fetch from `fetchOffset` returned, and returns the next offset to fetch. Batches must be
+   * contiguous, because these topics are not compacted and have no control records.
    */
   take(records: Buffer, options: { readonly fetchOffset: number; readonly highWatermark: number }): number {
     let next = options.fetchOffset
@@ -154,14 +154,14 @@ export class PartitionHistory {
   }
 
   /**
-   * Returns the offsets of a send, excluding those that may have been deleted. A replica that restarted its log past
-   * the deleted offsets does not know the producer, so it appends a retry of an unacknowledged batch a second time.
+   * Returns the offsets of a send, except those that may have been deleted. If a replica restarted its log past the
+   * deleted offsets, it does not know the producer. It then appends an unacknowledged batch again if that is retried.
    */
   #offsetsLeft({ places, recordCount }: Send): readonly number[] {
     return places.filter((place) => place + recordCount > this.deletions.most)
   }
 
-  /** Checks that the log has at most one copy of a send per possible append, and only one if it is idempotent. */
+  /** Checks that the log has at most one copy of a send per possible append. An idempotent send appears only once. */
   #checkPlaces(send: Send, event: string): void {
     const { kind, possible } = send
     const places = this.#offsetsLeft(send)
@@ -171,7 +171,7 @@ export class PartitionHistory {
     if (places.length > possible) throw this.#violation('duplicate', message)
   }
 
-  /** Checks that a send is at its acknowledged offset, provided that it is idempotent or was attempted once. */
+  /** If a send is idempotent or had only one attempt, checks that it is at its acknowledged offset. */
   #checkAckedOffset(send: Send): void {
     const { kind, attempts, ackedAt } = send
     if (ackedAt === undefined || (kind !== 'idempotent' && attempts > 1)) return

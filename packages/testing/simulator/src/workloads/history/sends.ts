@@ -2,9 +2,9 @@ import { attributesOf, BATCH, CompressionCodec, compressionOf, crcOf, prepareBat
 
 export type SendKind = 'idempotent' | 'all' | 'one'
 
-/** One batch that a producer sends to one partition, across all its attempts. */
+/** One batch that a producer sends to one partition. It covers all attempts to send the batch. */
 export interface Send {
-  /** The producer's name, which stays the same across its ids and epochs. */
+  /** The producer's name. It stays the same when the producer's id or epoch changes. */
   readonly producer: string
   /** The number of earlier batches that the producer created for this partition. */
   readonly number: number
@@ -39,7 +39,7 @@ export class Sends {
     return send
   }
 
-  /** Finds the send with these bytes. Ignores what the leader sets: the base offset, leader epoch and compression. */
+  /** Finds the send that has these bytes. Ignores the base offset, epoch and compression, which the leader sets. */
   find(batch: Buffer): Send | undefined {
     const plain = unpacked(batch)
     return this.#byCrc.get(crcOf(plain))?.find(({ bytes }) => sameExceptOffset(bytes, plain))
@@ -49,7 +49,7 @@ export class Sends {
 const uncompressed = { codec: CompressionCodec.NONE, level: undefined }
 const UNPACKED_BYTES_MAX = 1 << 20
 
-/** Decompresses a batch to its original form, because simulated producers never compress. */
+/** Restores a batch to its original form by decompressing it. Simulated producers never compress. */
 function unpacked(batch: Buffer): Buffer {
   if (compressionOf(attributesOf(batch)) === CompressionCodec.NONE) return batch
   const plain = prepareBatch(

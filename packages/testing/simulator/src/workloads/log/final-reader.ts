@@ -9,10 +9,10 @@ import { checkFinal } from '../history/final-check.ts'
 import type { PartitionHistory } from '../history/partition-history.ts'
 import { advance, ask, startOf, type ReadPosition } from './read-position.ts'
 
-/** Attempts per partition before the reader reports it as unreadable. */
+/** The reader reports a partition as unreadable after this many attempts. */
 const ATTEMPTS_MAX = 200
 
-/** Reads one partition from its leader, from the start up to the first end offset that the leader reports. */
+/** Reads a whole partition from its leader. Stops at the first end offset that the leader reports. */
 class FinalReader {
   readonly #client: Client
   readonly #position: ReadPosition
@@ -31,7 +31,7 @@ class FinalReader {
     this.#client.refresh(() => this.#guard(() => this.#next()))
   }
 
-  /** Passes any violation thrown by `step` to `done`. */
+  /** If `step` throws a violation, passes it to `done`. */
   #guard(step: () => void): void {
     try {
       step()

@@ -10,7 +10,7 @@ import { sumCounts } from '../sum-counts.ts'
 import type { WorldOf } from '../world-of.ts'
 import { TailReader } from './tail-reader.ts'
 
-/** Number of client hosts. Each can be partitioned from the brokers independently. */
+/** The number of client hosts. Each host can be cut off from the brokers independently. */
 const HOSTS = 2
 
 /** Creates producers, consumers, an offset querier and sometimes a record deleter. The topics must already exist. */

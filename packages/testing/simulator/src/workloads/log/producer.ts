@@ -30,7 +30,7 @@ interface RequestBatch {
   readonly batch: QueuedBatch
 }
 
-/** Odds (1 in N) that the producer gets a new id, as it would after a restart, instead of bumping its epoch. */
+/** The producer gets a new id, as after a restart, with a chance of 1 in N. Otherwise it bumps its epoch. */
 const NEW_ID_ONE_IN = 3
 const RECORDS_MAX = 5
 const BROKER_TIMEOUT_MS = 1500
@@ -51,7 +51,7 @@ export class Producer {
   /** An idempotent producer sends nothing until it has an identity. */
   #identity: ProducerIdentity | undefined
   #requestingIdentity = false
-  /** Set after a batch was abandoned. No new batches are created until all others are settled. */
+  /** Set after a batch is abandoned. No new batches are created until all remaining batches are settled. */
   #draining = false
   readonly counts = {
     batches: 0,
@@ -147,8 +147,8 @@ export class Producer {
   }
 
   /**
-   * An idempotent producer retries only its oldest batch, and waits for requests in flight to another leader, so that a
-   * later batch cannot overtake an earlier one.
+   * An idempotent producer retries only its oldest batch. It also waits for any requests that are in flight to another
+   * leader. A later batch therefore cannot overtake an earlier one.
    */
   #maySend(queue: BatchQueue, batch: QueuedBatch, leader: number): boolean {
     if (this.#options.kind !== 'idempotent') return true
@@ -160,7 +160,7 @@ export class Producer {
     return this.client.view.leadership(history.topic, history.index)?.leaderId ?? -1
   }
 
-  /** Returns waiting batches for other partitions of the same leader, which can share the request. */
+  /** Returns the pending batches of other partitions that have the same leader. They can share the request. */
   #companions(queue: BatchQueue, leader: number): RequestBatch[] {
     return this.#queues.flatMap((other) => {
       if (other === queue || other.pausing || this.#leaderOf(other) !== leader) return []
@@ -233,7 +233,7 @@ export class Producer {
 
   /**
    * B23: a batch may get an out-of-order error while earlier batches are in flight. As in Kafka (KIP-360), the oldest
-   * batch may get one only if a leader with no state for the producer accepted a later batch first.
+   * batch may get that error in only one case: a leader had no state for the producer and accepted a later batch first.
    */
   #checkOutOfOrder(queue: BatchQueue, batch: QueuedBatch, first: boolean): void {
     const { history } = queue

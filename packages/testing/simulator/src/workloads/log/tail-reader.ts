@@ -7,10 +7,10 @@ import type { LogHistory } from '../history/log-history.ts'
 import { ClientFetchSession } from './fetch-session.ts'
 import { advance, ask, startOf, type Asked, type ReadPosition } from './read-position.ts'
 
-/** Odds (1 in N) that a fetch rewinds to an earlier offset. */
+/** A fetch rewinds to an earlier offset with a chance of 1 in N. */
 const REREAD_ONE_IN = 20
 
-/** The fetch loop for one broker. It has one fetch in flight, covering all partitions read from that broker. */
+/** The fetch loop for one broker. Its single in-flight fetch covers all partitions that are read from that broker. */
 interface BrokerLoop {
   readonly nodeId: number
   readonly session: ClientFetchSession
@@ -67,7 +67,7 @@ export class TailReader {
     this.#running = false
   }
 
-  /** Sends a fetch to every broker that has partitions to read and no fetch in flight. */
+  /** Sends a fetch to every broker that has partitions to read, unless one is already in flight. */
   #pump(): void {
     if (!this.#running) return
     for (const loop of this.#loops) if (!loop.busy) this.#fetch(loop)
@@ -79,7 +79,7 @@ export class TailReader {
     this.client.backOff(() => {
       this.#pausing = false
       this.#pump()
-      // With no fetch in flight, no response would restart the loop.
+      // If no fetch is in flight, no response will arrive to restart the loop.
       if (this.#running && this.#loops.every(({ busy }) => !busy)) this.#recover()
     })
   }

@@ -6,7 +6,7 @@ import { type ClientWorld, Violation, type Workload } from '../../types.ts'
 import { ClientProcess } from '../client/client-process.ts'
 import { checkCode } from '../history/codes.ts'
 
-/** Which broker to drain, and how long after the clients start. */
+/** Which broker to drain, and how long after the clients start the drain begins. */
 export interface DrainSettings {
   readonly brokerId: number
   readonly afterMs: number
@@ -42,7 +42,7 @@ export class DrainWorkload implements Workload {
     return { brokersDrained: Number(this.idle) }
   }
 
-  /** P17: the drained broker has not been assigned a replica again. */
+  /** P17: no replica has been assigned to the drained broker since the drain. */
   async check(): Promise<void> {
     let left = await this.#replicasLeft()
     while (left === undefined) left = await this.#replicasLeft()
@@ -58,13 +58,13 @@ export class DrainWorkload implements Workload {
     const request = { api: IncrementalAlterConfigsApi, message: { resources, validateOnly: false } }
     const response = await this.#process.ask(this.#process.client.anyBroker(), request)
     const errorCode = response?.responses[0]?.errorCode
-    // The controller rejects the drain while too few other brokers can take the replicas.
+    // The controller rejects the drain if there are too few other brokers to take the replicas.
     if (errorCode === undefined || errorCode === ErrorCode.INVALID_CONFIG) return false
     checkCode('IncrementalAlterConfigs', errorCode, `drain of broker ${resourceName}`)
     return errorCode === ErrorCode.NONE
   }
 
-  /** Returns the drained broker's partitions according to a random broker, or undefined if there is no response. */
+  /** Asks a random broker which partitions the drained broker still hosts. Undefined means no response. */
   async #replicasLeft(): Promise<string[] | undefined> {
     const message = { topics: null, allowAutoTopicCreation: false }
     const request = { api: MetadataApi, version: 12, message, timeoutMs: 1000 }

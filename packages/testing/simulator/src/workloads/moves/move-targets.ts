@@ -1,7 +1,7 @@
 /** Tracks the replica sets that a partition may end up with, based on the requests and responses. */
 export class MoveTargets {
   readonly #initial: readonly number[]
-  /** Every replica set that was ever targeted. A cancellation returns to one of them. */
+  /** Every replica set that was ever a target. A cancellation restores one of them. */
   readonly #ever: Set<string>
   #possible: ReadonlySet<string>
   /** Requests with an unknown outcome. They may still take effect, even after later requests. */
@@ -25,7 +25,7 @@ export class MoveTargets {
     return this.#last
   }
 
-  /** Records accepted concurrent reassignments and cancellations (null), which may take effect in any order. */
+  /** Records concurrent requests that were accepted. Null is a cancellation. They may take effect in any order. */
   accepted(requests: readonly (readonly number[] | null)[]): void {
     const targets = requests.filter((replicas) => replicas !== null)
     for (const replicas of targets) this.#note(replicas)

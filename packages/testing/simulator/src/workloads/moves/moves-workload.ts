@@ -14,7 +14,7 @@ import { MoveTargets } from './move-targets.ts'
 export interface MovesSettings {
   /** Mean time between two requests. */
   readonly intervalMs: number
-  /** Whether a node may lose its disk, in which case every partition must always have a second replica. */
+  /** Whether a node may lose its disk. If so, every partition must always have a second replica. */
   readonly disksAtRisk: boolean
 }
 
@@ -42,17 +42,17 @@ interface MoveOutcome extends ReassignmentRequest {
 }
 
 const PARTITIONS_MAX = 3
-/** Odds (1 in N) that a second request for the same partitions follows while they are still being reassigned. */
+/** With a chance of 1 in N, a second request for the same partitions is sent while they are still being reassigned. */
 const REDIRECT_ONE_IN = 2
 const REDIRECT_MS_MAX = 25
-/** How many out of ten requests are cancellations, for initial requests and for follow-up requests. */
+/** The number of cancellations per ten requests. Initial and follow-up requests have different rates. */
 const CANCELLATIONS_OF_10 = { first: 1, second: 5 }
 const ROLLBACKS_OF_10 = 1
 const OTHER_FACTORS_OF_10 = 3
 /** The final check gives up on an unresponsive broker after this many attempts. Other checks report such brokers. */
 const ATTEMPTS_MAX = 200
 
-/** Keeps reassigning partitions without waiting for earlier reassignments, and checks their final replicas. */
+/** Keeps reassigning partitions, even if earlier reassignments are unfinished. Checks the replicas at the end. */
 export class MovesWorkload implements Workload {
   readonly name = 'moves'
   readonly #process: ClientProcess

@@ -16,7 +16,7 @@ export interface LogRecord extends KafkaRecord {
 export interface Acknowledgement {
   readonly verdict: Verdict
   readonly sentMs: number
-  /** A 'refused' acknowledgement had no effect. After any other error, or no response, it may have taken effect. */
+  /** A 'refused' acknowledgement had no effect. If it got any other error or no response, it may have taken effect. */
   outcome: 'unknown' | 'confirmed' | 'refused'
   /** When the response arrived, or Infinity if there was none. */
   respondedMs: number
@@ -44,7 +44,7 @@ export interface Delivery {
 
 /** A group's activity in a partition since the group was created or its offsets were last reset. */
 export interface Round {
-  /** Undefined in the first round, where `share.auto.offset.reset` determines the start offset. */
+  /** Undefined in the first round. In that round, `share.auto.offset.reset` determines the start offset. */
   readonly resetTo: number | undefined
   /** Whether a reset request got no response. Such a request may still reset the group again at any time. */
   readonly mayRestart: boolean
@@ -55,7 +55,7 @@ export class QueueHistory {
   readonly group: GroupSettings
   readonly partition: number
   readonly rounds: Round[] = [{ resetTo: undefined, mayRestart: false, deliveries: [] }]
-  /** Each fetch without a response may have used up one unobserved delivery of any record. */
+  /** Each fetch that got no response may have used up one delivery attempt of any record without being observed. */
   unansweredFetches = 0
 
   constructor(group: GroupSettings, partition: number) {
@@ -85,7 +85,7 @@ export function describeDelivery({ offset, count, leaderEpoch, fetch }: Delivery
   return `offset ${offset} (attempt ${count}, from node ${fetch.nodeId} in epoch ${leaderEpoch} to ${fetch.worker} ${when})`
 }
 
-/** Formats the time of day, which in the simulator equals the time since the run started. */
+/** Formats the time of day. In the simulator, that equals the time since the run started. */
 export const timeOf = (wallMs: number): string => new Date(wallMs).toISOString().slice(11, 23)
 
 export function headerText({ headers }: KafkaRecord, name: string): string | undefined {

@@ -14,7 +14,7 @@ const WORKER_HOSTS = 2
 const DELETION_MS_MAX = 4000
 const KEPT_RECORDS_MAX = 40
 const POLL_INTERVAL_MS = 300
-/** How long the offsets of a group with remaining work may stall after healing (Q10). */
+/** After healing, a group that still has work must advance its offsets within this time (Q10). */
 const STALL_TIMEOUT_MS = 30_000
 
 export function createQueuesWorkload(
@@ -148,7 +148,7 @@ class QueuesWorkload implements Workload {
     })
   }
 
-  /** Q10: with workers that accept everything, each group reaches the end of every partition and has no lag. */
+  /** Q10: once the workers accept everything, each group reaches the end of every partition and has no lag. */
   async #waitUntilDone(): Promise<void> {
     const operator = this.#operator
     let last = { left: '', sinceMs: operator.nowMs }

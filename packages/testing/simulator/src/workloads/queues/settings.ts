@@ -1,7 +1,7 @@
 import type { CompressionCodec } from '@gregor/protocol'
 import type { WorkloadShape } from '../../types.ts'
 
-/** The queue topics, which no other workload writes to. */
+/** The queue topics. No other workload writes to them. */
 export const queueTopics = { jobs: 'jobs', deadLetters: 'dlq.jobs' } as const
 
 export interface GroupSettings {
@@ -17,7 +17,7 @@ export interface GroupSettings {
   readonly timeHeaders: boolean
   /** With 'references', a dead letter contains only the location of the original record. */
   readonly deadLetters: 'none' | 'references' | 'copies'
-  /** When the workers are stopped for an offset reset. Undefined means never. */
+  /** How long the workers run before they are stopped for an offset reset. Undefined means that there is no reset. */
   readonly resetAfterMs: number | undefined
 }
 
@@ -32,7 +32,7 @@ export interface QueueSettings {
   readonly deadLetterPartitions: number
   readonly groups: readonly GroupSettings[]
   readonly workersPerGroup: number
-  /** Mean time between two batches of a producer. */
+  /** The mean time between two batches from the same producer. */
   readonly intervalMs: number
   readonly keys: number
   readonly compression: CompressionCodec
@@ -46,7 +46,7 @@ export interface QueueSettings {
 export const queueSteps = ['join', 'fetch', 'delivered', 'acknowledge', 'reject', 'confirmed', 'reset'] as const
 export type QueueStep = (typeof queueSteps)[number]
 
-/** The range of a wall clock's offset from the clients' clock. The offset is negative for a clock that is behind. */
+/** How far a wall clock has been from the clients' clock. A clock that is behind has a negative offset. */
 export interface ClockRange {
   readonly leastMs: number
   readonly mostMs: number

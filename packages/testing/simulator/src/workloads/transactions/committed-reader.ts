@@ -27,7 +27,7 @@ export interface ReaderOptions {
 
 const MAX_BYTES = 16 * 1024
 
-/** Reads one partition with `read_committed`, skipping the transactions that the leader reports as aborted. */
+/** Reads one partition with `read_committed`. Skips the transactions that the leader reports as aborted. */
 export class CommittedReader {
   readonly #process: ClientProcess
   readonly #options: ReaderOptions
@@ -54,7 +54,7 @@ export class CommittedReader {
     this.#lastEpoch = -1
   }
 
-  /** Fetches once, backing off on failure. Returns the committed batches and advances the position. */
+  /** Fetches once and backs off if the fetch fails. Returns the committed batches and advances the position. */
   async poll(): Promise<readonly ReadBatch[]> {
     const data = await this.#fetch()
     if (data?.errorCode === ErrorCode.NONE) {
@@ -127,7 +127,7 @@ export class CommittedReader {
   }
 }
 
-/** Yields the data batches, each marked according to the leader's list of aborted transactions (KIP-98). */
+/** Yields the data batches. Uses the leader's list of aborted transactions to flag the aborted ones (KIP-98). */
 function* decided(
   items: readonly ServedItem[],
   abortedTransactions: readonly AbortedTransaction[]

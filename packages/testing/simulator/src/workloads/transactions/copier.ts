@@ -7,7 +7,7 @@ import type { TransactionalClient } from './transactional-client.ts'
 import type { TransactionLog } from './transaction-log.ts'
 import { finish } from './writer.ts'
 
-/** The group that stores the progress of the copy. */
+/** The group that stores the copier's progress. */
 export const COPY_GROUP = 'copy'
 
 export interface CopyOptions {
@@ -26,8 +26,8 @@ const ABORTS_OF_100 = 12
 const MAX_WAIT_MS = 100
 
 /**
- * Runs a process that copies each committed record exactly once, by committing the copies and the input offset in one
- * transaction (T8). It resumes from the committed offsets at startup and after an abort.
+ * Runs a process that copies each committed record exactly once (T8). It commits the copies and the input offset in one
+ * transaction. At startup and after an abort, it resumes from the committed offsets.
  */
 export async function copy(client: TransactionalClient, slot: ProducerSlot, options: CopyOptions): Promise<void> {
   const { process } = client

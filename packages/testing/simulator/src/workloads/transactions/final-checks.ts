@@ -58,8 +58,8 @@ export function checkLog(history: TransactionHistory, log: TransactionLog, items
 }
 
 /**
- * T4: a transaction has the same outcome in all its partitions, and that outcome matches the response to the producer.
- * P3: no acknowledged batch is lost.
+ * T4: a transaction has the same outcome in all its partitions. That outcome matches the response that the producer
+ * received. P3: no acknowledged batch is lost.
  */
 export function checkTransactions(
   history: TransactionHistory,
@@ -104,7 +104,7 @@ export function checkView(log: TransactionLog, view: CommittedView, { committed 
   }
 }
 
-/** T8: each committed input record below the committed offset has exactly one committed copy; others have none. */
+/** T8: a committed input record below the committed offset has exactly one committed copy. Other records have none. */
 export function checkCopy(
   input: TransactionLog,
   options: {

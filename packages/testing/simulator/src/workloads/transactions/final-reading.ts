@@ -48,7 +48,7 @@ export async function waitUntilEnded(
   for (const nodeId of process.world.brokerIds) await waitForCoordinator(process, nodeId, deadlineMs)
 }
 
-/** Waits until the coordinator has no transaction in progress either. */
+/** Waits until the coordinator also has no transaction in progress. */
 async function waitForCoordinator(process: ClientProcess, nodeId: number, deadlineMs: number): Promise<void> {
   const stateFilters = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
   const message = { stateFilters, producerIdFilters: [] }

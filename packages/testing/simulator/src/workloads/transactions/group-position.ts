@@ -5,7 +5,7 @@ import type { CoordinatorLink } from '../client/coordinator-link.ts'
 import { checkCode } from '../history/codes.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
-/** Returns a partition's committed offset once no transaction is pending on it (KIP-447), or -1 if there is none. */
+/** Waits until no transaction is pending on a partition (KIP-447). Returns its committed offset, or -1 if none. */
 export async function stableOffset(
   process: ClientProcess,
   options: { readonly groupId: string; readonly groupCoordinator: CoordinatorLink; readonly log: TransactionLog }

@@ -14,15 +14,15 @@ export interface ProducerSlotOptions extends TransactionalClientOptions {
   readonly life: Life
 }
 
-/** Percentage of transactions during which the process is killed or a second process starts with the same id. */
+/** The percentage of transactions in which the process is killed, or in which a second process starts with its id. */
 const KILLED_OF_100 = 8
 const RIVAL_OF_100 = 6
 const KILL_MS_MAX = 800
 const RESTART_MS_MAX = 1500
-/** Odds (1 in N) that a process is killed when the workload stops. The coordinator must then end its transaction. */
+/** When the workload stops, 1 in N processes is killed. The coordinator must then end that process's transaction. */
 const ABANDON_ONE_IN = 3
 
-/** A transactional id that successive processes use. Sometimes two processes each believe that they own the id. */
+/** A transactional id that a series of processes use. Sometimes two processes both believe that they own it. */
 export class ProducerSlot {
   readonly options: ProducerSlotOptions
   readonly #world: ClientWorld
@@ -54,7 +54,7 @@ export class ProducerSlot {
     for (const process of this.#living) if (this.#world.random.int(ABANDON_ONE_IN) === 0) this.#kill(process)
   }
 
-  /** Called before a process starts a transaction. May schedule a kill or a competing process. */
+  /** Called before a transaction starts. It may schedule the process's death or the start of a competing process. */
   endanger(process: ClientProcess): void {
     const { random, scheduler } = this.#world
     const outcome = random.int(100)

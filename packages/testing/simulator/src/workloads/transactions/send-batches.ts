@@ -7,7 +7,7 @@ import type { ProducerState, Step } from './producer-state.ts'
 import { describeTransaction, type ProducerIdentity, type Transaction, type TransactionalSend } from './transaction.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
-/** Record values, which are unique to each batch in a run. */
+/** Record values. No two batches in a run have the same values. */
 export type NewValues = readonly string[]
 
 const BROKER_TIMEOUT_MS = 1500
@@ -38,7 +38,7 @@ export function makeBatch(
   return { log, send }
 }
 
-/** Sends at most one batch per partition, retrying until all are acknowledged or the transaction cannot continue. */
+/** Sends at most one batch per partition. Retries until all are acknowledged or the transaction cannot continue. */
 export async function sendAll(
   client: ProducerState,
   transaction: Transaction,
@@ -47,7 +47,7 @@ export async function sendAll(
   const { process, options } = client
   const { view } = process.client
   const deadlineMs = process.nowMs + options.deliveryTimeoutMs
-  // A retry can be acknowledged as a duplicate of a first attempt that arrived before the producer was fenced.
+  // The first attempt may have arrived before the producer was fenced. A retry is then acknowledged as a duplicate.
   const fencedBefore = client.history.newest(options.transactionalId)
   let left = batches
   for (let failures = 0; process.nowMs < deadlineMs; failures++) {

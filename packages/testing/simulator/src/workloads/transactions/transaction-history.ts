@@ -10,7 +10,7 @@ export class TransactionHistory {
   /** The latest producer id and epoch that InitProducerId returned, by transactional id. */
   readonly #newest = new Map<string, ProducerIdentity>()
 
-  /** Per transactional id, the number of InitProducerId requests and how many of them have an unknown outcome. */
+  /** Counts each transactional id's InitProducerId requests, both in total and those with an unknown outcome. */
   readonly #takeovers = new Map<string, { asked: number; unanswered: number }>()
 
   constructor({ topics }: WorkloadShape) {
@@ -56,7 +56,7 @@ export class TransactionHistory {
     this.#takeovers.get(transactionalId)!.unanswered--
   }
 
-  /** T2: throws if a producer was fenced in EndTxn although no other producer can have taken its transactional id. */
+  /** T2: throws if EndTxn fenced a producer even though no other producer could have taken its transactional id. */
   fenced(transaction: Transaction, takeover: number): void {
     const { transactionalId, identity } = transaction
     const { asked, unanswered } = this.#takeovers.get(transactionalId)!
@@ -83,7 +83,7 @@ export class TransactionHistory {
     return this.#newest.get(transactionalId)
   }
 
-  /** T2: throws if a request succeeded although its producer had been fenced before sending it. */
+  /** T2: throws if a request succeeded even though the producer was already fenced when it sent the request. */
   accepted(transaction: Transaction, what: string, fencedBefore: ProducerIdentity | undefined): void {
     if (fencedBefore === undefined || !isOlder(transaction.identity, fencedBefore)) return
     const who = describeTransaction(transaction)

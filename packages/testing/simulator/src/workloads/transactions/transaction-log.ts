@@ -9,7 +9,7 @@ import {
 import { Violation } from '../../types.ts'
 import { describeSend, type NewSend, type Send, Sends } from '../history/sends.ts'
 
-/** A batch as returned to consumers: either a producer's data or a transaction marker. */
+/** A batch as consumers receive it. It contains either a producer's data or a transaction marker. */
 export type ServedItem = { readonly header: BatchHeader } & (
   | { readonly type: 'data'; readonly send: Send }
   | { readonly type: 'marker'; readonly commits: boolean }
@@ -46,7 +46,7 @@ export class TransactionLog {
     this.#checkPlaces(send)
   }
 
-  /** Checks that the batches returned by a fetch from `from` are in order, contiguous and below `limit`. */
+  /** Checks the batches of a fetch that started at `from`. They must be in order, contiguous and below `limit`. */
   take(
     records: Buffer,
     { from, limit, limitName }: { readonly from: number; readonly limit: number; readonly limitName: string }
@@ -100,7 +100,7 @@ export class TransactionLog {
     return { type: 'marker', header, commits: type === ControlRecordType.COMMIT }
   }
 
-  /** Checks that a batch is in the log only once, at the offset in its acknowledgement. */
+  /** Checks that the log contains a batch only once, at the acknowledged offset. */
   #checkPlaces(send: Send): void {
     const { places, ackedAt } = send
     if (places.length > 1) throw this.violation('T1', `${describeSend(send)} is at offsets ${places.join(', ')}`)

@@ -1,7 +1,7 @@
 import type { Send } from '../history/sends.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
-/** The producer id and epoch that identify one process of a transactional id to the coordinator. */
+/** The producer id and epoch. The coordinator uses them to tell apart the processes that share a transactional id. */
 export interface ProducerIdentity {
   readonly producerId: number
   readonly producerEpoch: number
@@ -32,7 +32,7 @@ export interface Transaction {
   readonly sends: TransactionalSend[]
   readonly copied: CopiedInput[]
   outcome: Outcome
-  /** Old protocol only: whether the coordinator has confirmed adding a partition or group to the transaction. */
+  /** Old protocol only. True once the coordinator confirms that it added a partition or group to the transaction. */
   added: boolean
 }
 

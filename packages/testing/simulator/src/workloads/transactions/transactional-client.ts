@@ -113,8 +113,8 @@ export class TransactionalClient implements ProducerState {
         if (implicit) this.#proceed(response)
         return 'done'
       }
-      // After a transaction timeout, an old-protocol producer is fenced. A KIP-890 producer instead gets an error that
-      // reports the conflicting outcome.
+      // After a transaction timeout, an old-protocol producer is fenced. A KIP-890 producer instead gets an error
+      // saying that the transaction had a different outcome.
       if (implicit && errorCode === ErrorCode.PRODUCER_FENCED) this.history.fenced(transaction, this.#takeover)
       const rejection = rejections.get(errorCode ?? -1)
       if (rejection !== undefined) {
@@ -129,7 +129,7 @@ export class TransactionalClient implements ProducerState {
     }
   }
 
-  /** Switches to a new epoch, in which sequences restart at 0. */
+  /** Switches to a new epoch. Sequences restart at 0. */
   #proceed({ producerId, producerEpoch }: ProducerIdentity): void {
     this.#identity = { producerId, producerEpoch }
     this.#sequences.clear()
@@ -139,7 +139,7 @@ export class TransactionalClient implements ProducerState {
 /** Errors that definitely end a transaction, unless an earlier request has already ended it. */
 const rejections: ReadonlyMap<number, Step> = new Map<number, Step>([
   [ErrorCode.PRODUCER_FENCED, 'fenced'],
-  // The coordinator aborted the timed-out transaction, and bumped the epoch just as the producer's EndTxn would have.
+  // The transaction timed out. The coordinator aborted it and bumped the epoch, as the producer's EndTxn would have.
   [ErrorCode.INVALID_TXN_STATE, 'fenced'],
   [ErrorCode.TRANSACTION_ABORTABLE, 'abort']
 ])

@@ -16,15 +16,15 @@ import type { TransactionLog } from './transaction-log.ts'
 import { write } from './writer.ts'
 
 const HOSTS = 2
-/** The time that a transaction may take to end, in addition to its timeout (T7). */
+/** How long a transaction may take to end, on top of its timeout (T7). */
 const GRACE_MS = 5000
 const READER_WAIT_MS = 400
 const READER_REST_MS = 100
 
-/** The transactional topics, which no other workload writes to. */
+/** The transactional topics. No other workload writes to them. */
 export const transactionTopics = { input: 'orders', output: 'copies' } as const
 
-/** Transactional producers, processes that copy committed records to another topic, and read_committed consumers. */
+/** Creates transactional producers, read_committed consumers, and processes that copy records to another topic. */
 export function createTransactionsWorkload(worldOf: WorldOf, shape: WorkloadShape): Workload {
   const worlds = Array.from({ length: HOSTS }, (_, index) => worldOf(`transactions-${index}`))
   return new TransactionsWorkload(worlds, shape)

@@ -8,7 +8,7 @@ import type { TransactionLog } from './transaction-log.ts'
 const RECORDS_MAX = 3
 const ABORTS_OF_100 = 20
 const STALLS_OF_100 = 4
-/** Percentage of transactions that end immediately, while the previous one's markers may still be in flight. */
+/** The percentage of transactions that end immediately. The previous transaction's markers may still be in flight. */
 const IDLE_OF_100 = 10
 
 /** Runs a producer that writes to a few partitions in each transaction and commits most transactions. */
@@ -36,7 +36,7 @@ export async function write(
   }
 }
 
-/** Ends a transaction, aborting it if it can no longer commit. Returns false if the process must exit. */
+/** Ends a transaction. Aborts it if it can no longer commit. Returns false if the process must exit. */
 export async function finish(client: TransactionalClient, transaction: Transaction, commit: boolean): Promise<boolean> {
   const step = await client.end(transaction, commit)
   if (step !== 'abort') return step === 'done'

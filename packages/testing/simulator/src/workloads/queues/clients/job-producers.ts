@@ -9,15 +9,15 @@ import { write } from '../../transactions/writer.ts'
 import { queueShape, type QueueSettings, queueTopics } from '../settings.ts'
 
 const RECORDS_MAX = 6
-/** Odds (1 in N) that a batch has more records than a group can lock. */
+/** With a chance of 1 in N, a batch has more records than a group can lock. */
 const BURST_ONE_IN = 150
 const BURST_RECORDS = 120
 const DELAY_MS_MAX = 2000
 const HOUR_MS = 3_600_000
 
 /**
- * The producers of jobs. They never retry or check results, because other workloads verify producing. The records that
- * end up in the log define the set of jobs.
+ * The producers that write jobs. They never retry or check results, because other workloads verify the produce path.
+ * The jobs are simply the records that end up in the log.
  */
 export class JobProducers {
   readonly #process: ClientProcess

@@ -16,7 +16,7 @@ import { checkCode } from '../../history/codes.ts'
 import type { LogRecord } from '../history.ts'
 import { DECOMPRESSED_BYTES_MAX } from './share-session.ts'
 
-/** A copy of every record that one partition has ever contained, read by a plain consumer. */
+/** A copy of every record that one partition has ever contained. A plain consumer reads the records. */
 export class LogCopy {
   /** Records by offset, excluding transaction markers. */
   readonly records = new Map<number, LogRecord>()
@@ -62,7 +62,7 @@ export class LogCopy {
   /** Resolves with the high watermark, or Infinity if it is unknown. */
   async #fetch(): Promise<number> {
     const process = this.#process
-    // Without the epoch, a former leader would respond as a follower, with a lagging high watermark.
+    // Without the epoch, a former leader would respond as a follower and report a lagging high watermark.
     const { leaderId, leaderEpoch: currentLeaderEpoch } = this.#leadership
     if (leaderId < 0) return Infinity
     const partitions = [

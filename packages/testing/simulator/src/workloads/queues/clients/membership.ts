@@ -41,7 +41,7 @@ export class Membership {
     return heartbeatIntervalMs
   }
 
-  /** Makes one attempt to leave. If it fails, the session expires instead. */
+  /** Makes one attempt to leave the group. If the attempt fails, the session eventually expires. */
   async leave(): Promise<void> {
     this.assigned = []
     await this.#send(LEAVING)

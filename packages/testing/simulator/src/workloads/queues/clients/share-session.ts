@@ -33,10 +33,10 @@ const CLOSING = -1
 const NO_RECORDS = { maxWaitMs: 0, minBytes: 0, maxBytes: 0, maxRecords: 0, batchSize: 0 }
 export const DECOMPRESSED_BYTES_MAX = 1 << 20
 
-/** A worker's share session with one broker. It sends one request at a time and records it in the history. */
+/** A worker's share session with one broker. It sends one request at a time and logs each request in the history. */
 export class ShareSession {
   aliveUntilMs = 0
-  /** Whether the broker has dropped the session, or may have. */
+  /** True if the broker has dropped the session or may have dropped it. */
   isBroken = false
   /** Whether any partition in the last fetch had an error. */
   hasErrors = false
@@ -113,7 +113,7 @@ export class ShareSession {
     return new SentAcknowledgements(decisions, this.#nowMs)
   }
 
-  /** Lists only the partitions that are added, removed or have acknowledgements. */
+  /** Lists a partition only if it is being added or removed, or if it has acknowledgements. */
   #fetchMessage(wanted: readonly number[], sent: SentAcknowledgements) {
     const { exact, maxRecords, maxBytes, maxWaitMs } = this.#options.fetchSettings
     const before = this.#partitions

@@ -12,7 +12,7 @@ export interface WorkerOptions {
   readonly group: GroupSettings
   readonly histories: readonly QueueHistory[]
   readonly onStep: QueueEnvironment['onStep']
-  /** An active worker is subject to faults, and releases or rejects some records. Others accept everything. */
+  /** An active worker suffers faults. It also releases or rejects some records. Other workers accept every record. */
   readonly activeMember: boolean
   readonly counts: WorkerCounts
   readonly onFinished: () => void
@@ -21,7 +21,7 @@ export interface WorkerOptions {
 export const newWorkerCounts = () => ({ workerDeaths: 0, workerHangUps: 0, workerLeaves: 0 })
 type WorkerCounts = ReturnType<typeof newWorkerCounts>
 
-/** How often each fault occurs, per 100 responses with records. */
+/** How often each fault occurs, per 100 non-empty responses. */
 const WORKER_FAULTS = {
   dies: 2,
   hangsUp: 2,
@@ -32,12 +32,12 @@ const WORKER_FAULTS = {
   releasesForeignRecord: 8,
   keepsSome: 10
 } as const
-/** Percentage of requests whose connection is cut while they are in flight. */
+/** The percentage of requests that lose their connection while in flight. */
 const CUTS_OF_100 = 1
 const CUT_MS_MAX = 20
 const WORK_MS_MAX = 60
 
-/** One process in a share group, with a session on each broker that leads any of its partitions. */
+/** One process in a share group. It has a session on each broker that leads any of its partitions. */
 export class Worker {
   readonly #process: ClientProcess
   readonly #options: WorkerOptions
@@ -137,7 +137,7 @@ export class Worker {
     return decisions
   }
 
-  /** Releases a record that only other workers have received. This must have no effect, so it is not recorded. */
+  /** Releases a record that was delivered only to other workers. This must have no effect, so it is not recorded. */
   async #releaseForeignRecord(session: ShareSession, partition: number): Promise<void> {
     const { name, histories } = this.#options
     const { deliveries } = histories[partition]!.round
@@ -161,7 +161,7 @@ export class Worker {
   #decide({ offset, record }: Delivery): Verdict {
     if (record === undefined) return 'release'
     if (!this.#options.activeMember) return 'accept'
-    // Poison records, which no worker can process.
+    // These are poison records. No worker can process them.
     if (offset % 13 === 5) return 'release'
     const outcome = this.#random.int(100)
     return outcome < 8 ? 'reject' : outcome < 22 ? 'release' : 'accept'

@@ -7,7 +7,7 @@ const JITTER_SHARE = 0.8
 
 /**
  * Checks the successive deliveries of each record. They are ordered by leader epoch rather than by time, because a
- * deposed leader may deliver each record once more before it notices, although it cannot save anything.
+ * deposed leader may deliver each record once more before it steps down. Such a leader cannot save anything.
  */
 export function checkAttempts(evidence: Evidence, round: Round): void {
   const all = byRecord(round.deliveries)

@@ -5,7 +5,7 @@ import type { ClockRange } from '../settings.ts'
 /** Everything that is known about one group and one partition at the end of a run. */
 export interface Evidence {
   readonly history: QueueHistory
-  /** The partition's records by offset, in order, including deleted records but not transaction markers. */
+  /** The partition's records, keyed and sorted by offset. Includes deleted records, but not transaction markers. */
   readonly records: ReadonlyMap<number, LogRecord>
   /** The records of the dead-letter topic, by partition. */
   readonly deadLetters: readonly (readonly LogRecord[])[]
@@ -16,7 +16,7 @@ export interface Evidence {
 /** A broker's clock may run slightly fast, so only this fraction of a duration is guaranteed. */
 export const CERTAIN_SHARE = 0.9
 
-/** Groups deliveries by offset, in the order in which the leaders made them. */
+/** Groups deliveries by offset. Each group is in the order in which the leaders made the deliveries. */
 export function byRecord(deliveries: readonly Delivery[]): Map<number, Delivery[]> {
   const inOrder = deliveries.toSorted((one, other) => one.leaderEpoch - other.leaderEpoch || one.count - other.count)
   return groupBy(inOrder, ({ offset }) => offset)
@@ -48,7 +48,7 @@ export function mayBeDeleted({ records }: Evidence, { offset }: { readonly offse
   return deletedSinceMs < Infinity && deletedSinceMs <= atMs
 }
 
-/** Whether the record has expired according to any broker's clock. */
+/** Whether at least one broker's clock says that the record has expired. */
 export function mayBeExpired(evidence: Evidence, record: LogRecord, atMs: number): boolean {
   const expiresAtMs = timeHeader(evidence, record, 'expires-at')
   return expiresAtMs !== undefined && [...evidence.clocks.values()].some(({ mostMs }) => atMs + mostMs >= expiresAtMs)

@@ -2,7 +2,7 @@ import { confirmed, type Delivery, describeDelivery, type LogRecord, mayHave } f
 import { lettersByRecord } from './dead-letters.ts'
 import { byRecord, type Evidence, mayBeDeleted, mayBeExpired } from './evidence.ts'
 
-/** Q1: at `endMs` the group reports that all records are finished, so each must have reached a terminal state. */
+/** Q1: by `endMs`, the group has reported that it is done, so every record must have reached a terminal state. */
 export function checkNothingLost(evidence: Evidence, endMs: number): void {
   const { history, records } = evidence
   const { group } = history
@@ -26,7 +26,7 @@ export function checkNothingLost(evidence: Evidence, endMs: number): void {
   }
 }
 
-/** Without a dead-letter topic, a discarded record leaves no trace. */
+/** If there is no dead-letter topic, a discarded record leaves no trace. */
 function mayBeDropped(
   evidence: Evidence,
   { record, deliveries, endMs }: { record: LogRecord; deliveries: readonly Delivery[]; endMs: number }
