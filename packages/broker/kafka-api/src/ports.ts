@@ -87,7 +87,11 @@ export interface TransactionVerifier {
   verify(write: TransactionWrite): Promise<readonly number[]>
 }
 
-/** The groups that this broker coordinates. No method rejects. Topics are identified by name. */
+/**
+ * The groups that this broker coordinates. No method rejects. Topics are identified by name.
+ *
+ * @public The declarations that the compiler emits for `createHandlerPorts` refer to this type.
+ */
 export type GroupPort = Pick<
   GroupCoordinator,
   | 'join'

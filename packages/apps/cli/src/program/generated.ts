@@ -67,7 +67,8 @@ function optionOf({ name, schema, isRequired }: InputField): Option {
   const placeholder = isStructured(item) ? ' <json>' : item.type === 'integer' ? ' <number>' : ' <value>'
   const parse = (text: string): unknown => (isStructured(item) ? parsedJson(text) : text)
   if (items === undefined) return option(placeholder).argParser(parse)
-  return option(placeholder, repeatable).argParser<unknown[]>((text, before = []) => [...before, parse(text)])
+  const append = (text: string, before: unknown[] | undefined): unknown[] => [...(before ?? []), parse(text)]
+  return option(placeholder, repeatable).argParser(append)
 }
 
 const isStructured = ({ type, anyOf = [] }: Schema): boolean =>

@@ -70,6 +70,7 @@ export function reportRoutes<Query, Part>({
 }
 
 /** Queries the brokers on behalf of the caller. `missing` explains each failed query. */
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller names the type of the JSON response
 async function queryBrokers<Reply>(
   { caller, signal }: HttpRequest,
   brokers: readonly number[],
