@@ -25,6 +25,7 @@ function sourceOfImports() {
 /** Everything that needs only Node: unit tests of every package and the cluster suites. */
 export default {
   testEnvironment: '<rootDir>/test/support/environment.mjs',
+  setupFiles: ['<rootDir>/test/support/poison-buffers.ts'],
   extensionsToTreatAsEsm: ['.ts'],
   testMatch: ['<rootDir>/packages/*/*/test/**/*.test.ts', '<rootDir>/test/{cluster,deploy,tidy}/**/*.test.ts'],
   moduleNameMapper: sourceOfImports(),
@@ -42,7 +43,7 @@ export default {
   // This timeout is only meant to catch hangs. A busy machine can be ten times slower than an idle one.
   testTimeout: 60_000,
   // Modules loaded by finished test files stay in memory.
-  workerIdleMemoryLimit: '512MB',
+  workerIdleMemoryLimit: '1GB',
   // Many suites wait for timers and disks, so on two cores two workers take two thirds as long as one.
   maxWorkers: Math.max(2, availableParallelism() - 1)
 }

@@ -1,13 +1,30 @@
 import { type Scheduler, within } from '@gregor/base'
 
-/** Runs asynchronous tasks one at a time, in FIFO order. */
+/** Runs tasks one at a time, in FIFO order. */
 export class Mutex {
-  #last: Promise<unknown> = Promise.resolve()
+  #isLocked = false
+  #waiting: (() => void)[] | undefined
 
-  run<Value>(work: () => Promise<Value>): Promise<Value> {
-    const result = this.#last.then(work)
-    this.#last = result.catch(() => undefined)
-    return result
+  /** Calls `task` with the lock held, synchronously if the lock is free. The task must arrange to call `unlock`. */
+  lock(task: () => void): void {
+    if (this.#isLocked) return void (this.#waiting ??= []).push(task)
+    this.#isLocked = true
+    task()
+  }
+
+  unlock(): void {
+    const next = this.#waiting?.shift()
+    if (next === undefined) this.#isLocked = false
+    else next()
+  }
+
+  async run<Value>(work: () => Promise<Value>): Promise<Value> {
+    await new Promise<void>((resolve) => this.lock(resolve))
+    try {
+      return await work()
+    } finally {
+      this.unlock()
+    }
   }
 }
 

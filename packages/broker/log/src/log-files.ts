@@ -12,7 +12,7 @@ export class LogFiles {
   readonly #state: LogState
   readonly #services: LogServices
   readonly #log: { failed(): void }
-  readonly #mutex = new Mutex()
+  readonly mutex = new Mutex()
   #unwrittenDropped = false
 
   constructor(state: LogState, services: LogServices, log: { failed(): void }) {
@@ -29,7 +29,7 @@ export class LogFiles {
     work: () => Promise<void>,
     options: { readonly rethrow?: boolean; readonly repeatable?: boolean } = {}
   ): Promise<void> {
-    return this.#mutex.run(async () => {
+    return this.mutex.run(async () => {
       const { impatient } = this.#services
       if (this.#state.failure !== undefined) {
         if (options.rethrow === true) throw this.#state.failure
@@ -41,7 +41,7 @@ export class LogFiles {
       } catch (error) {
         if (options.repeatable === true && transientErrorCode(error) !== undefined) throw error
         if (error instanceof CorruptLogError) await markDamaged(this.#services, this.#state.directory, error)
-        this.#fail(asError(error))
+        this.fail(asError(error))
         if (options.rethrow === true) throw error
       } finally {
         impatient.delete(this.#state.directory)
@@ -54,7 +54,7 @@ export class LogFiles {
     try {
       await this.#services.repeat(this.#state.directory, () => this.exclusively(work, { repeatable: true }))
     } catch (error) {
-      this.#fail(asError(error))
+      this.fail(asError(error))
     }
   }
 
@@ -66,11 +66,11 @@ export class LogFiles {
 
   /** Closes the files of a failed or closed log, and frees its memory. */
   release(): Promise<void> {
-    return this.#mutex.run(async () => {
+    return this.mutex.run(async () => {
       const state = this.#state
       this.#dropUnwritten()
       state.tail.clear()
-      this.#services.cacheBudget.account(state.tail)
+      this.#services.cacheBudget.account(state)
       for (const segment of state.segments) {
         for (const { path } of [segment, ...indexesOf(segment)]) await this.#services.files.forget(path)
         forgetIndexes(this.#services, segment)
@@ -87,7 +87,7 @@ export class LogFiles {
     }
   }
 
-  #fail(cause: Error): void {
+  fail(cause: Error): void {
     const { logger } = this.#services
     if (this.#state.failure !== undefined) return
     const fields = { log: logName(this.#state), error: cause }

@@ -86,6 +86,10 @@ export interface LogState {
   markRequested: boolean
   /** File positions at which sequential readers will continue, by offset. */
   readonly readAhead: SparseMap<Offset, { readonly segment: Segment; readonly position: number }>
+  /** The monotonic time of the last read from the files on behalf of a consumer or follower. */
+  fileReadMs: number
+  /** True if the last append copied records from the leader. */
+  isFollowing: boolean
   /** Incremented by each truncation. A read that overlaps a truncation is restarted. */
   generation: number
   /** Incremented whenever compaction replaces segments or the log moves to another log dir. */
@@ -125,7 +129,7 @@ export function startAtFiles(state: LogState): void {
 /** Drops the cached batches of the closed segments up to `last`, so that reads cannot return removed records. */
 export function uncacheThrough(state: LogState, services: LogServices, last: Segment): void {
   state.tail.dropThrough(last)
-  services.cacheBudget.account(state.tail)
+  services.cacheBudget.account(state)
 }
 
 /** Returns the index of the segment that contains `offset`, or 0 if the offset precedes all segments. */

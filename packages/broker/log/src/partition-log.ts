@@ -13,9 +13,11 @@ import { appendAsFollower, appendAsLeader } from './append/append-batches.ts'
 import type { EpochStart } from './checkpoint.ts'
 import { type CompactedLog, LogCompaction } from './compact/log-compaction.ts'
 import { CorruptLogError, type LogDirOfflineError, LogUnusableError, OffsetOutOfRangeError } from './errors.ts'
-import { flushBeforeClose, flushLog, isJournalable, writeBehind } from './flush/flush-log.ts'
-import type { Flushable, FlushScheduler } from './flush/flush-scheduler.ts'
+import { flushBeforeClose, flushLog, writeBehind } from './flush/flush-log.ts'
+import { type FlushScheduler, FlushTicket } from './flush/flush-scheduler.ts'
+import { isJournalable, type JournaledLog, JournalFlush } from './flush/journal-flush.ts'
 import { saveEpochs } from './flush/save-log.ts'
+import { encodeLabel } from './journal/journal-block.ts'
 import type { Journal } from './journal/journal.ts'
 import { isCompacted, isTiered, type LogConfig } from './log-config.ts'
 import { LogFiles } from './log-files.ts'
@@ -99,10 +101,10 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   #announcedOffset: Offset
   #savedStartOffset: Offset
   #closedCleanly = false
-  readonly #behind: Flushable = {
-    isJournalable: false,
-    flush: () => this.#files.repeatedly(() => writeBehind(this.#state, this.#services))
-  }
+  /** These three are created on first use, because a broker may have thousands of idle logs. */
+  #flushTicket: FlushTicket | undefined
+  #writeTicket: FlushTicket | undefined
+  #journaled: JournaledLog | undefined
 
   /** `cleanedOffset` is the offset up to which the log has been compacted, or undefined if it never was. */
   constructor(state: LogState, services: LogServices, host: LogHost, cleanedOffset?: Offset) {
@@ -188,7 +190,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   appendAsLeader(records: Buffer, options: LeaderAppendOptions): Result<AppendedBatch, AppendRefusal> {
     const appended = appendAsLeader(this.#state, this.#services, records, options)
-    if (appended.ok && !appended.value.duplicate) this.#host.flusher.enqueue(this)
+    if (appended.ok && !appended.value.duplicate) this.scheduleFlush()
     return appended
   }
 
@@ -208,7 +210,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
       }
     }
     const appended = appendAsFollower(this.#state, this.#services, records, allowsGaps)
-    if (this.#state.logEndOffset > before) this.#host.flusher.enqueue(this)
+    if (this.#state.logEndOffset > before) this.scheduleFlush()
     return appended
   }
 
@@ -216,7 +218,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     const state = this.#state
     if (from < localStartOf(state) || from > state.logEndOffset) return undefined
     if (from >= options.upTo || from === state.logEndOffset) return { records: NO_RECORDS, nextOffset: from }
-    const read = state.tail.read({ from, ...options })
+    const read = state.tail.read(from, options)
     if (read === undefined || options.withAborted !== true) return read
     const aborted = cachedAborted(state, from, read.nextOffset)
     return aborted === undefined ? undefined : { ...read, aborted }
@@ -354,12 +356,12 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   setHighWatermark(offset: Offset): void {
     const state = this.#state
-    invariant(offset <= state.logEndOffset, 'the high watermark must be within the log', {
-      log: state.directory,
-      offset
-    })
+    if (offset > state.logEndOffset) {
+      invariant(false, 'the high watermark must be within the log', { log: state.directory, offset })
+    }
     if (offset <= state.highWatermark) return
     state.highWatermark = offset
+    this.#services.cacheBudget.account(state)
     this.#host.noteHighWatermark()
   }
 
@@ -464,7 +466,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
       this.#host.noteMark()
     }
     this.#host.noteCleanable(this)
-    if (this.#state.syncedOffset < this.#state.flushedOffset) this.#host.flusher.enqueue(this)
+    if (this.#state.syncedOffset < this.#state.flushedOffset) this.scheduleFlush()
   }
 
   onProgress(listener: (log: PartitionLog, progress: LogProgress) => void): void {
@@ -513,27 +515,67 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     this.#host.noteErased(basename(this.#state.directory))
   }
 
-  get isJournalable(): boolean {
-    return isJournalable(this.#state, this.#services)
+  scheduleFlush(): void {
+    const { flusher } = this.#host
+    if (this.#flushTicket?.scheduler !== flusher) this.#flushTicket = new FlushTicket(flusher, this)
+    flusher.enqueue(this.#flushTicket)
   }
 
-  /** Flushes all earlier appends, through the journal if possible. Waits on a full disk. A disk error fails the log. */
-  async flush(journal?: Journal): Promise<void> {
-    await this.#files.repeatedly(async () => {
-      const start = this.#services.clock.monotonicMs()
-      const { snapshotOffset } = this.#state
-      // The log may have moved to another log dir since the flush was queued.
-      const own = journal === this.#host.journal ? journal : undefined
-      await flushLog(this.#state, this.#services, { sync: false, journal: own, onProgress: () => this.#announce() })
-      this.#host.noteFlush(this.#services.clock.monotonicMs() - start)
-      if (this.#state.snapshotOffset !== snapshotOffset) {
-        this.#host.noteMark()
-        this.#host.noteCleanable(this)
+  get isJournalable(): boolean {
+    return isJournalable(this.#state, this.#services) && this.#host.journal.isOpen
+  }
+
+  flushToJournal(done: (isDurable: boolean) => void): void {
+    this.#journaled ??= this.#asJournaled()
+    new JournalFlush(this.#journaled, done).start()
+  }
+
+  #asJournaled(): JournaledLog {
+    const name = basename(this.#state.directory)
+    return {
+      state: this.#state,
+      services: this.#services,
+      files: this.#files,
+      journal: () => this.#host.journal,
+      name,
+      label: encodeLabel({ name, topicId: this.identity.topicId }),
+      onFlushed: (startMs) => {
+        this.#announce()
+        this.#noteFlush(startMs)
+        this.#scheduleWrite()
       }
-      this.#services.recoveryBudget.note(this)
+    }
+  }
+
+  /** Schedules the write of journaled data to the log's own file. */
+  #scheduleWrite(): void {
+    const { writer } = this.#host
+    if (this.#writeTicket?.scheduler !== writer) {
+      const flush = (): Promise<void> => this.#files.repeatedly(() => writeBehind(this.#state, this.#services))
+      this.#writeTicket = new FlushTicket(writer, { flush })
+    }
+    writer.enqueue(this.#writeTicket)
+  }
+
+  /**
+   * Flushes everything that was appended before the call to the log's own files. Waits while the disk is full. After a
+   * disk failure, the log fails permanently.
+   */
+  flush(): Promise<void> {
+    return this.#files.repeatedly(async () => {
+      const startMs = this.#services.clock.monotonicMs()
+      const { snapshotOffset } = this.#state
+      await flushLog(this.#state, this.#services, { sync: false, onProgress: () => this.#announce() })
+      this.#noteFlush(startMs)
+      if (this.#state.snapshotOffset === snapshotOffset) return
+      this.#host.noteMark()
+      this.#host.noteCleanable(this)
     })
-    const { writtenBytes, durableBytes } = activeSegment(this.#state)
-    if (writtenBytes < durableBytes) this.#host.writer.enqueue(this.#behind)
+  }
+
+  #noteFlush(startMs: number): void {
+    this.#host.noteFlush(this.#services.clock.monotonicMs() - startMs)
+    this.#services.recoveryBudget.note(this)
   }
 
   /** Makes all appended data durable in the log's own files. Resolves with whether it succeeded. */
@@ -552,7 +594,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   requestMark(): void {
     this.#state.markRequested = true
-    this.#host.flusher.enqueue(this)
+    this.scheduleFlush()
   }
 
   /** Starts copying the log to another log dir. Compaction is suspended until `endCopy` or the end of the move. */

@@ -1,4 +1,5 @@
 import type {
+  Lease,
   LeaderEpoch,
   Offset,
   PartitionIndex,
@@ -58,6 +59,8 @@ export interface LogRead {
   readonly records: Buffer
   /** Offset after the last batch in `records`, or the requested offset if there are no batches. */
   readonly nextOffset: Offset
+  /** A reader may release this when it has finished with `records`, which allows their memory to be reused. */
+  readonly lease?: Lease | undefined
   /** The aborted transactions that overlap the records. Only set if the caller asked for them. */
   readonly aborted?: readonly AbortedTransaction[]
   /** Size of the first batch. Only set if that batch exceeds `batchBytesMax`, in which case nothing was read. */

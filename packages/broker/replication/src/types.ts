@@ -1,4 +1,5 @@
 import type {
+  Lease,
   BrokerId,
   LeaderEpoch,
   Offset,
@@ -104,6 +105,8 @@ export interface FetchOutcome {
   readonly logStartOffset: Offset
   /** Complete record batches below the high watermark. */
   readonly records: Buffer
+  /** The caller may release this when it has finished with `records`. */
+  readonly lease?: Lease | undefined
   /** The aborted transactions that overlap the records, for read_committed; undefined otherwise. */
   readonly aborted: readonly AbortedTransaction[] | undefined
   readonly divergingEpoch: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | undefined

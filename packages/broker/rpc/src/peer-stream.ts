@@ -19,6 +19,8 @@ export interface PeerStream<Outgoing, Incoming> {
   close(): void
   /** Sets the handlers and delivers any messages received so far. `onEnd` is called exactly once, and last. */
   listen(handlers: {
+    /** True if `onMessage` keeps no view of a message's `bytes` fields, so that their memory can be reused. */
+    readonly copiesBytes?: boolean
     readonly onMessage: (message: Incoming) => void
     readonly onWritable?: () => void
     readonly onEnd: (end: StreamEnd) => void

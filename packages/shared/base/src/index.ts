@@ -1,6 +1,7 @@
 export * from './address.ts'
 export * from './as-error.ts'
 export * from './tick.ts'
+export * from './buffer-pool.ts'
 export * from './byte-rate.ts'
 export { sizeText } from './format/amounts.ts'
 export * from './semaphore.ts'

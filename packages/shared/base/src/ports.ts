@@ -43,8 +43,8 @@ export interface Logger {
 export interface FileHandle {
   /** Resolves with the number of bytes read. `target` is filled completely unless the end of the file is reached. */
   read(target: Uint8Array, position: number): Promise<number>
-  /** Writes all of `chunks`, one after the other, at `position`. */
-  write(chunks: readonly Uint8Array[], position: number): Promise<void>
+  /** Writes all of `chunks` at `position`. The hint 'uncached' means that the data is unlikely to be read soon. */
+  write(chunks: readonly Uint8Array[], position: number, hint?: 'uncached'): Promise<void>
   /** fdatasync: resolves when all completed writes are durable. */
   sync(): Promise<void>
   truncate(size: number): Promise<void>

@@ -1,6 +1,6 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import { type FileSystem, untilNextTick } from '@gregor/base'
+import { bufferPool, type FileSystem, untilNextTick } from '@gregor/base'
 import { CollectionPacer } from '../node/collection-pacer.ts'
 import { YoungPacer } from '../node/young-pacer.ts'
 import { nodeClock } from './node-ports.ts'
@@ -8,14 +8,19 @@ import { nodeClock } from './node-ports.ts'
 /** How often buffer memory is checked. The longer interval applies while usage is low. */
 const POLL_INTERVAL_MS = 100
 const IDLE_POLL_INTERVAL_MS = 400
+/** When the pool has dropped this much, a collection returns the memory. An idle process would not collect on its own. */
+const TRIMMED_BYTES_MIN = 8 * 1024 * 1024
 
 /** For the lifetime of the process, triggers garbage collection whenever buffer memory approaches `bytesMax`. */
 export function limitBuffers(bytesMax: number): void {
   const collect = garbageCollector()
   const pacer = new CollectionPacer(bytesMax)
+  bufferPool.idleBytesMax = bytesMax / 8
+  bufferPool.onTake = noteTraffic
   const poll = (): void => {
     const bytes = bufferBytes()
-    if (pacer.isDue(bytes)) {
+    const isTrimmed = bufferPool.trim(nodeClock.monotonicMs()) >= TRIMMED_BYTES_MIN
+    if (isTrimmed || pacer.isDue(bytes)) {
       collect()
       pacer.collected(bufferBytes())
     }
@@ -24,17 +29,20 @@ export function limitBuffers(bytesMax: number): void {
   poll()
 }
 
-/** Wraps a file system so that read buffers are collected promptly. Before Node 24, V8 does this on its own. */
+const youngPacer = new YoungPacer(bufferBytes)
+
+function noteTraffic(bytes: number): void {
+  if (youngPacer.isDue(bytes)) garbageCollector()({ type: 'minor' })
+}
+
+/** Wraps a file system so that read buffers that are not pooled are collected promptly. */
 export function collectingAfterReads(fileSystem: FileSystem): FileSystem {
-  if (Number.parseInt(process.versions.node) < 24) return fileSystem
-  const collect = garbageCollector()
-  const pacer = new YoungPacer(bufferBytes)
   return {
     ...fileSystem,
     async open(path, mode) {
       const file = await fileSystem.open(path, mode)
       const read: typeof file.read = (target, position) => {
-        if (pacer.isDue(target.length)) collect({ type: 'minor' })
+        noteTraffic(target.length)
         return file.read(target, position)
       }
       return { ...file, read }

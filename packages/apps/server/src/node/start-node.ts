@@ -1,4 +1,4 @@
-import { type LoggerTree, ShortageRetry } from '@gregor/base'
+import { bufferPool, type LoggerTree, ShortageRetry } from '@gregor/base'
 import { createKafkaListener, LogLimiter } from '@gregor/kafka-api'
 import { createLevelRaftStorage } from '@gregor/controller'
 import { claimDirectories, type DirectoryLocks, nodeFileSystem, nodeDirectoryLocks } from '@gregor/log'
@@ -66,6 +66,7 @@ export interface GregorNodeOptions {
 export async function startNode(options: GregorNodeOptions): Promise<GregorNode> {
   const { config, loggers } = options
   avoidNodeAbort()
+  if (process.env['GREGOR_POISON_BUFFERS'] === '1') bufferPool.poisons = true
   rejectKafkaDirectory(config)
   const directories = await claimDirectories({
     directories: config.logDirs,

@@ -1,14 +1,13 @@
-/** Buffer memory is measured each time this many bytes have been read. */
+/** Buffer memory is measured each time this many bytes have been read or received. */
 const CHECK_INTERVAL_BYTES = 4 * 1024 * 1024
 
 /** The young generation is collected when buffer memory has grown by this much. */
 const GROWTH_BYTES = 8 * 1024 * 1024
 
 /**
- * Decides when file reads should trigger a young-generation collection. A read buffer becomes garbage when its fetch
- * completes, but reads allocate few other objects. Since Node 24, V8 therefore lets 64 MB accumulate and then marks the
- * whole heap, which takes a third of the time spent on reads. Writes do not trigger a collection: written batches stay
- * in the cache, so collecting would only promote them sooner.
+ * Decides when traffic should trigger a young-generation collection. Node allocates a buffer for each socket read, and
+ * that buffer becomes garbage immediately. Large batches allocate few other objects, so V8 would let 64 MB accumulate
+ * and then mark the whole heap.
  */
 export class YoungPacer {
   readonly #bufferBytes: () => number

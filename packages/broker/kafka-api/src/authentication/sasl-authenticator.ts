@@ -75,7 +75,8 @@ export class SaslAuthenticator implements RequestServer {
 
   /** Wraps one step of a login, which may complete the login or cause the connection to be closed. */
   #logsIn(request: Omit<PreparedRequest, 'pipelined'>, origin: RequestOrigin): PreparedRequest {
-    return { ...request, pipelined: false, run: () => this.#step(request, origin) }
+    const run = (): Promise<ResponseFrame> => this.#step(request, origin)
+    return { pipelined: false, run, leaving: () => request.leaving?.(), sent: () => request.sent?.() }
   }
 
   async #step(request: Pick<PreparedRequest, 'run'>, origin: RequestOrigin): Promise<ResponseFrame> {

@@ -266,6 +266,7 @@ function entryOf(requested: FetchPartition, topicId: TopicId, partition: Partiti
 const isReadCommitted = ({ isolationLevel }: FetchRequest): boolean => isolationLevel === 1
 
 function respond({ ports, request, context, fetch, plan }: Call, read: readonly FetchOutcome[]): FetchResponseInput {
+  for (const { lease } of read) if (lease !== undefined) context.leases?.push(lease)
   const throttleTimeMs = ports.quotas.chargeFetch(context, read)
   if (throttleTimeMs > 0) {
     const skipped = fetch.skip()

@@ -197,7 +197,7 @@ export class ClientSocket {
     }
     this.firstFrame = false
     this.touch()
-    pipeline.take(frame, this.admission.taken())
+    pipeline.take(frame, this.admission.taken(), reader.lease)
     return true
   }
 

@@ -1,4 +1,4 @@
-import { tryAllocate } from '@gregor/base'
+import { bufferPool, type Lease, POOLED_BYTES_MAX, tryAllocate } from '@gregor/base'
 import { FRAME_SIZE_BYTES } from '@gregor/protocol'
 
 /** The shortest possible request: API key, version and correlation id. */
@@ -12,8 +12,8 @@ const PIECES_MIN = 64
 /** The pieces of an incomplete frame are merged if their average size is below this. */
 const PIECE_BYTES_MIN = 1024
 
-/** Frames of this size or more are assembled incrementally, because a single copy would block the event loop. */
-const LARGE_BYTES = 4 * 1024 * 1024
+/** Frames of this size or more are assembled as they arrive, in a pooled buffer if there is one of that size. */
+const LARGE_BYTES = 16 * 1024
 /** A large frame's buffer is allocated once this fraction has arrived, so a claimed size alone uses no memory. */
 const LARGE_PART_MIN = 1 / 16
 
@@ -23,6 +23,12 @@ export interface FrameRefusal {
   /** The four bytes of the size as received. */
   readonly sizeBytes: Buffer
   readonly why: 'size' | 'memory'
+}
+
+interface LargeFrame {
+  readonly frame: Buffer
+  readonly lease: Lease | undefined
+  filled: number
 }
 
 /**
@@ -36,10 +42,12 @@ export class FrameReader {
   /** The allowed size range of the next frame. */
   frameBytesMin = REQUEST_BYTES_MIN
   frameBytesMax: number
+  /** Set if the frame that `next` last returned is in a pooled buffer. */
+  lease: Lease | undefined
   private pieces: Buffer[] = []
   private bytes = 0
   /** An incomplete large frame and the bytes received for it. Any bytes after the frame are in `pieces`. */
-  private large: { readonly frame: Buffer; filled: number } | undefined
+  private large: LargeFrame | undefined
 
   constructor(frameBytesMax: number) {
     this.frameBytesMax = frameBytesMax
@@ -71,17 +79,18 @@ export class FrameReader {
 
   /** Returns the next frame without its size field, a refusal if the frame is rejected, or undefined if incomplete. */
   next(): Buffer | FrameRefusal | undefined {
+    this.lease = undefined
     if (this.large !== undefined) return this.takeLarge(this.large)
     const size = this.claimedSize(FRAME_SIZE_BYTES)
     if (size === undefined) return undefined
-    const sizeBytes = this.pieces[0]!.subarray(0, FRAME_SIZE_BYTES)
-    if (this.refuses(size)) return { size, sizeBytes, why: 'size' }
+    if (this.refuses(size)) return this.refusal(size, 'size')
     const length = FRAME_SIZE_BYTES + size
-    if (this.bytes >= length) return this.take(length).subarray(FRAME_SIZE_BYTES)
+    if (this.bytes >= length) return this.take(length)
     if (length < LARGE_BYTES || this.bytes < length * LARGE_PART_MIN) return undefined
-    const frame = tryAllocate(length)
-    if (frame === undefined) return { size, sizeBytes, why: 'memory' }
-    this.large = { frame, filled: 0 }
+    const lease = length > POOLED_BYTES_MAX ? undefined : bufferPool.take(length)
+    const frame = lease?.bytes.subarray(0, length) ?? tryAllocate(length)
+    if (frame === undefined) return this.refusal(size, 'memory')
+    this.large = { frame, lease, filled: 0 }
     for (const piece of this.pieces) fill(this.large, piece)
     this.pieces = []
     this.bytes = 0
@@ -95,9 +104,10 @@ export class FrameReader {
     return this.pieces[0]!.readInt32BE(0)
   }
 
-  private takeLarge({ frame, filled }: { readonly frame: Buffer; readonly filled: number }): Buffer | undefined {
+  private takeLarge({ frame, lease, filled }: LargeFrame): Buffer | undefined {
     if (filled < frame.length) return undefined
     this.large = undefined
+    this.lease = lease
     return frame.subarray(FRAME_SIZE_BYTES)
   }
 
@@ -105,13 +115,18 @@ export class FrameReader {
     return size < this.frameBytesMin || size > this.frameBytesMax
   }
 
+  private refusal(size: number, why: FrameRefusal['why']): FrameRefusal {
+    return { size, sizeBytes: this.pieces[0]!.subarray(0, FRAME_SIZE_BYTES), why }
+  }
+
+  /** Removes a frame of `length` bytes, and returns it without its size field. */
   private take(length: number): Buffer {
     this.bytes -= length
     const first = this.pieces[0]!
-    if (first.length < length) return this.gather(length)
+    if (first.length < length) return this.gather(length).subarray(FRAME_SIZE_BYTES)
     if (first.length === length) this.pieces.shift()
     else this.pieces[0] = first.subarray(length)
-    return first.subarray(0, length)
+    return first.subarray(FRAME_SIZE_BYTES, length)
   }
 
   /** Copies `length` bytes from several pieces. The remainder of the last piece is kept as a view. */
@@ -136,7 +151,7 @@ export class FrameReader {
 }
 
 /** Copies the bytes that belong to the frame; returns how many. */
-function fill(large: { readonly frame: Buffer; filled: number }, piece: Buffer): number {
+function fill(large: LargeFrame, piece: Buffer): number {
   const copied = piece.copy(large.frame, large.filled)
   large.filled += copied
   return copied

@@ -1,4 +1,4 @@
-import { type Clock, TimeSlicedQueue, type Scheduler } from '@gregor/base'
+import { type Clock, type Lease, TimeSlicedQueue, type Scheduler } from '@gregor/base'
 import {
   ApiKey,
   apiKeyInfo,
@@ -30,8 +30,8 @@ export interface PreparedRequest {
   /** Throws or rejects only with CloseConnection. */
   run(): ResponseFrame | Promise<ResponseFrame>
   /** Called when this response is next in line to be sent. Call `sent` once the socket has accepted it. */
-  readonly leaving?: () => void
-  readonly sent?: () => void
+  leaving?(): void
+  sent?(): void
 }
 
 /** The part of a request's context that the connection provides. */
@@ -57,6 +57,7 @@ export class Dispatcher implements RequestServer {
   private readonly turns: TimeSlicedQueue<() => void>
   private readonly quotas: ClientQuotas | undefined
   private readonly redirects: ClientRedirects | undefined
+  private readonly lifecycle: Lifecycle
 
   constructor(options: {
     registry: ApiRegistry
@@ -76,6 +77,7 @@ export class Dispatcher implements RequestServer {
     this.quotas = options.quotas
     this.redirects = options.redirects
     this.turns = new TimeSlicedQueue(options, (begin) => begin())
+    this.lifecycle = { clock: this.clock, metrics: this.metrics, begin: (call) => this.begin(call) }
   }
 
   prepare(frame: Buffer, origin: RequestOrigin): PreparedRequest {
@@ -88,16 +90,7 @@ export class Dispatcher implements RequestServer {
     const served = this.registry.get(header.apiKey)
     if (served === undefined) return refusal(notServed(header))
     if (!serves(served, header.apiVersion)) return this.unsupportedVersion(served, header)
-    const times = new RequestTimes(this.clock.monotonicMs())
-    const bytes = frame.length
-    return {
-      pipelined: served.handler.pipelined === true,
-      run: () => this.begin({ served, header, frame, origin, times }),
-      leaving: () => {
-        times.leftMs = this.clock.monotonicMs()
-      },
-      sent: () => this.metrics.sent(served, times, { bytes, sentMs: this.clock.monotonicMs() })
-    }
+    return new Call(this.lifecycle, served, header, frame, origin)
   }
 
   /** Returns the error response for `failure`, or undefined if the API's response cannot carry an error. */
@@ -105,7 +98,7 @@ export class Dispatcher implements RequestServer {
     const header = decodeRequestHeader(frame)
     const served = this.registry.get(header.apiKey)
     if (served?.handler.failed === undefined || !serves(served, header.apiVersion)) return undefined
-    const call = { served, header, frame, origin, times: new RequestTimes(this.clock.monotonicMs()) }
+    const call = new Call(this.lifecycle, served, header, frame, origin)
     return this.send(call, served.handler.failed(failure, decode(call), contextOf(call)))
   }
 
@@ -141,30 +134,40 @@ export class Dispatcher implements RequestServer {
   }
 
   private run(call: Call): ResponseFrame | Promise<ResponseFrame> {
-    const { api, handler } = call.served
     const { times } = call
     this.redirects?.check(call.header, call.origin.connection)
     times.startedMs = this.clock.monotonicMs()
     const request = decode(call)
     const context = contextOf(call)
-    const send = (response: unknown): ResponseFrame => this.send(call, response)
-    const fail = (error: unknown): ResponseFrame => {
-      this.report(call, error)
-      times.handledMs = Math.max(times.handledMs, times.startedMs)
-      try {
-        if (handler.failed !== undefined) return send(handler.failed(failureOf(error), request, context))
-      } catch (second) {
-        this.report(call, second)
-      }
-      throw new CloseConnection(`sent ${api.name}, which failed: ${messageOf(error)}`)
-    }
+    const fail = (error: unknown): ResponseFrame => this.fail(call, error, { request, context })
     try {
-      const answer = handler.handle(request, context)
+      const response = call.served.handler.handle(request, context)
       times.handledMs = this.clock.monotonicMs()
-      return answer instanceof Promise ? answer.then(send).catch(fail) : send(answer)
+      if (!(response instanceof Promise)) return this.send(call, response)
+      return response.then((later: unknown) => {
+        try {
+          return this.send(call, later)
+        } catch (error) {
+          return fail(error)
+        }
+      }, fail)
     } catch (error) {
       return fail(error)
     }
+  }
+
+  private fail(call: Call, error: unknown, failed: { request: unknown; context: RequestContext }): ResponseFrame {
+    const { served, times } = call
+    this.report(call, error)
+    times.handledMs = Math.max(times.handledMs, times.startedMs)
+    try {
+      const { handler } = served
+      if (handler.failed !== undefined)
+        return this.send(call, handler.failed(failureOf(error), failed.request, failed.context))
+    } catch (second) {
+      this.report(call, second)
+    }
+    throw new CloseConnection(`sent ${served.api.name}, which failed: ${messageOf(error)}`)
   }
 
   private send(call: Call, response: unknown): ResponseFrame {
@@ -234,12 +237,52 @@ const RECORD_KEYS: ReadonlySet<number> = new Set([
   ApiKey.ShareAcknowledge
 ])
 
-interface Call {
+interface Lifecycle {
+  readonly clock: Clock
+  readonly metrics: RequestMetrics
+  begin(call: Call): ResponseFrame | Promise<ResponseFrame>
+}
+
+/** A request for a supported API and version. */
+class Call implements PreparedRequest {
+  readonly pipelined: boolean
   readonly served: ServedApi
   readonly header: DecodedRequestHeader
   readonly frame: Buffer
   readonly origin: RequestOrigin
   readonly times: RequestTimes
+  readonly leases: Lease[] = []
+  readonly #lifecycle: Lifecycle
+
+  constructor(
+    lifecycle: Lifecycle,
+    served: ServedApi,
+    header: DecodedRequestHeader,
+    frame: Buffer,
+    origin: RequestOrigin
+  ) {
+    this.pipelined = served.handler.pipelined === true
+    this.served = served
+    this.header = header
+    this.frame = frame
+    this.origin = origin
+    this.times = new RequestTimes(lifecycle.clock.monotonicMs())
+    this.#lifecycle = lifecycle
+  }
+
+  run(): ResponseFrame | Promise<ResponseFrame> {
+    return this.#lifecycle.begin(this)
+  }
+
+  leaving(): void {
+    this.times.leftMs = this.#lifecycle.clock.monotonicMs()
+  }
+
+  sent(): void {
+    const { clock, metrics } = this.#lifecycle
+    for (const lease of this.leases) lease.release()
+    metrics.sent(this.served, this.times, { bytes: this.frame.length, sentMs: clock.monotonicMs() })
+  }
 }
 
 function serves({ api }: ServedApi, version: number): boolean {
@@ -254,14 +297,15 @@ function decode({ served: { api }, frame, header }: Call): unknown {
   }
 }
 
-function contextOf({ header, origin }: Call): RequestContext {
+function contextOf({ header, origin, leases }: Call): RequestContext {
   return {
     connection: origin.connection,
     apiVersion: header.apiVersion,
     correlationId: header.correlationId,
     clientId: header.clientId ?? '',
     onGone: origin.onGone,
-    memory: origin.memory
+    memory: origin.memory,
+    leases
   }
 }
 

@@ -1,3 +1,4 @@
+import type { Lease } from '@gregor/base'
 import { brokerPrincipal } from '@gregor/metadata'
 import type { SaslSession } from '../authentication/sasl-session.ts'
 import type { ConnectionMemory } from '../memory/connection-memory.ts'
@@ -33,6 +34,8 @@ export interface RequestContext {
   readonly onGone: (task: () => void) => () => void
   /** The connection's memory. Undefined for requests from other brokers, which are limited elsewhere. */
   readonly memory: ConnectionMemory | undefined
+  /** A handler adds the leases of the records in its response. They are released when the response has been sent. */
+  readonly leases?: Lease[]
   /** Whether the client is authorized to use a topic in this request. If undefined, all topics are allowed. */
   readonly mayUseTopic?: (topic: string) => boolean
 }

@@ -1,4 +1,4 @@
-import type { Clock, Scheduler, Timer } from '@gregor/base'
+import type { Clock, Lease, Scheduler, Timer } from '@gregor/base'
 import type { ConnectionMemory } from '../memory/connection-memory.ts'
 import { CloseConnection, type ClientConnection } from './request-context.ts'
 import type { PreparedRequest, RequestOrigin, RequestServer, ResponseFrame } from './dispatcher.ts'
@@ -10,12 +10,14 @@ interface Slot {
   readonly bytes: number
   /** How many of these bytes are reserved in the broker's memory. */
   readonly reservedBytes: number
+  /** Set if the request is in a pooled buffer. */
+  readonly lease: Lease | undefined
   done: boolean
   response: ResponseFrame
 }
 
 export interface PipelineEffects {
-  /** Sends one complete response, and calls `onSent` once the socket has accepted it. */
+  /** Sends one complete response, and calls `onSent` once it has finished with the chunks, which are then reused. */
   send(response: readonly Buffer[], onSent?: () => void): void
   /** `why` completes the sentence "The client …", or is undefined if the reason has already been logged. */
   close(why: string | undefined): void
@@ -39,7 +41,7 @@ export class RequestPipeline {
   private readonly slots: Slot[] = []
   private readonly goneTasks = new Set<() => void>()
   /** A request that will start once all earlier requests have completed. */
-  private held: Pick<Slot, 'request' | 'bytes' | 'reservedBytes'> | undefined
+  private held: Slot | undefined
   /** Whether all started requests belong to pipelined APIs. */
   private pipelined = true
   private closed = false
@@ -98,11 +100,11 @@ export class RequestPipeline {
   }
 
   /** `reservedBytes` of the broker's memory are released when the request completes. */
-  take(frame: Buffer, reservedBytes = 0): void {
+  take(frame: Buffer, reservedBytes = 0, lease?: Lease): void {
     const request = this.dispatcher.prepare(frame, this.origin)
-    const taken = { request, bytes: frame.length, reservedBytes }
-    if (this.slots.length === 0 || request.pipelined) this.start(taken)
-    else this.held = taken
+    const slot = { request, bytes: frame.length, reservedBytes, lease, done: false, response: undefined }
+    if (this.slots.length === 0 || request.pipelined) this.start(slot)
+    else this.held = slot
   }
 
   readonly resume = (): void => {
@@ -124,8 +126,8 @@ export class RequestPipeline {
     for (const task of tasks) task()
   }
 
-  private start({ request, bytes, reservedBytes }: Pick<Slot, 'request' | 'bytes' | 'reservedBytes'>): void {
-    const slot: Slot = { request, bytes, reservedBytes, done: false, response: undefined }
+  private start(slot: Slot): void {
+    const { request, bytes } = slot
     this.slots.push(slot)
     this.bytes += bytes
     this.pipelined = request.pipelined
@@ -153,11 +155,13 @@ export class RequestPipeline {
 
   private flush(): void {
     while (!this.closed && this.slots[0]?.done === true) {
-      const { request, response, bytes, reservedBytes } = this.slots.shift()!
+      const { request, response, bytes, reservedBytes, lease } = this.slots.shift()!
+      // Only Produce is pipelined, and the logs have copied its records. Other handlers may keep views of a request.
+      if (request.pipelined) lease?.release()
       this.bytes -= bytes
       request.leaving?.()
       if (response === undefined) request.sent?.()
-      else this.effects.send(response, request.sent)
+      else this.effects.send(response, () => request.sent?.())
       if (reservedBytes > 0) this.memory.releaseRequest(reservedBytes)
     }
     this.proceed()

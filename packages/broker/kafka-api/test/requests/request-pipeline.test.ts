@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
+import { BufferPool } from '@gregor/base'
 import type { Dispatcher, PreparedRequest, RequestOrigin, ResponseFrame } from '../../src/requests/dispatcher.ts'
 import { createBrokerMemory } from '../../src/memory/broker-memory.ts'
 import { ConnectionMemory } from '../../src/memory/connection-memory.ts'
@@ -71,6 +72,33 @@ class Story {
     })
   }
 }
+
+describe('the pooled buffer of a request', () => {
+  function storyWith(word: string): { readonly story: Story; readonly pool: BufferPool } {
+    const [story, pool] = [new Story(), new BufferPool()]
+    story.pipeline.take(Buffer.from(word), 0, pool.take(4096))
+    return { story, pool }
+  }
+
+  test('is reused once a pipelined request has completed', async () => {
+    const { story, pool } = storyWith('p1')
+    expect(pool.idleBytes).toBe(0)
+    await story.answer('p1')
+    expect(pool.idleBytes).toBe(4096)
+  })
+
+  test('is never reused after any other request', async () => {
+    const { story, pool } = storyWith('a')
+    await story.answer('a')
+    expect(pool.idleBytes).toBe(0)
+  })
+
+  test('is not reused when the connection closes before the request has completed', () => {
+    const { story, pool } = storyWith('p1')
+    story.pipeline.abort()
+    expect(pool.idleBytes).toBe(0)
+  })
+})
 
 describe('order', () => {
   test('requests run one at a time', async () => {

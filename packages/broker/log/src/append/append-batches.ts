@@ -53,6 +53,7 @@ function stampAndAppend(
   if (leaderEpoch < latestEpoch) {
     invariant(false, 'a leader must append in the latest epoch', { log: state.directory, leaderEpoch, latestEpoch })
   }
+  state.isFollowing = false
   const baseOffset = state.logEndOffset
   const stampsTime = usesLogAppendTime(state.config)
   const logAppendTimeMs = stampsTime ? TimestampMs(services.clock.wallMs()) : NO_APPEND_TIME
@@ -74,6 +75,7 @@ export function appendAsFollower(
 ): Result<{ readonly nextOffset: Offset }, AppendRefusal> {
   const refusal = checkWritable(state, services, 'leader')
   if (refusal !== undefined) return err(refusal)
+  state.isFollowing = true
   for (let at = 0; at < records.length; at += batchBytesOf(records, at)) {
     const checked = checkReplicatedBatch(state, records, at, allowsGaps)
     if (!checked.ok) return checked
@@ -110,7 +112,7 @@ function appendBatch(state: LogState, services: LogServices, source: Buffer, hea
   const nextOffset = Offset(header.lastOffset + 1)
   state.tail.append(segment, filePosition, { source, at: header.position, sizeBytes, baseOffset, nextOffset })
   state.diskSpace.append(sizeBytes)
-  services.cacheBudget.account(state.tail)
+  services.cacheBudget.account(state)
   const epochStart = Offset(Math.max(baseOffset, state.logStartOffset))
   // An epoch that a leader started in an empty log is not saved until the first batch is appended.
   const isFirst = state.logEndOffset === 0

@@ -45,7 +45,11 @@ const CLOSE_CONCURRENCY = 16
 
 /** Number of logs that may write journaled data to their own files concurrently. */
 const WRITERS_BEHIND = 2
-/** Journaled data stays in memory this long, or until `BEHIND_BYTES` are pending, so that file writes are large. */
+/**
+ * Journaled data stays in memory for `BEHIND_MS`, or until `BEHIND_BYTES` are pending, so that file writes are large.
+ * Both limits are multiplied by `behindFactor`, because each log needs its own write.
+ */
+const behindFactor = (logs: number): number => Math.min(4, Math.max(1, Math.floor(logs / 32)))
 const BEHIND_MS = 500
 const BEHIND_BYTES = 4 * 1024 * 1024
 /** Delay between erasing records and purging the journal. It lets erasures share a purge, which syncs many logs. */
@@ -138,12 +142,16 @@ export class LogDir implements LogHost {
     this.flusher = new FlushScheduler({
       scheduler,
       concurrencyMax: settings.flushConcurrencyMax,
-      journal: { journal: this.journal, logsMin: settings['log.journal.partitions.min'] || Infinity }
+      journalLogsMin: settings['log.journal.partitions.min'] || Infinity
     })
+    const urgentBytesMax = Math.max(BEHIND_BYTES, settings.unwrittenBytesMax / 4)
     this.writer = new FlushScheduler({
       scheduler,
       concurrencyMax: WRITERS_BEHIND,
-      delay: { ms: BEHIND_MS, isUrgent: () => diskSpace.unwrittenBytes >= BEHIND_BYTES }
+      delay: {
+        ms: (logs) => BEHIND_MS * behindFactor(logs),
+        isUrgent: (logs) => diskSpace.unwrittenBytes >= Math.min(BEHIND_BYTES * behindFactor(logs), urgentBytesMax)
+      }
     })
     this.maintenance = new LogDirMaintenance(this, context)
     this.#flushSeconds = settings.metrics.histogram(logMetrics.flushSeconds)
@@ -414,7 +422,7 @@ export class LogDir implements LogHost {
     this.#forgetUnopened(name)
     this.#logs.set(name, log)
     this.#checkpoints.recoveryPointsChanged = this.#checkpoints.highWatermarksChanged = true
-    this.flusher.enqueue(log)
+    log.scheduleFlush()
     log.diskSpaceChanged()
   }
 

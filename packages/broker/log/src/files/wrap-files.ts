@@ -41,7 +41,7 @@ export function wrapFileSystem(inner: FileSystem, wrapper: OperationWrapper): Fi
 export function wrapFile(file: FileHandle, path: string, wrapper: OperationWrapper): FileHandle {
   return {
     read: (target, position) => wrapper({ kind: 'read', path }, () => file.read(target, position)),
-    write: (chunks, position) => wrapper({ kind: 'write', path }, () => file.write(chunks, position)),
+    write: (chunks, position, hint) => wrapper({ kind: 'write', path }, () => file.write(chunks, position, hint)),
     sync: () => wrapper({ kind: 'sync', path }, () => file.sync()),
     truncate: (size) => wrapper({ kind: 'truncate', path }, () => file.truncate(size)),
     size: () => wrapper({ kind: 'look', path }, () => file.size()),

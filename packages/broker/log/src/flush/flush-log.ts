@@ -1,25 +1,21 @@
-import { basename } from 'node:path'
 import { invariant, type Offset } from '@gregor/base'
 import { allEnded } from '../concurrency.ts'
-import type { Journal } from '../journal/journal.ts'
 import { activeSegment, type ClosingSegment, type LogServices, type LogState } from '../log-state.ts'
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { removeSegment } from '../segment/remove-segment.ts'
 import { indexMaxTimestamp, type Segment } from '../segment/segment.ts'
-import { dueMark, isMarkDue, placeMark } from './recovery-mark.ts'
+import { dueMark, placeMark } from './recovery-mark.ts'
 import { identifyDirectory, persistIndexes, saveEpochs, writeSnapshot } from './save-log.ts'
 import { syncSegment, rewriteSegment } from './rewrite-segment.ts'
 
 /** Pending index entries are written once this many have accumulated, so that little is rebuilt after a crash. */
 const INDEX_ENTRIES_PENDING_MAX = 1024
-/** Maximum size of a log's flush that may go through the journal. */
-const JOURNAL_BYTES_MAX = 128 * 1024
+/** A log counts as having readers for this long after a read from its files. */
+const READER_IDLE_MS = 60_000
 
 export interface FlushOptions {
   /** Makes the data durable in the log's own files, even if acknowledgements do not require it. */
   readonly sync: boolean
-  /** If set, the data may be made durable in this journal instead of in the log's own files. */
-  readonly journal?: Journal | undefined
   readonly onProgress: () => void
 }
 
@@ -42,49 +38,7 @@ export async function flushLog(state: LogState, services: LogServices, options: 
     options.onProgress()
     if (state.flushedOffset >= goal) break
   }
-  if (state.closing.length > 0) return
-  const { journal } = options
-  if (journal === undefined || !isJournalable(state, services)) await flushActive(state, services, options)
-  else await journalActive(state, journal, options)
-}
-
-/**
- * Whether the next flush may go through the journal. The segment file must exist durably, because recovery replays the
- * journal into the last segment that it finds. The file must also have no earlier unsynced data. A flush that sets a
- * recovery mark bypasses the journal, because the mark requires the log's own files to be durable. A large flush
- * bypasses it too, because writing the data twice would cost more than a sync.
- */
-export function isJournalable(state: LogState, services: LogServices): boolean {
-  const segment = activeSegment(state)
-  return (
-    state.config['flush.before.ack'] &&
-    state.closing.length === 0 &&
-    state.obsolete.length === 0 &&
-    segment.nameDurable &&
-    segment.writtenBytes <= segment.durableBytes &&
-    segment.sizeBytes - segment.durableBytes <= JOURNAL_BYTES_MAX &&
-    !isMarkDue(state, services) &&
-    !state.diskSpace.isShort
-  )
-}
-
-async function journalActive(state: LogState, journal: Journal, options: FlushOptions): Promise<void> {
-  const segment = activeSegment(state)
-  const { nextOffset, sizeBytes, durableBytes, baseOffset } = segment
-  if (sizeBytes > durableBytes) {
-    const chunks = state.tail.bytesOf(segment, durableBytes, sizeBytes)
-    await journal.append({
-      kind: 'data',
-      name: basename(state.directory),
-      topicId: state.identity.topicId,
-      segmentBase: baseOffset,
-      position: durableBytes,
-      chunks
-    })
-    segment.durableBytes = sizeBytes
-  }
-  advance(state, nextOffset, false)
-  options.onProgress()
+  if (state.closing.length === 0) await flushActive(state, services, options)
 }
 
 /** Persists everything that the next startup needs after a clean shutdown. Needs exclusive access to the files. */
@@ -126,12 +80,11 @@ async function flushActive(state: LogState, services: LogServices, options: Flus
   }
 }
 
-function advance(state: LogState, offset: Offset, synced: boolean): void {
+export function advance(state: LogState, offset: Offset, synced: boolean): void {
   if (offset > state.flushedOffset) state.flushedOffset = offset
   if (synced && offset > state.syncedOffset) state.syncedOffset = offset
-  invariant(state.flushedOffset <= state.logEndOffset, 'the flushed offset must not exceed the appended offset', {
-    log: state.directory
-  })
+  if (state.flushedOffset <= state.logEndOffset) return
+  invariant(false, 'the flushed offset must not exceed the appended offset', { log: state.directory })
 }
 
 /** Writes the batches of a segment that are only in memory, up to position `to` in its file. */
@@ -148,7 +101,7 @@ async function writeSegment(
   await services.files.use(segment.path, segment.nameDurable ? 'write' : 'create', async (file) => {
     if (chunks.length > 0) {
       segment.unsyncedFrom ??= segment.writtenBytes
-      await file.write(chunks, segment.writtenBytes)
+      await file.write(chunks, segment.writtenBytes, sync && isUnread(state, services) ? 'uncached' : undefined)
     }
     if (sync) await syncSegment(file, segment)
   })
@@ -159,7 +112,12 @@ async function writeSegment(
   state.diskSpace.wrote(to - segment.writtenBytes)
   segment.writtenBytes = to
   if (sync) segment.durableBytes = to
-  services.cacheBudget.account(state.tail)
+  services.cacheBudget.account(state)
+}
+
+/** A follower rarely reads what it writes, unless consumers fetch from it (KIP-392). */
+function isUnread(state: LogState, services: LogServices): boolean {
+  return state.isFollowing && services.clock.monotonicMs() - state.fileReadMs > READER_IDLE_MS
 }
 
 /** Makes a closed segment's batches, indexes, producer snapshot and leader epochs complete and durable. */

@@ -1,20 +1,38 @@
 import type { Scheduler, Timer } from '@gregor/base'
-import type { Journal } from '../journal/journal.ts'
 
-/** `flush` resolves once everything appended before the call is durable, and never rejects. */
 export interface Flushable {
-  readonly isJournalable: boolean
-  flush(journal?: Journal): Promise<void>
+  /** Resolves once everything appended before the call is durable in the log's own files. Never rejects. */
+  flush(): Promise<void>
+  readonly isJournalable?: boolean
+  /** Starts a flush through the journal. If `done` receives false, the scheduler falls back to `flush`. */
+  flushToJournal?(done: (isDurable: boolean) => void): void
+}
+
+/** A log's place in a scheduler. Logs keep their ticket, because a lookup for each append would be costly. */
+export class FlushTicket {
+  readonly scheduler: FlushScheduler
+  readonly log: Flushable
+  state: 'idle' | 'waiting' | 'waiting-for-files' | 'running' = 'idle'
+  /** True if the log received appends during its current flush. */
+  isDueAgain = false
+
+  constructor(scheduler: FlushScheduler, log: Flushable) {
+    this.scheduler = scheduler
+    this.log = log
+  }
 }
 
 export interface FlushSchedulerOptions {
   readonly scheduler: Scheduler
   /** Maximum number of logs that are written and synced concurrently. */
   readonly concurrencyMax: number
-  /** How long a flush waits for other logs to join, unless it is urgent. The default is one event-loop iteration. */
-  readonly delay?: { readonly ms: number; readonly isUrgent: () => boolean }
-  /** The journal is used when at least `logsMin` logs are waiting or being flushed. */
-  readonly journal?: { readonly journal: Journal; readonly logsMin: number }
+  /**
+   * How long a flush waits for other logs to join. The default is one event-loop iteration. Both functions receive the
+   * number of logs that are waiting or being flushed.
+   */
+  readonly delay?: { readonly ms: (logs: number) => number; readonly isUrgent: (logs: number) => boolean }
+  /** The journal is used when at least this many logs are waiting or being flushed. */
+  readonly journalLogsMin?: number
 }
 
 /**
@@ -24,12 +42,11 @@ export interface FlushSchedulerOptions {
  */
 export class FlushScheduler {
   readonly #options: FlushSchedulerOptions
-  readonly #waiting = new Set<Flushable>()
+  #waiting: FlushTicket[] = []
   /** Logs that are waiting for a flush to their own files. */
-  readonly #waitingForFiles = new Set<Flushable>()
-  readonly #running = new Set<Flushable>()
-  /** Logs that received appends during their current flush. */
-  readonly #again = new Set<Flushable>()
+  readonly #waitingForFiles = new Set<FlushTicket>()
+  /** Number of logs that are waiting or being flushed. */
+  #active = 0
   #filesRunning = 0
   /** True if flushes are scheduled for the end of the current event-loop iteration. */
   #deferred = false
@@ -41,19 +58,26 @@ export class FlushScheduler {
   }
 
   /** Schedules a flush for the end of the current event-loop iteration, or after the delay. */
-  enqueue(log: Flushable): void {
+  enqueue(ticket: FlushTicket): void {
     if (this.#stopped) return
-    if (this.#running.has(log)) {
-      this.#again.add(log)
-      return
-    }
-    this.#waiting.add(log)
+    if (ticket.state === 'running') return void (ticket.isDueAgain = true)
+    if (ticket.state === 'idle') this.#active++
+    if (ticket.state !== 'waiting') this.#waiting.push(ticket)
+    // A log that is waiting for its files keeps its place in that queue, and also gets another chance at the journal.
+    ticket.state = 'waiting'
     const { scheduler, delay } = this.#options
     if (this.#deferred) return
-    if (delay === undefined || delay.isUrgent()) {
+    if (delay === undefined || delay.isUrgent(this.#active)) {
       this.#deferred = true
       scheduler.defer(() => this.#assign())
-    } else this.#delay ??= scheduler.after(delay.ms, () => this.#assign())
+    } else if (this.#delay === undefined) this.#wait(0, delay.ms)
+  }
+
+  /** The delay is extended if it has grown because more logs have joined. */
+  #wait(waitedMs: number, delayMs: (logs: number) => number): void {
+    const totalMs = delayMs(this.#active)
+    if (totalMs <= waitedMs) return this.#assign()
+    this.#delay = this.#options.scheduler.after(totalMs - waitedMs, () => this.#wait(totalMs, delayMs))
   }
 
   /** Drops pending flushes after the logs have been closed. */
@@ -66,37 +90,52 @@ export class FlushScheduler {
     this.#deferred = false
     this.#delay?.cancel()
     this.#delay = undefined
-    const { journal } = this.#options
-    const active = this.#waiting.size + this.#waitingForFiles.size + this.#running.size
-    const isCrowd = journal !== undefined && active >= journal.logsMin && journal.journal.isOpen
-    for (const log of this.#waiting) {
-      this.#waiting.delete(log)
-      if (isCrowd && log.isJournalable) {
-        this.#waitingForFiles.delete(log)
-        void this.#run(log, journal.journal)
-      } else this.#waitingForFiles.add(log)
+    const usesJournal = this.#active >= (this.#options.journalLogsMin ?? Infinity)
+    const waiting = this.#waiting
+    this.#waiting = []
+    for (const ticket of waiting) {
+      if (ticket.state !== 'waiting') continue
+      if (usesJournal && ticket.log.isJournalable === true) this.#flushToJournal(ticket)
+      else this.#waitForFiles(ticket)
     }
     this.#startOnFiles()
   }
 
+  #flushToJournal(ticket: FlushTicket): void {
+    if (this.#waitingForFiles.size > 0) this.#waitingForFiles.delete(ticket)
+    ticket.state = 'running'
+    ticket.log.flushToJournal!((isDurable) => {
+      if (isDurable) return this.#finish(ticket)
+      this.#waitForFiles(ticket)
+      this.#startOnFiles()
+    })
+  }
+
+  #waitForFiles(ticket: FlushTicket): void {
+    ticket.state = 'waiting-for-files'
+    this.#waitingForFiles.add(ticket)
+  }
+
   #startOnFiles(): void {
-    for (const log of this.#waitingForFiles) {
+    for (const ticket of this.#waitingForFiles) {
       if (this.#filesRunning >= this.#options.concurrencyMax) return
-      this.#waitingForFiles.delete(log)
+      this.#waitingForFiles.delete(ticket)
       this.#filesRunning++
-      void this.#run(log).then(() => {
+      ticket.state = 'running'
+      ticket.isDueAgain = false
+      void ticket.log.flush().then(() => {
         this.#filesRunning--
+        this.#finish(ticket)
         this.#startOnFiles()
       })
     }
   }
 
-  async #run(log: Flushable, journal?: Journal): Promise<void> {
-    this.#running.add(log)
-    // This flush includes everything that was appended up to now.
-    this.#waiting.delete(log)
-    await log.flush(journal)
-    this.#running.delete(log)
-    if (this.#again.delete(log)) this.enqueue(log)
+  #finish(ticket: FlushTicket): void {
+    const { isDueAgain } = ticket
+    ticket.state = 'idle'
+    ticket.isDueAgain = false
+    this.#active--
+    if (isDueAgain) this.enqueue(ticket)
   }
 }

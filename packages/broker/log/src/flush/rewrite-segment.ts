@@ -25,9 +25,9 @@ export async function syncSegment(file: FileHandle, segment: Segment): Promise<v
 export async function rewriteSegment(services: LogServices, segment: Segment, tail: TailCache): Promise<void> {
   const { unsyncedFrom: from, writtenBytes: end, path } = segment
   if (from === undefined || from >= end) return
-  const inMemory = tail.bytesOf(segment, from, end)
-  const bytes = inMemory.reduce((sum, chunk) => sum + chunk.length, 0)
-  if (bytes === end - from) return services.files.use(path, 'write', (file) => file.write(inMemory, from))
+  // Copy the bytes, because the cache may reuse their memory during the write.
+  const inMemory = Buffer.concat(tail.bytesOf(segment, from, end))
+  if (inMemory.length === end - from) return services.files.use(path, 'write', (file) => file.write([inMemory], from))
   try {
     await copyInPlace(services, segment, { from, end })
   } catch (cause) {

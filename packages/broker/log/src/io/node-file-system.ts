@@ -5,6 +5,7 @@ import type { FileHandle, FileSystem } from '@gregor/base'
 import { Coalesced } from '../concurrency.ts'
 import { ignoreMissing } from '../errors.ts'
 import { syncAfterWrites } from '../files/wrap-files.ts'
+import { DirectWriter } from './direct-writer.ts'
 import { diskSpace } from './disk-space.ts'
 import { copyOnWrite } from './own-copy.ts'
 
@@ -123,6 +124,16 @@ function isShared(descriptor: number): Promise<boolean> {
 }
 
 function nodeFileHandle(descriptor: number): FileHandle {
+  let direct: DirectWriter | undefined
+  const write = async (chunks: readonly Uint8Array[], position: number): Promise<void> => {
+    let at = position
+    let rest = dropWritten(chunks, 0)
+    while (rest.length > 0) {
+      const written = await writeSome(descriptor, rest.length > VECTOR_MAX ? rest.slice(0, VECTOR_MAX) : rest, at)
+      at += written
+      rest = dropWritten(rest, written)
+    }
+  }
   return {
     async read(target, position) {
       let filled = 0
@@ -134,19 +145,21 @@ function nodeFileHandle(descriptor: number): FileHandle {
       return filled
     },
 
-    async write(chunks, position) {
-      let at = position
-      let rest = chunks.filter((chunk) => chunk.length > 0)
-      while (rest.length > 0) {
-        const written = await writeSome(descriptor, rest.slice(0, VECTOR_MAX), at)
-        at += written
-        rest = dropWritten(rest, written)
-      }
+    write(chunks, position, hint) {
+      if (hint === undefined) return write(chunks, position)
+      direct ??= new DirectWriter(descriptor, write)
+      return direct.write(chunks, position)
     },
 
     sync: () => settled((done) => fs.fdatasync(descriptor, done)),
     truncate: (size) => settled((done) => fs.ftruncate(descriptor, size, done)),
-    close: () => settled((done) => fs.close(descriptor, done)),
+    async close() {
+      try {
+        await direct?.close()
+      } finally {
+        await settled((done) => fs.close(descriptor, done))
+      }
+    },
     size: async () => (await settled<fs.Stats>((done) => fs.fstat(descriptor, done))).size
   }
 }

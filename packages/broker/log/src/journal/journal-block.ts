@@ -34,6 +34,8 @@ interface JournalData {
   readonly position: number
   /** Complete batches with valid CRCs. */
   readonly chunks: readonly Buffer[]
+  /** The result of `encodeLabel` for this log, if the caller has cached it. */
+  readonly label?: Buffer
 }
 
 /** Invalidates all earlier entries of the log. */
@@ -47,7 +49,7 @@ export type JournalEntry = JournalData | JournalVoid
 
 /** An entry read from disk. `bytes` is undefined if the data is damaged. */
 export type ReadEntry =
-  | (Omit<JournalData, 'chunks'> & { readonly bytes: Buffer | undefined; readonly length: number })
+  | (Omit<JournalData, 'chunks' | 'label'> & { readonly bytes: Buffer | undefined; readonly length: number })
   | JournalVoid
 
 export interface ReadBlock {
@@ -57,20 +59,29 @@ export interface ReadBlock {
   readonly end: number
 }
 
+/** Encodes the fields that identify a log in the table: the length of its name, the name and the topic id. */
+export function encodeLabel({ name, topicId }: Pick<JournalEntry, 'name' | 'topicId'>): Buffer {
+  const label = Buffer.alloc(1 + Buffer.byteLength(name) + TOPIC_ID_BYTES)
+  const nameBytes = label.write(name, 1)
+  label.writeUInt8(nameBytes, 0)
+  label.write(topicId, 1 + nameBytes, 'base64url')
+  return label
+}
+
 export function encodeBlock(sequence: number, entries: readonly JournalEntry[]): Uint8Array[] {
+  const labels = entries.map((entry) => (entry.kind === 'data' ? entry.label : undefined) ?? encodeLabel(entry))
   let tableBytes = 0
-  for (const { name } of entries) tableBytes += ENTRY_BYTES + Buffer.byteLength(name)
+  for (const label of labels) tableBytes += 1 + label.length + LOCATION_BYTES
   // Uses Node's buffer pool, because a separate allocation would dominate the cost of a small block.
   const head = Buffer.allocUnsafe(BLOCK_HEADER_BYTES + tableBytes)
   const chunks: Uint8Array[] = [head]
   let at = BLOCK_HEADER_BYTES
   let payloadBytes = 0
-  for (const entry of entries) {
-    const nameBytes = head.write(entry.name, at + 2)
-    head.writeUInt8(KINDS[entry.kind], at)
-    head.writeUInt8(nameBytes, at + 1)
-    at += 2 + nameBytes
-    at += head.write(entry.topicId, at, TOPIC_ID_BYTES, 'base64url')
+  for (let index = 0; index < entries.length; index++) {
+    const entry = entries[index]!
+    head[at] = KINDS[entry.kind]
+    head.set(labels[index]!, at + 1)
+    at += 1 + labels[index]!.length
     if (entry.kind === 'data') {
       let length = 0
       let crc = 0

@@ -30,10 +30,14 @@ export interface JournalOptions {
   readonly onCommit: (bytes: number, grownBytes: number) => void
 }
 
+export interface JournalWriter {
+  /** Called once, when the entry is durable or its write has failed. Must not throw. */
+  written(error: Error | undefined): void
+}
+
 interface Waiting {
   readonly entry: JournalEntry
-  readonly done: () => void
-  readonly failed: (error: Error) => void
+  readonly writer: JournalWriter
 }
 
 interface JournalFile {
@@ -89,11 +93,16 @@ export class Journal {
 
   /** Resolves when the entry is durable. A rejection can be retried after a resource shortage, but not a disk error. */
   append(entry: JournalEntry): Promise<void> {
-    if (this.#failure !== undefined) return Promise.reject(this.#failure)
     return new Promise((resolve, reject) => {
-      this.#waiting.push({ entry, done: resolve, failed: reject })
-      this.#running ??= this.#run()
+      this.add(entry, { written: (error) => (error === undefined ? resolve() : reject(error)) })
     })
+  }
+
+  /** Like `append`, without a promise. */
+  add(entry: JournalEntry, writer: JournalWriter): void {
+    if (this.#failure !== undefined) return writer.written(this.#failure)
+    this.#waiting.push({ entry, writer })
+    this.#running ??= this.#run()
   }
 
   /** Durably voids the entries of a log. Call this before its files are truncated or replaced. */
@@ -128,15 +137,15 @@ export class Journal {
     await Promise.resolve()
     while (this.#waiting.length > 0) {
       const group = takeBlock(this.#waiting)
+      let failure: Error | undefined
       try {
         await this.#commit(group.map(({ entry }) => entry))
-        this.#hasFailedBlock = false
-        for (const { done } of group) done()
       } catch (error) {
-        this.#hasFailedBlock = true
-        if (transientErrorCode(error) !== undefined) for (const { failed } of group) failed(asError(error))
-        else this.#fail(asError(error), group)
+        failure = asError(error)
+        if (transientErrorCode(error) === undefined) this.#fail(failure)
       }
+      this.#hasFailedBlock = failure !== undefined
+      for (const { writer } of group) writer.written(failure)
       this.#beginPurge()
     }
     this.#beginPurge()
@@ -157,18 +166,21 @@ export class Journal {
     this.#checkpoint = this.#settle(file, { keepsSpare: false })
   }
 
-  #fail(error: Error, group: readonly Waiting[]): void {
+  #fail(error: Error): void {
     this.#failure = error
     this.#options.logger.error({ folder: this.#options.directory, error }, 'the journal failed and is no longer used')
-    for (const { failed } of [...group, ...this.#waiting.splice(0)]) failed(error)
+    for (const { writer } of this.#waiting.splice(0)) writer.written(error)
   }
 
   async #commit(entries: readonly JournalEntry[]): Promise<void> {
     const sequence = this.#sequence + 1
-    const file = await this.#fileFor(sequence)
+    const file = this.#usableFile ?? (await this.#fileFor(sequence))
     const chunks = encodeBlock(sequence, entries)
-    for (const { kind, name } of entries)
-      if (kind === 'data') for (const names of [file.logs, this.#written]) names.add(name)
+    for (const { kind, name } of entries) {
+      if (kind !== 'data' || file.logs.has(name)) continue
+      file.logs.add(name)
+      this.#written.add(name)
+    }
     const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0)
     const end = file.sizeBytes + bytes
     const growth = this.#growthBehind(file, end)
@@ -189,10 +201,15 @@ export class Journal {
     return Math.min(GROWTH_BYTES_MAX, Math.floor(this.#options.fileBytesMax / GROWTHS_PER_FILE))
   }
 
+  /** The current file, unless a new one is due. A full file stays in use until the previous one has been released. */
+  get #usableFile(): JournalFile | undefined {
+    const isFull = (this.#file?.sizeBytes ?? 0) >= this.#options.fileBytesMax
+    return isFull && this.#full === undefined ? undefined : this.#file
+  }
+
   async #fileFor(sequence: number): Promise<JournalFile> {
-    const { fileSystem, directory, fileBytesMax } = this.#options
+    const { fileSystem, directory } = this.#options
     const current = this.#file
-    if (current !== undefined && (current.sizeBytes < fileBytesMax || this.#full !== undefined)) return current
     const path = join(directory, offsetFileName(sequence, JOURNAL_SUFFIX))
     // The rename need not be durable yet, because nothing relies on the file until its directory is synced.
     if (this.#hasSpare) await fileSystem.rename(join(directory, JOURNAL_SPARE_FILE), path)

@@ -99,8 +99,13 @@ export class ProducerStateManager {
     const entry = this.#entryFor(batch.producerId)
     enterEpoch(entry, batch.producerEpoch)
     if (this.#postponed.size > 0) this.#postponed.delete(batch.producerId)
-    if (entry.batches.length === REMEMBERED_BATCHES) entry.batches.shift()
-    entry.batches.push({
+    const { batches } = entry
+    // `shift` would give up the array's first slot, so that nearly every append would have to reallocate the array.
+    if (batches.length === REMEMBERED_BATCHES) {
+      for (let at = 1; at < REMEMBERED_BATCHES; at++) batches[at - 1] = batches[at]!
+      batches.pop()
+    }
+    batches.push({
       lastSequence: lastSequence(batch),
       lastOffset: Offset(baseOffset + batch.lastOffsetDelta),
       offsetDelta: batch.lastOffsetDelta,

@@ -1,11 +1,15 @@
+import type { Offset } from '@gregor/base'
 import type { TailCache } from './tail-cache.ts'
+
+/** Followers may still need the batches above the high watermark. Those may use this many times a log's usual limit. */
+const UNCOMMITTED_FACTOR = 8
 
 /** The memory for recent batches, shared by all logs. Eviction starts with the log that has been idle the longest. */
 export class CacheBudget {
   readonly #bytesMax: number
   readonly #bytesMaxPerLog: number
-  /** The last known size of each log's cache, ordered by last append, oldest first. */
-  readonly #caches = new Map<TailCache, number>()
+  /** The caches that use memory, ordered by when they last changed in size, oldest first. */
+  readonly #caches = new Set<TailCache>()
   #bytes = 0
 
   constructor(options: { readonly bytesMax: number; readonly bytesMaxPerLog: number }) {
@@ -18,23 +22,23 @@ export class CacheBudget {
   }
 
   /** Records the size of a cache. If a limit is exceeded, evicts already written batches from any cache. */
-  account(cache: TailCache): void {
-    if (cache.memoryBytes > this.#bytesMaxPerLog) cache.evict(this.#bytesMaxPerLog)
-    const before = this.#caches.get(cache) ?? 0
-    if (cache.memoryBytes === before) return
+  account({ tail: cache, highWatermark }: { readonly tail: TailCache; readonly highWatermark: Offset }): void {
+    cache.evict(this.#bytesMaxPerLog, highWatermark)
+    cache.evict(this.#bytesMaxPerLog * UNCOMMITTED_FACTOR)
+    if (cache.memoryBytes === cache.accountedBytes) return
     this.#caches.delete(cache)
-    if (cache.memoryBytes > 0) this.#caches.set(cache, cache.memoryBytes)
-    this.#bytes += cache.memoryBytes - before
-    if (this.#bytes > this.#bytesMax) this.#evictOldest()
+    this.#record(cache)
+    for (const oldest of this.#caches) {
+      if (this.#bytes <= this.#bytesMax) return
+      oldest.evict(0)
+      this.#record(oldest)
+    }
   }
 
-  #evictOldest(): void {
-    for (const [cache, bytes] of this.#caches) {
-      cache.evict(0)
-      this.#bytes += cache.memoryBytes - bytes
-      if (cache.memoryBytes > 0) this.#caches.set(cache, cache.memoryBytes)
-      else this.#caches.delete(cache)
-      if (this.#bytes <= this.#bytesMax) return
-    }
+  #record(cache: TailCache): void {
+    this.#bytes += cache.memoryBytes - cache.accountedBytes
+    cache.accountedBytes = cache.memoryBytes
+    if (cache.memoryBytes > 0) this.#caches.add(cache)
+    else this.#caches.delete(cache)
   }
 }

@@ -1,4 +1,4 @@
-import { Offset } from '@gregor/base'
+import { bufferPool, type FileHandle, type Lease, Offset } from '@gregor/base'
 import {
   BATCH_HEADER_BYTES,
   batchBytesOf,
@@ -10,7 +10,6 @@ import {
 } from '@gregor/protocol'
 import { CorruptLogError } from '../errors.ts'
 import { segmentIndexOf, type LogServices, type LogState } from '../log-state.ts'
-import { readExactly } from '../segment/batch-scan.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { LogRead, ReadOptions } from '../types.ts'
 import { positionOf } from './locate-batch.ts'
@@ -26,47 +25,60 @@ export async function readFiles(
   from: Offset,
   options: ReadOptions
 ): Promise<LogRead> {
+  state.fileReadMs = services.clock.monotonicMs()
   for (const segment of state.segments.slice(segmentIndexOf(state, from))) {
     const position = await positionOf(state, services, segment, from)
     if (position === undefined) continue
-    const to = segment.writtenBytes
-    const records = await services.files.use(segment.path, 'write', (file) =>
-      readComplete(file, { ...options, position, to })
-    )
-    if (typeof records === 'number') return { records: NOTHING, nextOffset: from, neededBytes: records }
-    if (records === undefined) throw new CorruptLogError(`${segment.path} has no record batch at position ${position}`)
-    if (options.checkCrc === true) checkCrcs(records, { path: segment.path, position })
-    return finishRead(state, segment, { from, position, records, where: segment.path })
+    const { path, writtenBytes } = segment
+    const read = await services.files.use(path, 'write', (file) => readComplete(file, position, writtenBytes, options))
+    if (typeof read === 'number') return { records: NOTHING, nextOffset: from, neededBytes: read }
+    if (read === undefined) throw new CorruptLogError(`${path} has no record batch at position ${position}`)
+    const { records, lease } = read
+    if (options.checkCrc === true) checkCrcs(records, { path, position })
+    return { records, nextOffset: finishRead(state, segment, { from, position, records }), lease }
   }
   return { records: NOTHING, nextOffset: from }
 }
 
-type ReadableFile = Parameters<typeof readExactly>[0]
+interface LeasedRecords {
+  readonly records: Buffer
+  readonly lease: Lease
+}
 
 /**
  * Reads complete batches from `position` up to the limits, but always at least one batch. If the first batch exceeds
  * `batchBytesMax`, returns only its size. Returns undefined if there is no batch.
  */
 async function readComplete(
-  file: ReadableFile,
-  options: ReadOptions & { readonly position: number; readonly to: number }
-): Promise<Buffer | number | undefined> {
-  const { position, to, batchBytesMax = Infinity } = options
-  const wanted = Math.min(Math.max(options.maxBytes, BATCH_HEADER_BYTES), to - position)
-  let buffer = await readExactly(file, position, wanted)
-  if (buffer.length < BATCH_HEADER_BYTES || magicOf(buffer) !== MAGIC_V2) return undefined
-  const firstBytes = batchBytesOf(buffer)
+  file: FileHandle,
+  position: number,
+  to: number,
+  { maxBytes, upTo, minOneBatch, batchBytesMax = Infinity }: ReadOptions
+): Promise<LeasedRecords | number | undefined> {
+  let read = await readLeased(file, position, Math.min(Math.max(maxBytes, BATCH_HEADER_BYTES), to - position))
+  if (read.records.length < BATCH_HEADER_BYTES || magicOf(read.records) !== MAGIC_V2) return undefined
+  const firstBytes = batchBytesOf(read.records)
   if (firstBytes < BATCH_HEADER_BYTES || firstBytes > to - position) return undefined
-  if (options.minOneBatch && firstBytes > Math.max(options.maxBytes, batchBytesMax)) return firstBytes
-  if (options.minOneBatch && firstBytes > buffer.length) buffer = await readExactly(file, position, firstBytes)
+  if (minOneBatch && firstBytes > Math.max(maxBytes, batchBytesMax)) return firstBytes
+  if (minOneBatch && firstBytes > read.records.length) {
+    read.lease.release()
+    read = await readLeased(file, position, firstBytes)
+  }
+  const { records, lease } = read
   let end = 0
-  while (hasWholeBatch(buffer, end) && magicOf(buffer, end) === MAGIC_V2) {
-    if (lastOffsetOf(buffer, end) >= options.upTo) break
-    const next = end + batchBytesOf(buffer, end)
-    if (next > options.maxBytes && !(options.minOneBatch && end === 0)) break
+  while (hasWholeBatch(records, end) && magicOf(records, end) === MAGIC_V2) {
+    if (lastOffsetOf(records, end) >= upTo) break
+    const next = end + batchBytesOf(records, end)
+    if (next > maxBytes && !(minOneBatch && end === 0)) break
     end = next
   }
-  return buffer.subarray(0, end)
+  return { records: records.subarray(0, end), lease }
+}
+
+async function readLeased(file: FileHandle, position: number, length: number): Promise<LeasedRecords> {
+  const lease = bufferPool.take(length)
+  const filled = await file.read(lease.bytes.subarray(0, length), position)
+  return { records: lease.bytes.subarray(0, filled), lease }
 }
 
 export function checkCrcs(records: Buffer, where: { readonly path: string; readonly position: number }): void {
@@ -78,21 +90,21 @@ export function checkCrcs(records: Buffer, where: { readonly path: string; reado
 export const wrongChecksum = (path: string, position: number): CorruptLogError =>
   new CorruptLogError(`${path} has a record batch with a wrong checksum at position ${position}`)
 
+/** Returns the offset after the records, and remembers its position for the next read. */
 function finishRead(
   state: LogState,
   segment: Segment,
-  read: { readonly from: Offset; readonly position: number; readonly records: Buffer; readonly where: string }
-): LogRead {
-  const { from, position, records } = read
-  if (records.length === 0) return { records, nextOffset: from }
+  { from, position, records }: { readonly from: Offset; readonly position: number; readonly records: Buffer }
+): Offset {
+  if (records.length === 0) return from
   let last = 0
   for (let at = 0; at < records.length; at += batchBytesOf(records, at)) last = at
   const nextOffset = Offset(lastOffsetOf(records, last) + 1)
   if (nextOffset <= from)
-    throw new CorruptLogError(`${read.where} has offset ${nextOffset - 1} at position ${position + last}`)
+    throw new CorruptLogError(`${segment.path} has offset ${nextOffset - 1} at position ${position + last}`)
   rememberPosition(state, nextOffset, { segment, position: position + records.length })
   state.readAhead.delete(from)
-  return { records, nextOffset }
+  return nextOffset
 }
 
 function rememberPosition(

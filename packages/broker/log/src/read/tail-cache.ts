@@ -1,12 +1,13 @@
-import { invariant, type Offset } from '@gregor/base'
+import { bufferPool, invariant, type Lease, type Offset, POOLED_BYTES_MAX } from '@gregor/base'
 import type { Segment } from '../segment/segment.ts'
+import type { LogRead, ReadOptions } from '../types.ts'
 
+const NO_RECORDS = Buffer.alloc(0)
 const FIRST_SLAB_BYTES = 4096
 const SLAB_BYTES_MAX = 256 * 1024
-/** A batch of at least this size becomes its own slab without a copy, if it fills at least half of its buffer. */
-const ADOPT_BYTES_MIN = 64 * 1024
-/** Memory overhead per batch. */
-const BATCH_OVERHEAD_BYTES = 32
+/** The memory overhead per batch is 32 bytes. It is counted in steps, so that most appends leave the total unchanged. */
+const OVERHEAD_STEP_BATCHES = 16
+const OVERHEAD_STEP_BYTES = 32 * OVERHEAD_STEP_BATCHES
 
 /** Recent batches of one segment, laid out contiguously as in its file. */
 interface Slab {
@@ -14,9 +15,11 @@ interface Slab {
   /** Position of the first byte in the segment's file. */
   readonly filePosition: number
   readonly bytes: Buffer
+  /** Undefined if the slab is a single batch that is too large for the pool, and was not copied. */
+  readonly lease: Lease | undefined
   usedBytes: number
-  /** For each batch: its base offset, the offset after its last record, and its position in `bytes`. */
-  readonly baseOffsets: Offset[]
+  readonly baseOffset: Offset
+  /** For each batch: the offset after its last record, and its position in `bytes`. */
   readonly nextOffsets: Offset[]
   readonly positions: number[]
 }
@@ -30,24 +33,16 @@ export interface CachedBatch {
   readonly nextOffset: Offset
 }
 
-export interface TailRead {
-  readonly from: Offset
-  readonly maxBytes: number
-  readonly upTo: Offset
-  readonly minOneBatch: boolean
-}
-
 /**
  * Caches the newest batches of a log, so that followers and consumers at the tail are served without I/O. Batches stay
  * at least until they are written to the file, and longer if memory allows.
  *
- * Batches are copied into slabs, so that all readers get adjacent batches as a single view. Keeping views of the
- * network buffer would avoid that copy, but has two drawbacks. A request with batches for many partitions would stay in
- * memory until the least active partition evicted its batch, and every multi-batch read would need a copy. Only a large
- * batch that fills its buffer is kept without copying. Slabs start small and double in size, so a low-traffic log uses
- * little memory.
+ * Batches are copied into pooled slabs, so that network buffers can be reused immediately and readers get adjacent
+ * batches as a single view. Slabs start small and double in size, so a low-traffic log uses little memory.
  */
 export class TailCache {
+  /** The size that the `CacheBudget` last recorded for this cache. */
+  accountedBytes = 0
   #slabs: Slab[] = []
   #memoryBytes = 0
   #nextSlabBytes = FIRST_SLAB_BYTES
@@ -58,63 +53,67 @@ export class TailCache {
 
   /** The first cached offset, or undefined if the cache is empty. */
   get startOffset(): Offset | undefined {
-    return this.#slabs[0]?.baseOffsets[0]
+    return this.#slabs[0]?.baseOffset
   }
 
-  /** Appends a batch of `segment`. Returns the additional memory used. */
-  append(segment: Segment, filePosition: number, batch: CachedBatch): number {
-    const before = this.#memoryBytes
+  append(segment: Segment, filePosition: number, batch: CachedBatch): void {
     const slab = this.#slabFor(segment, filePosition, batch)
-    if (!isAdopted(slab, batch)) {
-      batch.source.copy(slab.bytes, slab.usedBytes, batch.at, batch.at + batch.sizeBytes)
-    }
-    slab.baseOffsets.push(batch.baseOffset)
+    if (slab.lease !== undefined) batch.source.copy(slab.bytes, slab.usedBytes, batch.at, batch.at + batch.sizeBytes)
+    if (slab.positions.length % OVERHEAD_STEP_BATCHES === 0) this.#memoryBytes += OVERHEAD_STEP_BYTES
     slab.nextOffsets.push(batch.nextOffset)
     slab.positions.push(slab.usedBytes)
     slab.usedBytes += batch.sizeBytes
-    this.#memoryBytes += BATCH_OVERHEAD_BYTES
-    return this.#memoryBytes - before
   }
 
   /** Reads complete batches from `from`, which must be below the log end. Returns undefined on a cache miss. */
-  read(wanted: TailRead): { readonly records: Buffer; readonly nextOffset: Offset } | undefined {
-    let index = this.#slabIndexOf(wanted.from)
+  read(from: Offset, { maxBytes, upTo, minOneBatch }: ReadOptions): LogRead | undefined {
+    let index = this.#slabIndexOf(from)
     if (index < 0) return undefined
     // The offset may fall into a gap between two slabs if a follower has replicated a compacted log.
-    if (this.#slabs[index]!.nextOffsets.at(-1)! <= wanted.from) index++
+    if (this.#slabs[index]!.nextOffsets.at(-1)! <= from) index++
+    const first = this.#slabs[index]
     const parts: Buffer[] = []
-    let room = wanted.maxBytes
-    let nextOffset = wanted.from
+    let bytes = 0
+    let nextOffset = from
     for (; index < this.#slabs.length; index++) {
       const slab = this.#slabs[index]!
-      const must = wanted.minOneBatch && parts.length === 0
-      const taken = takeBatches(slab, { from: nextOffset, upTo: wanted.upTo, maxBytes: room, must })
+      const must = minOneBatch && parts.length === 0
+      const taken = takeBatches(slab, { from: nextOffset, upTo, maxBytes: maxBytes - bytes, must })
       if (taken === undefined) break
       parts.push(slab.bytes.subarray(taken.start, taken.end))
-      room -= taken.end - taken.start
+      bytes += taken.end - taken.start
       nextOffset = taken.nextOffset
       if (taken.end < slab.usedBytes) break
     }
-    return { records: parts.length === 1 ? parts[0]! : Buffer.concat(parts), nextOffset }
+    if (parts.length === 1) return { records: parts[0]!, nextOffset, lease: first!.lease?.share() }
+    if (parts.length === 0) return { records: NO_RECORDS, nextOffset, lease: undefined }
+    const lease = bufferPool.take(bytes)
+    let filled = 0
+    for (const part of parts) filled += part.copy(lease.bytes, filled)
+    return { records: lease.bytes.subarray(0, bytes), nextOffset, lease }
   }
 
-  /** Returns the bytes of `segment` between two file positions. Unwritten bytes are always cached. */
+  /**
+   * Returns the cached bytes of `segment` between two file positions. Unwritten bytes are always cached. The views are
+   * valid only until their bytes are written to the file, because a slab may be evicted and reused from then on.
+   */
   bytesOf(segment: Segment, from: number, to: number): Buffer[] {
     const chunks: Buffer[] = []
-    for (const slab of this.#slabs) {
+    for (let index = this.#slabs.length - 1; index >= 0; index--) {
+      const slab = this.#slabs[index]!
+      if (slab.segment !== segment) continue
       const start = Math.max(from - slab.filePosition, 0)
       const end = Math.min(to - slab.filePosition, slab.usedBytes)
-      if (slab.segment === segment && start < end) chunks.push(slab.bytes.subarray(start, end))
+      if (start < end) chunks.push(slab.bytes.subarray(start, end))
+      if (slab.filePosition <= from) break
     }
-    return chunks
+    return chunks.toReversed()
   }
 
-  /** Drops the oldest fully written slabs until `keepBytes` are left. Returns the memory freed. */
-  evict(keepBytes: number): number {
-    const before = this.#memoryBytes
-    while (this.#memoryBytes > keepBytes && this.#slabs.length > 0 && isWritten(this.#slabs[0]!)) this.#dropFirst()
+  /** Drops the oldest slabs that are fully written and end at or below `upTo`, until `keepBytes` are left. */
+  evict(keepBytes: number, upTo = Infinity): void {
+    while (this.#memoryBytes > keepBytes && isEvictable(this.#slabs[0]!, upTo)) this.#dropFirst()
     if (this.#slabs.length === 0) this.#nextSlabBytes = FIRST_SLAB_BYTES
-    return before - this.#memoryBytes
   }
 
   /** Drops the batches of `segment` and of all earlier segments, whose files are being rewritten or deleted. */
@@ -122,39 +121,36 @@ export class TailCache {
     while (this.#slabs.length > 0 && this.#slabs[0]!.segment.baseOffset <= segment.baseOffset) this.#dropFirst()
   }
 
-  /** Drops everything, written or not. Returns the memory freed. */
-  clear(): number {
-    const before = this.#memoryBytes
+  /** Drops everything, written or not. The slabs are not reused, because a write to a failed disk may still use them. */
+  clear(): void {
     this.#slabs = []
     this.#memoryBytes = 0
     this.#nextSlabBytes = FIRST_SLAB_BYTES
-    return before
   }
 
   #slabFor(segment: Segment, filePosition: number, batch: CachedBatch): Slab {
     const last = this.#slabs.at(-1)
     if (last !== undefined && last.segment === segment && last.bytes.length - last.usedBytes >= batch.sizeBytes) {
-      invariant(last.filePosition + last.usedBytes === filePosition, 'the batches in a slab must be contiguous', {
-        filePosition
-      })
+      invariant(last.filePosition + last.usedBytes === filePosition, 'the batches in a slab must be contiguous')
       return last
     }
-    const bytes = isWorthAdopting(batch)
-      ? batch.source.subarray(batch.at, batch.at + batch.sizeBytes)
-      : Buffer.allocUnsafeSlow(Math.max(this.#nextSlabBytes, batch.sizeBytes))
+    const lease = isWorthAdopting(batch) ? undefined : bufferPool.take(Math.max(this.#nextSlabBytes, batch.sizeBytes))
+    const bytes = lease?.bytes ?? batch.source.subarray(batch.at, batch.at + batch.sizeBytes)
     this.#nextSlabBytes = Math.min(this.#nextSlabBytes * 2, SLAB_BYTES_MAX)
-    const slab: Slab = { segment, filePosition, bytes, usedBytes: 0, baseOffsets: [], nextOffsets: [], positions: [] }
+    const { baseOffset } = batch
+    const slab: Slab = { segment, filePosition, bytes, lease, usedBytes: 0, baseOffset, nextOffsets: [], positions: [] }
     this.#slabs.push(slab)
     this.#memoryBytes += bytes.length
     return slab
   }
 
   #slabIndexOf(offset: Offset): number {
+    if ((this.#slabs.at(-1)?.baseOffset ?? 0) <= offset) return this.#slabs.length - 1
     let low = 0
     let high = this.#slabs.length
     while (low < high) {
       const middle = (low + high) >>> 1
-      if (this.#slabs[middle]!.baseOffsets[0]! > offset) high = middle
+      if (this.#slabs[middle]!.baseOffset > offset) high = middle
       else low = middle + 1
     }
     return low - 1
@@ -162,21 +158,19 @@ export class TailCache {
 
   #dropFirst(): void {
     const slab = this.#slabs.shift()!
-    this.#memoryBytes -= slab.bytes.length + slab.positions.length * BATCH_OVERHEAD_BYTES
+    const steps = Math.ceil(slab.positions.length / OVERHEAD_STEP_BATCHES)
+    this.#memoryBytes -= slab.bytes.length + steps * OVERHEAD_STEP_BYTES
+    slab.lease?.release()
   }
 }
 
+/** The source of such a large batch is never reused, so the cache can keep the source instead of a copy. */
 function isWorthAdopting(batch: CachedBatch): boolean {
-  return batch.sizeBytes >= ADOPT_BYTES_MIN && batch.sizeBytes * 2 >= batch.source.buffer.byteLength
+  return batch.sizeBytes > POOLED_BYTES_MAX && batch.sizeBytes * 2 >= batch.source.buffer.byteLength
 }
 
-/** Whether the slab is a single batch that was not copied. */
-function isAdopted(slab: Slab, batch: CachedBatch): boolean {
-  return slab.bytes.buffer === batch.source.buffer
-}
-
-function isWritten(slab: Slab): boolean {
-  return slab.filePosition + slab.usedBytes <= slab.segment.writtenBytes
+function isEvictable(slab: Slab, upTo: number): boolean {
+  return slab.filePosition + slab.usedBytes <= slab.segment.writtenBytes && slab.nextOffsets.at(-1)! <= upTo
 }
 
 /** Returns the index of the first batch that ends at or after `offset`. */
@@ -203,8 +197,9 @@ function takeBatches(
 
 /** Returns the number of leading values for which `test` is true. The values must be in ascending order. */
 function countWhile<Value>(values: readonly Value[], test: (value: Value) => boolean): number {
-  let low = 0
+  // Most reads are for the newest batch, so check the end before searching.
   let high = values.length
+  let low = high > 1 && test(values[high - 2]!) ? high - 1 : 0
   while (low < high) {
     const middle = (low + high) >>> 1
     if (test(values[middle]!)) low = middle + 1

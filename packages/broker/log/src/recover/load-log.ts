@@ -237,6 +237,8 @@ async function assemble(
     markOffset: -1,
     markRequested: false,
     readAhead: new SparseMap(),
+    fileReadMs: -Infinity,
+    isFollowing: false,
     generation: 0,
     swaps: 0,
     swapping: undefined,

@@ -107,7 +107,7 @@ function cutMemory(state: LogState, services: LogServices, segment: Segment, end
   state.generation++
   state.readAhead.clear()
   state.tail.clear()
-  services.cacheBudget.account(state.tail)
+  services.cacheBudget.account(state)
   state.logEndOffset = end
   state.flushedOffset = Offset(Math.min(state.flushedOffset, end))
   state.syncedOffset = Offset(Math.min(state.syncedOffset, end))

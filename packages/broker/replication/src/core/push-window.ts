@@ -1,4 +1,4 @@
-import { Offset } from '@gregor/base'
+import type { Lease, Offset } from '@gregor/base'
 
 /** Bytes in flight to a follower, up to `endOffset`. */
 interface Sent {
@@ -6,6 +6,8 @@ interface Sent {
   bytes: number
   readonly catchUp: boolean
   readonly atMs: number
+  /** Released on acknowledgement, which proves that the connection has finished with the records. */
+  readonly lease: Lease | undefined
 }
 
 /** Bytes in flight: the total, and how many of them are catch-up traffic. */
@@ -37,8 +39,8 @@ export class PushWindow {
     return { total: this.#total, catchUp: this.#catchUp }
   }
 
-  sent(endOffset: Offset, bytes: number, catchUp: boolean, atMs: number): void {
-    this.#sent.push({ endOffset, bytes, catchUp, atMs })
+  sent(endOffset: Offset, bytes: number, catchUp: boolean, atMs: number, lease?: Lease): void {
+    this.#sent.push({ endOffset, bytes, catchUp, atMs, lease })
     this.#total += bytes
     if (catchUp) this.#catchUp += bytes
   }
@@ -47,7 +49,8 @@ export class PushWindow {
   acknowledge(flushedOffset: Offset): WindowBytes {
     const before = this.bytes
     while (this.#head < this.#sent.length && this.#sent[this.#head]!.endOffset <= flushedOffset) {
-      const { bytes, catchUp } = this.#sent[this.#head++]!
+      const { bytes, catchUp, lease } = this.#sent[this.#head++]!
+      lease?.release()
       this.#total -= bytes
       if (catchUp) this.#catchUp -= bytes
     }
@@ -67,9 +70,12 @@ export class PushWindow {
     return { total: before.total - this.#total, catchUp: before.catchUp - this.#catchUp }
   }
 
-  /** Frees the entire window when the session ends. */
+  /** Frees the entire window when the session ends. The leases are kept, as the connection may still be sending. */
   clear(): WindowBytes {
-    return this.acknowledge(Offset(Number.MAX_SAFE_INTEGER))
+    const freed = this.bytes
+    this.#sent = []
+    this.#head = this.#total = this.#catchUp = 0
+    return freed
   }
 
   #compact(): void {

@@ -107,6 +107,7 @@ export class FollowerStream {
     this.#liveness = this.#watch(stream)
     for (const following of this.#followings.values()) this.#ask(following)
     stream.listen({
+      copiesBytes: true,
       onMessage: (message) => this.#onMessage(stream, message),
       onWritable: () => this.#flush.ask(),
       onEnd: (end) => this.#onEnd(stream, end)

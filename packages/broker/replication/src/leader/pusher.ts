@@ -247,7 +247,7 @@ export class Pusher implements SessionOwner {
     return leader?.waitsFor(follower) === false && isThrottled(throttled, index, follower)
   }
 
-  #pushRecords(session: PushSession, { records, nextOffset, release }: HeldRead, catchUp: boolean): void {
+  #pushRecords(session: PushSession, { records, nextOffset, lease, release }: HeldRead, catchUp: boolean): void {
     const { messageBytesMax, wholePushBytesMax } = this.#context.limits
     const takesParts = this.#stream.takesParts()
     if (records.length === 0) return release?.()
@@ -258,7 +258,7 @@ export class Pusher implements SessionOwner {
     session.readOffset = session.nextOffset
     session.nextOffset = nextOffset
     const countedBytes = Math.min(records.length, this.#stream.windowBytes / 2)
-    session.window.sent(nextOffset, countedBytes, catchUp, this.#context.clock.monotonicMs())
+    session.window.sent(nextOffset, countedBytes, catchUp, this.#context.clock.monotonicMs(), lease)
     this.#inFlight.add(session)
     this.#windowBytes += countedBytes
     if (catchUp) this.#catchUpBytes += countedBytes

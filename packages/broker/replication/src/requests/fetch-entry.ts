@@ -109,6 +109,7 @@ export function fetched(log: PartitionLog, records: Buffer, divergingEpoch?: Epo
     lastStableOffset: log.lastStableOffset,
     logStartOffset: log.logStartOffset,
     records,
+    lease: undefined,
     aborted: undefined,
     divergingEpoch,
     leaderHint: undefined

@@ -242,13 +242,13 @@ class DelayedFetch implements FetchWatcher, Expiring {
     )
   }
 
-  #take({ log, partition, role }: Readable, { records, aborted }: LogRead): void {
+  #take({ log, partition, role }: Readable, { records, aborted, lease }: LogRead): void {
     if (records.length > 0) this.#empty = false
     this.#bytesLeft -= records.length
     this.#bytesRead += records.length
     partition.meters.bytesOut.inc(records.length)
     if (role.kind === 'follower') this.#fetcher.context.meters.followerBytesOut.inc(records.length)
-    this.#outcomes.push({ ...fetched(log, records), aborted })
+    this.#outcomes.push({ ...fetched(log, records), aborted, lease })
   }
 
   /** A leader that was fenced during the file read must not return the records. (P14) */

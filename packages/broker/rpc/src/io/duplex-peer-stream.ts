@@ -81,6 +81,7 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
     this.#handlers = handlers
     if (this.#end !== undefined) return this.#report(this.#end)
     this.#options.pipe.read({
+      copiesBytes: handlers.copiesBytes === true,
       onMessage: (bytes) => this.#receive(bytes),
       onUnreadable: (what) => this.#break(`${this.#options.peer} sent ${what}`, what === compressedMessage)
     })

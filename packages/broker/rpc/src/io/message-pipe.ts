@@ -10,6 +10,7 @@ interface Call {
 }
 
 interface Reader {
+  readonly copiesBytes: boolean
   readonly onMessage: (bytes: Buffer) => void
   /** Called if the peer sent something that makes the rest of the stream unreadable. */
   readonly onUnreadable: (what: string) => void
@@ -45,6 +46,13 @@ export class MessagePipe {
     if (stream === undefined || stream.readableDidRead) return
     this.#direct = stream
     stream.removeAllListeners('data').on('data', (chunk: Buffer) => this.#receive(stream, chunk))
+    // Node pushes each HTTP/2 frame of 16 KiB separately. Skipping the stream's own bookkeeping saves a tick per frame.
+    const push = stream.push.bind(stream)
+    stream.push = (chunk: Buffer | null): boolean => {
+      if (chunk === null || stream.readableFlowing !== true || stream.readableLength > 0) return push(chunk)
+      this.#receive(stream, chunk)
+      return true
+    }
   }
 
   /** Calls `written` once the message has been written to the connection. */
@@ -65,6 +73,7 @@ export class MessagePipe {
   /** Until this is called, flow control holds back the peer's messages. */
   read(reader: Reader): void {
     this.#reader = reader
+    this.#splitter.reusesBuffers = reader.copiesBytes
     this.#call.on('data', reader.onMessage)
     this.#direct?.resume()
   }

@@ -1,5 +1,6 @@
 // gRPC message framing ("Length-Prefixed-Message" in gRPC over HTTP/2): a one-byte compressed flag, a four-byte length,
 // and the message.
+import { bufferPool, type Lease, POOLED_BYTES_MAX } from '@gregor/base'
 import type { PreparedMessage } from './codec.ts'
 import { WireWriter } from './wire-writer.ts'
 
@@ -67,8 +68,13 @@ class ChunkWriter extends WireWriter {
 
 /** Splits a byte stream into messages. A message is copied only if it spans chunks, and is otherwise a view. */
 export class MessageSplitter {
+  /** If true, a message is valid only until `onMessage` returns, and its buffer is then reused. */
+  reusesBuffers = false
   readonly #messageBytesMax: number
+  /** The received part of an incomplete prefix or message: either as pieces, or copied into a pooled buffer. */
   #pieces: Buffer[] = []
+  #lease: Lease | undefined
+  #filledBytes = 0
   #isInPrefix = true
   /** Bytes still needed to complete the current prefix or message. */
   #missingBytes = PREFIX_BYTES
@@ -86,7 +92,10 @@ export class MessageSplitter {
       this.#isInPrefix = !this.#isInPrefix
       if (this.#isInPrefix) {
         this.#missingBytes = PREFIX_BYTES
+        const lease = this.#lease
+        this.#lease = undefined
         onMessage(whole)
+        lease?.release()
         continue
       }
       const length = whole.readUInt32BE(1)
@@ -95,12 +104,26 @@ export class MessageSplitter {
         return `a message of ${length} bytes, over the limit of ${this.#messageBytesMax}`
       this.#missingBytes = length
     }
-    if (at < chunk.length) this.#pieces.push(at === 0 ? chunk : chunk.subarray(at))
+    if (at < chunk.length) this.#keep(at === 0 ? chunk : chunk.subarray(at))
     this.#missingBytes -= chunk.length - at
     return undefined
   }
 
+  #keep(piece: Buffer): void {
+    const isFirst = this.#lease === undefined && this.#pieces.length === 0
+    if (isFirst && this.reusesBuffers && !this.#isInPrefix && this.#missingBytes <= POOLED_BYTES_MAX) {
+      this.#lease = bufferPool.take(this.#missingBytes)
+      this.#filledBytes = 0
+    }
+    if (this.#lease === undefined) this.#pieces.push(piece)
+    else this.#filledBytes += piece.copy(this.#lease.bytes, this.#filledBytes)
+  }
+
   #completedBy(last: Buffer): Buffer {
+    if (this.#lease !== undefined) {
+      this.#keep(last)
+      return this.#lease.bytes.subarray(0, this.#filledBytes)
+    }
     if (this.#pieces.length === 0) return last
     const whole = Buffer.concat([...this.#pieces, last])
     this.#pieces = []

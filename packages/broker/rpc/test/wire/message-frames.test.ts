@@ -32,6 +32,25 @@ describe('frameMessage', () => {
 })
 
 describe('MessageSplitter', () => {
+  test.each([false, true])(
+    'with reusesBuffers=%s, delivers large messages intact and reuses only as allowed',
+    (reuses) => {
+      const messages = [70_000, 16_384, 1, 300_000].map((size) => Buffer.alloc(size, `${size} `))
+      const bytes = Buffer.concat(messages.map(prefixed))
+      const splitter = new MessageSplitter(1_000_000)
+      splitter.reusesBuffers = reuses
+      const [views, intact] = [[] as Buffer[], [] as boolean[]]
+      for (let at = 0; at < bytes.length; at += 16_384) {
+        splitter.push(bytes.subarray(at, at + 16_384), (message) => {
+          intact.push(message.equals(messages[views.length]!))
+          views.push(message)
+        })
+      }
+      expect(intact).toEqual([true, true, true, true])
+      expect(views.map((view, index) => view.equals(messages[index]!))).toEqual([!reuses, !reuses, true, !reuses])
+    }
+  )
+
   test('finds all messages, including empty ones, regardless of the chunk boundaries', () => {
     fc.assert(
       fc.property(fc.array(fc.string()), fc.integer({ min: 1, max: 40 }), (texts, chunkBytes) => {

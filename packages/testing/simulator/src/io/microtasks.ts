@@ -1,4 +1,5 @@
 import { setFlagsFromString } from 'node:v8'
+import { bufferPool } from '@gregor/base'
 import { avoidNodeAbort } from '@gregor/server/node'
 
 const unhandled: unknown[] = []
@@ -15,6 +16,7 @@ export function inCallback<Value>(task: () => Value): Promise<Value> {
   if (!watching) {
     watching = true
     avoidNodeAbort()
+    bufferPool.poisons = true
     process.on('unhandledRejection', (reason) => unhandled.push(reason))
   }
   return new Promise((resolve, reject) => {

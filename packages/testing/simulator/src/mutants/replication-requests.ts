@@ -74,7 +74,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
   {
     name: 'fetch-from-follower-without-aborted',
     in: 'take',
-    find: 'this.#outcomes.push({ ...fetched(log, records), aborted });',
+    find: 'this.#outcomes.push({ ...fetched(log, records), aborted, lease });',
     replace: "this.#outcomes.push({ ...fetched(log, records), aborted: role.kind === 'follower' ? [] : aborted });",
     breaks: 'A follower does not report aborted transactions to consumers.',
     violates: ['T6']

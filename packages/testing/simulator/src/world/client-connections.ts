@@ -180,7 +180,10 @@ class Connection implements ClientConnection, Conversation {
       clock: options.clock,
       scheduler: options.scheduler,
       effects: {
-        send: (chunks) => this.#respond(chunks),
+        send: (chunks, onSent) => {
+          this.#respond(chunks)
+          onSent?.()
+        },
         close: () => this.closeFromServer(),
         ready: () => this.#pump()
       }

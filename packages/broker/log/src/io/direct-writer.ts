@@ -1,0 +1,161 @@
+import * as fs from 'node:fs'
+import { statfs } from 'node:fs/promises'
+import { promisify } from 'node:util'
+import { allocateHugePage, HUGE_PAGE_BYTES } from './huge-pages.ts'
+
+/** The alignment of positions, lengths and memory that direct I/O needs on common disks. */
+const BLOCK_BYTES = 4096
+/** Below this size, the two extra writes for the unaligned ends cost more than direct I/O saves. */
+const DIRECT_BYTES_MIN = 192 * 1024
+const STAGE_BYTES = HUGE_PAGE_BYTES / 2
+/** Each file needs a second descriptor. The limit keeps these within the descriptors that a broker holds in reserve. */
+const FILES_MAX = 16
+/** ext4 and XFS keep direct and buffered access to one file coherent. The values are from statfs(2). */
+const FILE_SYSTEM_TYPES: ReadonlySet<number> = new Set([0xef53, 0x58465342])
+
+type Write = (chunks: readonly Uint8Array[], position: number) => Promise<void>
+
+interface Target {
+  readonly descriptor: number
+  readonly stage: Uint8Array
+}
+
+interface Data {
+  readonly chunks: readonly Uint8Array[]
+  readonly bytes: number
+  readonly position: number
+}
+
+const [open, write, close] = [promisify(fs.open), promisify(fs.write), promisify(fs.close)]
+
+let openFiles = 0
+
+/** Aligned buffers for direct writes. They are huge pages, because scattered pages can halve a virtual disk's speed. */
+export class Stages {
+  readonly #allocate: () => Uint8Array | undefined
+  readonly #unused: Uint8Array[] = []
+
+  constructor(allocate = allocateHugePage as () => Uint8Array | undefined) {
+    this.#allocate = allocate
+  }
+
+  /** Returns undefined if aligned memory is not available. */
+  take(): Uint8Array | undefined {
+    const page = this.#unused.length === 0 ? this.#allocate() : undefined
+    if (page !== undefined) this.#unused.push(page.subarray(0, STAGE_BYTES), page.subarray(STAGE_BYTES))
+    return this.#unused.pop()
+  }
+
+  put(stage: Uint8Array): void {
+    this.#unused.push(stage)
+  }
+}
+
+const sharedStages = new Stages()
+
+/**
+ * Writes to a file with O_DIRECT, which takes a third of the CPU time of a write through the page cache, and leaves that
+ * cache to data that is read. Falls back to buffered writes wherever direct I/O is unavailable. A direct write is not
+ * durable until the file is synced, like any other write (ADR 0024).
+ */
+export class DirectWriter {
+  readonly #path: string
+  readonly #writeBuffered: Write
+  readonly #stages: Stages
+  #direct: Promise<number | undefined> | undefined
+  #isSupported = true
+
+  constructor(descriptor: number, writeBuffered: Write, stages = sharedStages) {
+    // This path refers to the open file even if the file has been renamed or replaced.
+    this.#path = `/proc/self/fd/${descriptor}`
+    this.#writeBuffered = writeBuffered
+    this.#stages = stages
+  }
+
+  /** The parts are written in sequence, because concurrent direct and buffered writes could leave stale cached pages. */
+  async write(chunks: readonly Uint8Array[], position: number): Promise<void> {
+    const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0)
+    const stage = bytes < DIRECT_BYTES_MIN || !this.#isSupported ? undefined : this.#stages.take()
+    if (stage === undefined) return this.#writeBuffered(chunks, position)
+    let done = 0
+    try {
+      const descriptor = await this.#open()
+      if (descriptor !== undefined) done = await this.#writeAligned({ descriptor, stage }, { chunks, bytes, position })
+    } finally {
+      this.#stages.put(stage)
+    }
+    await this.#writeBuffered(slice(chunks, done, bytes), position + done)
+  }
+
+  /** Writes everything up to the last block boundary, and returns the number of bytes written. */
+  async #writeAligned(target: Target, { chunks, bytes, position }: Data): Promise<number> {
+    let done = (BLOCK_BYTES - (position % BLOCK_BYTES)) % BLOCK_BYTES
+    await this.#writeBuffered(slice(chunks, 0, done), position)
+    while (bytes - done >= BLOCK_BYTES) {
+      const length = Math.min(STAGE_BYTES, bytes - done - ((bytes - done) % BLOCK_BYTES))
+      const written = await this.#writeBlocks(target, slice(chunks, done, done + length), position + done)
+      done += written
+      // After a short write, the final buffered write either completes the data or reports the error.
+      if (written < length) break
+    }
+    return done
+  }
+
+  async close(): Promise<void> {
+    const opening = this.#direct
+    this.#isSupported = false
+    this.#direct = undefined
+    const descriptor = await opening
+    if (descriptor === undefined) return
+    openFiles--
+    await close(descriptor)
+  }
+
+  #open(): Promise<number | undefined> | undefined {
+    if (!this.#isSupported) return undefined
+    if (this.#direct !== undefined || openFiles >= FILES_MAX) return this.#direct
+    openFiles++
+    this.#direct = openDirect(this.#path).then((descriptor) => {
+      if (descriptor === undefined) openFiles--
+      return descriptor
+    })
+    return this.#direct
+  }
+
+  async #writeBlocks({ descriptor, stage }: Target, chunks: readonly Uint8Array[], position: number): Promise<number> {
+    let length = 0
+    for (const chunk of chunks) {
+      stage.set(chunk, length)
+      length += chunk.length
+    }
+    try {
+      return (await write(descriptor, stage, 0, length, position)).bytesWritten
+    } catch (error) {
+      // The disk requires a larger alignment.
+      if ((error as NodeJS.ErrnoException).code !== 'EINVAL') throw error
+      this.#isSupported = false
+      return 0
+    }
+  }
+}
+
+async function openDirect(path: string): Promise<number | undefined> {
+  try {
+    if (!FILE_SYSTEM_TYPES.has((await statfs(path)).type)) return undefined
+    return await open(path, fs.constants.O_WRONLY | fs.constants.O_DIRECT)
+  } catch {
+    return undefined
+  }
+}
+
+/** Returns views of the bytes from `start` to `end` of the concatenated chunks. */
+function slice(chunks: readonly Uint8Array[], start: number, end: number): Uint8Array[] {
+  const views: Uint8Array[] = []
+  let at = 0
+  for (const chunk of chunks) {
+    const [from, to] = [Math.max(start - at, 0), Math.min(end - at, chunk.length)]
+    if (from < to) views.push(chunk.subarray(from, to))
+    at += chunk.length
+  }
+  return views
+}

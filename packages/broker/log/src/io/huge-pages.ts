@@ -1,0 +1,55 @@
+/** The size of a transparent huge page on x64, and on arm64 with 4 KiB pages. */
+export const HUGE_PAGE_BYTES = 2 * 1024 * 1024
+/** From madvise(2). */
+const MADV_HUGEPAGE = 14
+
+/** The part of `node:ffi` (Node 26) that is used here. */
+interface Ffi {
+  dlopen(path: null, signatures: object): { readonly functions: Libc }
+  toBuffer(pointer: bigint, length: number, copy: boolean): Buffer
+}
+
+interface Libc {
+  aligned_alloc(alignment: bigint, bytes: bigint): bigint
+  madvise(pointer: bigint, bytes: bigint, advice: number): number
+}
+
+const SIGNATURES = {
+  aligned_alloc: { arguments: ['u64', 'u64'], return: 'pointer' },
+  madvise: { arguments: ['pointer', 'u64', 'i32'], return: 'i32' }
+}
+
+/** Null if this process cannot call the C library. */
+let native: { readonly ffi: Ffi; readonly libc: { readonly functions: Libc } } | null | undefined
+
+/**
+ * Allocates one aligned, physically contiguous huge page, which is never freed. Returns undefined unless the process
+ * runs on 64-bit Linux with `node:ffi`.
+ */
+export function allocateHugePage(): Buffer | undefined {
+  if (native === undefined) native = load()
+  if (native === null) return undefined
+  const bytes = BigInt(HUGE_PAGE_BYTES)
+  const pointer = native.libc.functions.aligned_alloc(bytes, bytes)
+  if (pointer === 0n) return undefined
+  // If the kernel has no huge page to give, ordinary pages are slower but still correct.
+  native.libc.functions.madvise(pointer, bytes, MADV_HUGEPAGE)
+  return native.ffi.toBuffer(pointer, HUGE_PAGE_BYTES, false)
+}
+
+function load(): NonNullable<typeof native> | null {
+  if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch)) return null
+  // Node warns that the module is experimental. That line is not JSON, and an operator could not act on it.
+  // oxlint-disable-next-line typescript/unbound-method -- it is only stored and put back
+  const { emitWarning } = process
+  process.emitWarning = () => {}
+  try {
+    const ffi = process.getBuiltinModule('node:ffi') as Ffi | undefined
+    return ffi === undefined ? null : { ffi, libc: ffi.dlopen(null, SIGNATURES) }
+  } catch {
+    // The permission model forbids FFI, or the experimental API has changed.
+    return null
+  } finally {
+    process.emitWarning = emitWarning
+  }
+}

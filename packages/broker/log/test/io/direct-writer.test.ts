@@ -1,0 +1,109 @@
+import { mkdtemp, open, readdir, readFile, readlink, rename, rm, statfs } from 'node:fs/promises'
+import { constants } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
+import { nodeFileSystem } from '../../src/index.ts'
+import { DirectWriter, Stages } from '../../src/io/direct-writer.ts'
+import { HUGE_PAGE_BYTES } from '../../src/io/huge-pages.ts'
+import { seededRandom } from '../../../../../test/support/seeded-random.ts'
+
+const KIBIBYTE = 1024
+const isLinux = process.platform === 'linux'
+
+/** Counts this process's descriptors for files in `directory` that have O_DIRECT set. */
+async function directDescriptors(directory: string): Promise<number> {
+  let count = 0
+  for (const descriptor of isLinux ? await readdir('/proc/self/fd') : []) {
+    const target = await readlink(`/proc/self/fd/${descriptor}`).catch(() => '')
+    if (!target.startsWith(directory)) continue
+    const flags = /^flags:\s*(\d+)/m.exec(await readFile(`/proc/self/fdinfo/${descriptor}`, 'utf8'))![1]!
+    if ((Number.parseInt(flags, 8) & constants.O_DIRECT) !== 0) count++
+  }
+  return count
+}
+
+/** A resizable buffer starts at a page boundary, so it can stand in for a huge page on every Node version. */
+const Resizable = ArrayBuffer as new (bytes: number, options: { maxByteLength: number }) => ArrayBuffer
+const aligned = new Stages(() => new Uint8Array(new Resizable(HUGE_PAGE_BYTES, { maxByteLength: HUGE_PAGE_BYTES })))
+
+async function openFile(path: string, stages = aligned) {
+  const handle = await open(path, 'w+')
+  const writeBuffered = async (chunks: readonly Uint8Array[], position: number): Promise<void> =>
+    void (await handle.writev(chunks, position))
+  const writer = new DirectWriter(handle.fd, writeBuffered, stages)
+  return {
+    write: (chunks: readonly Uint8Array[], position: number) => writer.write(chunks, position),
+    truncate: (size: number) => handle.truncate(size),
+    close: () => writer.close().then(() => handle.close())
+  }
+}
+
+const noise = Buffer.from(seededRandom(1).bytes(65_537))
+const bytesOf = (length: number, seed: number): Buffer => Buffer.alloc(length, noise.subarray(seed))
+
+// /dev/shm is a tmpfs, so it exercises the buffered fallback.
+describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s', (parent) => {
+  let directory = ''
+  let isDirect = false
+  beforeEach(async () => {
+    directory = await mkdtemp(join(parent, 'gregor-direct-'))
+    isDirect = isLinux && [0xef53, 0x58465342].includes((await statfs(directory)).type)
+  })
+  afterEach(() => rm(directory, { recursive: true, force: true }))
+
+  test('store the same bytes as buffered writes, at any alignment and between reads and truncations', async () => {
+    const random = seededRandom(5)
+    const path = join(directory, 'file')
+    const file = await openFile(path)
+    const sizes = [256 * KIBIBYTE, 1, 192 * KIBIBYTE, 4095, 1024 * KIBIBYTE + 4096, 2500 * KIBIBYTE + 7]
+    let expected = Buffer.alloc(0)
+    for (let round = 0; round < 18; round++) {
+      const bytes = bytesOf((sizes[round] ?? random.int(600 * KIBIBYTE)) || 1, round)
+      const cuts = [0, random.int(bytes.length), random.int(bytes.length), bytes.length].sort((a, b) => a - b)
+      const chunks = cuts.slice(1).map((end, index) => bytes.subarray(cuts[index], end))
+      await file.write(chunks, expected.length)
+      expected = Buffer.concat([expected, bytes])
+      expect((await readFile(path)).equals(expected)).toBe(true)
+      if (round < sizes.length || round % 3 !== 0) continue
+      expected = expected.subarray(0, expected.length - random.int(300 * KIBIBYTE))
+      await file.truncate(expected.length)
+    }
+    expect(await directDescriptors(directory)).toBe(isDirect ? 1 : 0)
+    await file.close()
+    expect(await directDescriptors(directory)).toBe(0)
+  })
+
+  test.each([
+    ['aligned memory is unavailable', () => undefined],
+    ['the disk rejects the alignment', () => new Uint8Array(HUGE_PAGE_BYTES + 1).subarray(1)]
+  ])('fall back to buffered writes if %s', async (_, allocate) => {
+    const path = join(directory, 'file')
+    const file = await openFile(path, new Stages(allocate))
+    await file.write([bytesOf(300_001, 0)], 0)
+    await file.write([bytesOf(300_001, 1)], 300_001)
+    await file.close()
+    expect((await readFile(path)).equals(Buffer.concat([bytesOf(300_001, 0), bytesOf(300_001, 1)]))).toBe(true)
+  })
+
+  test('go to the open file after its name has been reused', async () => {
+    const [path, moved] = [join(directory, 'file'), join(directory, 'moved')]
+    const file = await openFile(path)
+    await rename(path, moved)
+    await nodeFileSystem.replaceFile(path, 'other')
+    await file.write([bytesOf(300 * KIBIBYTE, 0)], 0)
+    await file.close()
+    expect((await readFile(moved)).equals(bytesOf(300 * KIBIBYTE, 0))).toBe(true)
+    expect(await readFile(path, 'utf8')).toBe('other')
+  })
+
+  test('use at most 16 extra descriptors for 40 files', async () => {
+    const paths = Array.from({ length: 40 }, (_, index) => join(directory, `file-${index}`))
+    const files = await Promise.all(paths.map((path) => openFile(path)))
+    await Promise.all(files.map((file, index) => file.write([bytesOf(200_000, index)], 0)))
+    expect(await directDescriptors(directory)).toBe(isDirect ? 16 : 0)
+    await Promise.all(files.map((file) => file.close()))
+    for (const [index, path] of paths.entries())
+      expect((await readFile(path)).equals(bytesOf(200_000, index))).toBe(true)
+  })
+})

@@ -1,0 +1,117 @@
+import { describe, expect, test } from '@jest/globals'
+import { type FileSystem, Offset } from '@gregor/base'
+import { defaultTopicConfig } from '@gregor/config'
+import { setBaseOffset, setLeaderEpoch } from '@gregor/protocol'
+import { type LogRead, memoryFileSystem, type PartitionLog } from '../../src/index.ts'
+import { wrapFileSystem } from '../../src/files/wrap-files.ts'
+import { append, batchOf, flushed, openLogs, orders, smallLog } from '../support/logs.ts'
+import { ManualTime } from '../../../../../test/support/manual-time.ts'
+
+const KIBIBYTE = 1024
+const config = { ...smallLog, 'segment.bytes': defaultTopicConfig['segment.bytes'] }
+
+const valueOf = (index: number, kibibytes: number): string => `${index} `.padEnd(kibibytes * KIBIBYTE, 'abcdefg')
+
+const optionsOf = (log: PartitionLog, maxBytes = 1024 * KIBIBYTE) => ({
+  maxBytes,
+  upTo: log.logEndOffset,
+  minOneBatch: true
+})
+
+async function openLog(disk: FileSystem = memoryFileSystem(), time = new ManualTime()): Promise<PartitionLog> {
+  return (await openLogs(disk, { time })).open(orders, config)
+}
+
+async function appendCommitted(log: PartitionLog, batches: number, kibibytes: number): Promise<void> {
+  for (let count = 0; count < batches; count++) {
+    append(log, [valueOf(log.logEndOffset, kibibytes)])
+    await flushed(log)
+    log.setHighWatermark(log.logEndOffset)
+  }
+}
+
+describe('the records of a read', () => {
+  test.each([
+    ['one slab', 1, 1],
+    ['several slabs', 8, 60],
+    ['a file', 8, 300]
+  ])('from %s stay intact until their lease is released', async (_, batches, kibibytes) => {
+    const log = await openLog()
+    await appendCommitted(log, batches, kibibytes)
+    const read = await log.read(Offset(0), optionsOf(log))
+    const copy = Buffer.from(read.records)
+    for (let round = 0; round < 4; round++) {
+      await appendCommitted(log, 8, 100)
+      const other: LogRead = await log.read(Offset(round), optionsOf(log))
+      other.lease!.release()
+    }
+    expect(log.readCached(Offset(0), optionsOf(log))).toBeUndefined()
+    expect(read.records.equals(copy)).toBe(true)
+    read.lease!.release()
+    expect(read.records.equals(copy)).toBe(false)
+  })
+
+  test('stay in the cache after their lease is released', async () => {
+    const log = await openLog()
+    await appendCommitted(log, 1, 1)
+    log.readCached(Offset(0), optionsOf(log))!.lease!.release()
+    expect(log.readCached(Offset(0), optionsOf(log))!.records.includes(valueOf(0, 1))).toBe(true)
+  })
+})
+
+describe('the tail cache', () => {
+  test.each([100, 70 * KIBIBYTE, 900 * KIBIBYTE])("does not keep the caller's buffer of %i bytes", async (bytes) => {
+    const log = await openLog()
+    const batch = batchOf(['x'.repeat(bytes)])
+    log.appendAsLeader(batch, { leaderEpoch: 0 as never, origin: 'client' })
+    const stamped = Buffer.from(batch)
+    batch.fill(0)
+    expect(log.readCached(Offset(0), optionsOf(log))!.records.equals(stamped)).toBe(true)
+  })
+
+  test('keeps up to 8 MiB above the high watermark for followers, and 1 MiB below it', async () => {
+    const log = await openLog()
+    const isCached = (offset: number): boolean => log.readCached(Offset(offset), optionsOf(log)) !== undefined
+    const appendUncommitted = async (batches: number): Promise<void> => {
+      for (let count = 0; count < batches; count++) append(log, [valueOf(count, 250)])
+      await flushed(log)
+    }
+    await appendUncommitted(30)
+    expect(isCached(0)).toBe(true)
+    await appendUncommitted(10)
+    expect([isCached(8), isCached(9)]).toEqual([false, true])
+    log.setHighWatermark(log.logEndOffset)
+    expect([isCached(36), isCached(37)]).toEqual([false, true])
+  })
+})
+
+test('only a follower without recent readers bypasses the page cache', async () => {
+  const memory = memoryFileSystem()
+  const hints: (string | undefined)[] = []
+  const open: FileSystem['open'] = async (path, mode) => {
+    const file = await memory.open(path, mode)
+    const write: typeof file.write = (chunks, position, hint) => {
+      if (path.endsWith('.log')) hints.push(hint)
+      return file.write(chunks, position)
+    }
+    return { ...file, write }
+  }
+  const time = new ManualTime()
+  const log = await openLog({ ...wrapFileSystem(memory, (_, work) => work()), open }, time)
+  const follow = async (): Promise<void> => {
+    const batch = batchOf([valueOf(0, 900)])
+    setBaseOffset(batch, 0, log.logEndOffset)
+    setLeaderEpoch(batch, 0, 0)
+    log.appendAsFollower(batch)
+    await flushed(log)
+    log.setHighWatermark(log.logEndOffset)
+  }
+  await follow()
+  await follow()
+  await log.read(Offset(0), optionsOf(log))
+  await follow()
+  time.advance(61_000)
+  await follow()
+  await appendCommitted(log, 1, 900)
+  expect(hints).toEqual(['uncached', 'uncached', undefined, 'uncached', undefined])
+})

@@ -1,0 +1,124 @@
+import { invariant } from './invariant.ts'
+
+/** The smallest and largest pooled buffers. A larger buffer is allocated for one use. */
+const POOLED_BYTES_MIN = 4096
+export const POOLED_BYTES_MAX = 4 * 1024 * 1024
+
+/** Buffers that were not needed for this long are dropped. */
+const TRIM_MS = 10_000
+
+const POISON = 0xdb
+
+interface Block {
+  readonly bytes: Buffer
+  readonly pool: BufferPool
+  leases: number
+}
+
+/**
+ * Permission to use a pooled buffer. The buffer is reused once all of its leases have been released. Releasing is
+ * optional: a buffer with an unreleased lease is never reused, and is garbage-collected like any other. Code that does
+ * not know when its last view of the buffer goes away must therefore keep the lease.
+ */
+export class Lease {
+  readonly #block: Block
+  #isReleased = false
+
+  constructor(block: Block) {
+    block.leases++
+    this.#block = block
+  }
+
+  /** The entire buffer, which may be larger than requested. Its initial contents are arbitrary. */
+  get bytes(): Buffer {
+    return this.#block.bytes
+  }
+
+  /** Returns another lease on the same buffer. */
+  share(): Lease {
+    invariant(!this.#isReleased, 'a released lease cannot be shared')
+    return new Lease(this.#block)
+  }
+
+  /** The holder must not use the buffer, or any view of it, after this call. Further calls have no effect. */
+  release(): void {
+    if (this.#isReleased) return
+    this.#isReleased = true
+    if (--this.#block.leases === 0) this.#block.pool.recycle(this.#block.bytes)
+  }
+}
+
+/**
+ * Reuses the buffers that hold record data. V8 marks the entire heap after every 64 MB of buffers that outlive the young
+ * generation, which would take a quarter of a busy broker's CPU time (ADR 0023).
+ */
+export class BufferPool {
+  /** The limit for unused buffers. */
+  idleBytesMax = 16 * 1024 * 1024
+  /** If true, each released buffer is overwritten, so that tests notice any use after release. */
+  poisons = false
+  /** Called with the size of each buffer that is taken, which is a measure of the record traffic. */
+  onTake: ((bytes: number) => void) | undefined
+  /** Unused buffers by size. The most recently used one is last, as it is most likely to be in the CPU cache. */
+  readonly #idle = new Map<number, Buffer[]>()
+  #idleBytes = 0
+  /** The lowest value of `#idleBytes` since the last trim. */
+  #unneededBytes = 0
+  #trimmedMs = 0
+
+  get idleBytes(): number {
+    return this.#idleBytes
+  }
+
+  take(bytesMin: number): Lease {
+    const size = sizeClassOf(bytesMin)
+    this.onTake?.(size)
+    const reused = this.#idle.get(size)?.pop()
+    if (reused !== undefined) this.#idleBytes -= size
+    if (this.#idleBytes < this.#unneededBytes) this.#unneededBytes = this.#idleBytes
+    return new Lease({ bytes: reused ?? Buffer.allocUnsafeSlow(size), pool: this, leases: 0 })
+  }
+
+  /** Called by the last lease of a buffer. */
+  recycle(bytes: Buffer): void {
+    if (this.poisons) bytes.fill(POISON)
+    if (bytes.length > POOLED_BYTES_MAX) return
+    const idle = this.#idle.get(bytes.length)
+    if (idle === undefined) this.#idle.set(bytes.length, [bytes])
+    else idle.push(bytes)
+    this.#idleBytes += bytes.length
+    while (this.#idleBytes > this.idleBytesMax) this.#dropOne()
+  }
+
+  /** Call this regularly. Drops as much memory as has stayed unused for some seconds, and returns that amount. */
+  trim(nowMs: number): number {
+    if (nowMs - this.#trimmedMs < TRIM_MS) return 0
+    const before = this.#idleBytes
+    while (this.#idleBytes > Math.max(0, before - this.#unneededBytes)) this.#dropOne()
+    this.#trimmedMs = nowMs
+    this.#unneededBytes = this.#idleBytes
+    return before - this.#idleBytes
+  }
+
+  /** Drops from the size that uses the most memory, so that sizes from an earlier workload cannot fill the pool. */
+  #dropOne(): void {
+    let largest = 0
+    let largestBytes = 0
+    for (const [size, idle] of this.#idle) {
+      if (size * idle.length > largestBytes) [largest, largestBytes] = [size, size * idle.length]
+    }
+    this.#idle.get(largest)!.shift()
+    this.#idleBytes -= largest
+  }
+}
+
+/** Rounds up to 1 or 1.5 times a power of two, so that at most a third of a buffer is unused. */
+function sizeClassOf(bytes: number): number {
+  if (bytes > POOLED_BYTES_MAX) return bytes
+  if (bytes <= POOLED_BYTES_MIN) return POOLED_BYTES_MIN
+  const step = 1 << (30 - Math.clz32(bytes - 1))
+  return Math.ceil(bytes / step) * step
+}
+
+/** Like Node's own pool for small buffers, this pool is shared by everything in the process. */
+export const bufferPool = new BufferPool()
