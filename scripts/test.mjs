@@ -90,6 +90,9 @@ for (const command of suite.before ?? []) run(...command)
 const config = { ...base, testMatch: [`<rootDir>/test/${name}/**/*.test.ts`], ...suite.config, rootDir: root }
 const jest = [
   '--experimental-vm-modules',
+  // Loading the modules of each test file allocates a lot, and the workers already use all cores.
+  '--max-semi-space-size=64',
+  '--single-threaded-gc',
   '--disable-warning=ExperimentalWarning',
   'node_modules/jest/bin/jest.js',
   '--config',
