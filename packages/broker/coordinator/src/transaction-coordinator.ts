@@ -47,7 +47,7 @@ interface TransactionCoordinatorOptions extends TopicLayout, RuntimePorts {
   readonly metrics: Metrics
 }
 
-/** The producer sends the id and epoch that it wants to keep using (KIP-360). A new producer sends -1. */
+/** A producer sends the id and epoch that it wants to keep using (KIP-360). A new producer sends -1. */
 interface InitTransactionalProducer extends ProducerClaim {
   readonly timeoutMs: number
 }

@@ -1,4 +1,4 @@
-// Tests moving groups that Kafka stored in the wrong partition. The simulator's upgrade tests also cover crashes.
+// Tests the relocation of groups that Kafka stored in the wrong partition. The simulator's upgrade tests add crashes.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { buildRecordBatch, ErrorCode } from '@gregor/protocol'
 import { describe, expect, test } from '@jest/globals'
@@ -104,7 +104,7 @@ describe('offsets that Kafka stored in another partition', () => {
   test.each([
     ['are recovered', [], { 0: 7, 1: 8 }],
     ['do not replace a later commit', [offset(0, 2)], { 0: 2, 1: 8 }],
-    ['do not replace a deleted offset', [offset(0, 2), offset(0, null)], { 1: 8 }],
+    ['do not restore a deleted offset', [offset(0, 2), offset(0, null)], { 1: 8 }],
     ['are discarded if the group was deleted', [offset(0, 2), offset(0, null), groupTombstone], {}],
     ['are recovered if the group expired before it ever committed an offset', [groupTombstone], { 0: 7, 1: 8 }]
   ])('%s', async (_, later, expected) => {

@@ -49,7 +49,7 @@ export interface BrokerOptions {
   readonly ports: BrokerPorts
 }
 
-/** The broker internals needed to serve clients without a Kafka listener. The same rules apply to those clients. */
+/** The broker internals needed to serve clients that do not use a Kafka listener. The same rules apply to them. */
 export interface BrokerInside {
   readonly dispatcher: Dispatcher
   /** Dispatches the broker's own requests, without ACLs or quotas. */
@@ -76,7 +76,7 @@ export interface KafkaBroker {
   start(): Promise<void>
   /** Stops accepting connections, waits up to `graceMs` for in-flight requests, and closes all connections. */
   stop(options: { readonly graceMs: number }): Promise<void>
-  /** Reports a lost connection to a broker. `alive` resolves with the controller's verdict and never rejects. */
+  /** Reports a lost connection to a broker. `alive` resolves with the controller's decision and never rejects. */
   peerLost(broker: BrokerId, alive: Promise<boolean>): void
   readonly serveBrokerRequest: ServeBrokerRequest
   inside(): BrokerInside
@@ -89,7 +89,7 @@ export interface KafkaBroker {
   readonly isOutOfDescriptors: boolean
 }
 
-/** The delay for responses that name other brokers as leaders. It gives this broker time to notice a crash. */
+/** Responses that name other brokers as leaders are delayed by this time, so that this broker can notice a crash. */
 const NOTICE_MS = 10
 
 /**

@@ -43,7 +43,7 @@ export interface AdminForwarder {
     options: {
       readonly timeoutMs: number
       readonly from: ForwardedFrom
-      /** Called on a retry. An earlier attempt may have taken effect, but only the last response is seen. */
+      /** Called on a retry. An earlier attempt may have taken effect, but the caller sees only the last response. */
       readonly onResent?: () => void
     }
   ): Promise<Response>
@@ -141,11 +141,11 @@ export interface LogDirDescription {
     readonly highWatermark: Offset
     readonly logEndOffset: Offset
   }[]
-  /** Logs that are being moved into this log dir from another one. */
+  /** Logs that are being moved here from another log dir. */
   readonly futures: readonly {
     readonly identity: { readonly topic: string; readonly partition: PartitionIndex }
     readonly sizeBytes: number
-    /** Number of offsets that are not copied yet. */
+    /** The number of offsets that have not been copied yet. */
     readonly offsetLag: number
   }[]
   /** True if no new replicas are placed in this log dir. */
@@ -172,7 +172,7 @@ export interface SchemaRule {
 /** Resolves with a fault if the batch violates the rules. Rejects if the schema registry is unavailable. */
 export type CheckSchemas = (batch: Buffer, rules: readonly SchemaRule[]) => Promise<RecordsFault | undefined>
 
-/** Everything that the broker needs from the rest of the process. A handler gets only the ports it declares. */
+/** Everything that the broker needs from the rest of the process. A handler gets only the ports that it declares. */
 export interface BrokerPorts {
   readonly clock: Clock
   readonly scheduler: Scheduler

@@ -64,7 +64,7 @@ function isOffsetMissing({ context, superseded }: Adopting, { key, value }: Offs
   if (superseded.hasOffset(key, view) || context.cluster.topics.byName(key.topic) === undefined) return false
   const { offsets } = context.state
   const own = view === 'newest' ? offsets.get(key) : offsets.committed(key)
-  // If this partition has an older offset, it was copied before one of Kafka's transactions committed.
+  // If this partition has an older offset, that offset was copied before one of Kafka's transactions committed.
   return own === undefined || own.commitTimestampMs < value!.commitTimestampMs
 }
 

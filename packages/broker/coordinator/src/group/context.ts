@@ -100,12 +100,12 @@ export class GroupContext {
     this.effects.push({ type: 'event', event })
   }
 
-  /** Asks for calls to be made to the share coordinators. The results come back as an input. */
+  /** Requests calls to the share coordinators. The results come back as an input. */
   run(task: StateTask): void {
     this.effects.push({ type: 'event', event: task })
   }
 
-  /** Wraps a callback so that it runs later in a new context. The wrapper returns the callback's effects. */
+  /** Wraps a callback so that it can run later in a new context. The wrapper returns the callback's effects. */
   later<Result>(
     step: (context: GroupContext, result: Result) => void
   ): (result: Result, now: Now) => readonly GroupEffect[] {

@@ -10,7 +10,7 @@ import { appendTombstones } from './tombstones.ts'
 
 const MINUTE_MS = 60_000
 
-/** Returns when an offset's retention period starts, or undefined if the offset currently cannot expire. */
+/** Returns the start of an offset's retention period, or undefined if the offset currently cannot expire. */
 type RetentionStart = (topic: string, offset: CommittedOffset) => number | undefined
 
 /** Deletes expired offsets (KIP-211). Also deletes groups with no members or offsets, except for share groups. */

@@ -39,7 +39,7 @@ export class GroupStore<
   replay(record: Record): void {
     let group = this.groups.get(record.group)
     if (group === undefined) {
-      // Ignore a tombstone for a group whose other records were removed by compaction.
+      // Ignore a tombstone if compaction has already removed the group's other records.
       if (record.value === null) return
       this.groups.set(record.group, (group = this.create(record.group)))
     }
@@ -58,7 +58,7 @@ export class GroupStore<
 /** The map key for record types that occur only once per group. */
 export const ONLY = 0
 
-/** Applies a record's value or tombstone. */
+/** Stores a record's value in the map, or deletes the key if the record is a tombstone. */
 export function put<Key, Value>(map: VersionedMap<Key, Value>, key: Key, value: Value | null): void {
   if (value === null) map.delete(key)
   else map.set(key, value)

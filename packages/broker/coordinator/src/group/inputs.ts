@@ -26,7 +26,7 @@ export interface GroupClient {
   readonly clientId: string
   /** In Kafka's format, such as "/127.0.0.1". */
   readonly clientHost: string
-  /** Whether the client's regular expression is allowed to match a topic. If undefined, it may match any topic. */
+  /** Whether the client may subscribe to a topic through a regular expression. If undefined, any topic is allowed. */
   readonly seesTopic?: ((topic: string) => boolean) | undefined
 }
 
@@ -57,7 +57,7 @@ export interface OffsetCommitInput extends RequestInput<'offset-commit', OffsetC
 
 export interface TxnOffsetCommitInput extends RequestInput<'txn-offset-commit', TxnOffsetCommitResponse> {
   readonly request: TxnOffsetCommitRequest
-  /** The guard that the log returned during verification. Undefined if the transaction was already open there. */
+  /** The guard that the log returned during verification. Undefined if the transaction was already open in that log. */
   readonly guard: number | undefined
 }
 

@@ -12,7 +12,7 @@ import { ShareStateName } from './share/share-group.ts'
 
 export type GroupRuntime = CoordinatorRuntime<GroupRecord, GroupInput, GroupOutput>
 
-/** Iterates over every group in the loaded partitions, so call this only for metric scrapes. */
+/** This iterates over every group in the loaded partitions, so call it only when metrics are scraped. */
 function countGroups(runtime: GroupRuntime) {
   const byType = {
     classic: new Map<string, number>(),

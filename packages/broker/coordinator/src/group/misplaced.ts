@@ -1,4 +1,4 @@
-// Runs in the partition where Kafka stored a group. Offers the group to the correct one, then deletes it here.
+// Runs in the partition where Kafka stored a group. Offers the group to the correct partition, then deletes it here.
 import { ErrorCode } from '@gregor/protocol'
 import type { Misplaced } from '../relocation/inputs.ts'
 import { committedResponse, type RequestId } from '../runtime/core.ts'
@@ -30,7 +30,7 @@ export function listMisplacedGroups(
   })
 }
 
-/** Whether the group can no longer change. Every group here ends up empty, because no heartbeats reach it. */
+/** Whether the group can no longer change. Every misplaced group ends up empty, because no heartbeats reach it. */
 function isFinal({ state }: GroupContext, group: string): boolean {
   const isBusy = state.pendingOffsets.isAnyUndecided(group) || state.shareSoftState.get(group)?.job !== undefined
   return !isBusy && groupStateOf(state, group) === GroupStateName.empty

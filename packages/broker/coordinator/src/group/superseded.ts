@@ -7,7 +7,7 @@ import { topicsWithState } from './share/state-partitions.ts'
 /** Selects either all records or only the committed ones. */
 export type View = 'newest' | 'committed'
 
-/** Tracks what the log has deleted or replaced, so that older state from another partition cannot resurrect it. */
+/** Tracks what was deleted or replaced in the log, so that older state from another partition cannot restore it. */
 export class Superseded {
   readonly #facts: VersionedMap<string, true>
   readonly #offsets: OffsetStore

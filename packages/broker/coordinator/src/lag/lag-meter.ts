@@ -17,7 +17,7 @@ interface LagMeterOptions {
 interface Lag {
   readonly records: number
   readonly seconds: number
-  /** The time lag as a fraction of the retention time. Set only for share groups. */
+  /** The time lag as a fraction of the retention time. Only share groups have this value. */
   readonly retentionUsed: number | undefined
 }
 
@@ -108,7 +108,7 @@ export class LagMeter {
 
 type Position = CommittedPosition & { readonly group: string }
 
-/** A group's offset lag is the sum over its partitions. Its time lag is the maximum. */
+/** A group's offset lag is the sum of its partitions' offset lags. Its time lag is the largest of their time lags. */
 const sum = (before: Lag | undefined, { records, seconds, retentionUsed }: Lag): Lag => ({
   records: (before?.records ?? 0) + records,
   seconds: Math.max(before?.seconds ?? 0, seconds),

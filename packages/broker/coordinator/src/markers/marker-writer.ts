@@ -55,7 +55,7 @@ export class MarkerWriter {
   private readonly destinations = new Map<number, Destination>()
   /** Completions are time-sliced, because one response may finish hundreds of transactions and wake their producers. */
   private readonly completions: TimeSlicedQueue<() => void>
-  /** Markers to retry because the partition had no leader or the write was rejected. */
+  /** Markers that must be retried because the partition had no leader or the write was rejected. */
   private stranded: Item[] = []
   private retry: Timer | undefined
   private flushDeferred = false
@@ -90,7 +90,7 @@ export class MarkerWriter {
     for (const item of items) this.route(item)
   }
 
-  /** Drops the markers for a __transaction_state partition. Called when this broker stops leading or reloads it. */
+  /** Drops the markers for a __transaction_state partition when this broker reloads it or stops leading it. */
   forget(statePartition: number): void {
     for (const ending of this.endings.values()) if (ending.statePartition === statePartition) this.drop(ending)
   }

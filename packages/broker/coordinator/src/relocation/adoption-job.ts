@@ -8,7 +8,7 @@ const RETRY_MS_MIN = 20
 /** The maximum backoff while requests are waiting for the result. */
 const URGENT_RETRY_MS_MAX = 500
 const RETRY_MS_MAX = 10_000
-/** How long requests wait for the partner partition's first response. After that, they are served without its state. */
+/** How long requests wait for the partner partition's first response before they are served without its state. */
 const LOADING_MS_MAX = 30_000
 /** A warning is logged after this many failed attempts, which take about two minutes. */
 const ATTEMPTS_BEFORE_WARNING = 70
@@ -30,12 +30,12 @@ type Entry = MisplacedStateResponse['entries'][number]
 export class AdoptionJob<Record> {
   readonly #options: AdoptionJobOptions<Record>
   #isStopped = false
-  /** Set while the partner has no leader or needs an upgrade. Only a metadata update can unblock the job. */
+  /** Set while the partner has no leader or brokers need an upgrade. Only a metadata update unblocks the job. */
   #blocked: 'offline' | 'earlier version' | undefined
   #timer: Timer | undefined
   #retryMs = RETRY_MS_MIN
   #failureCount = 0
-  /** The time at which requests stop waiting. Undefined if they do not wait. Only migrated brokers delay requests. */
+  /** The time at which requests stop waiting, or undefined if they do not wait. They wait only on migrated brokers. */
   #loadingUntilMs: number | undefined
   #awaited: ReadonlySet<string> = new Set()
   #releases: readonly Release[] = []
@@ -111,7 +111,7 @@ export class AdoptionJob<Record> {
     this.#schedule(hasProgressed ? 0 : this.#retryMs)
   }
 
-  /** Returns whether the next round should run immediately. */
+  /** Returns true if the next round should run immediately. */
   async #round(): Promise<boolean> {
     const { ports, partition, partner, leaderEpoch, writesMarkers = false } = this.#options
     const response = await ports.ask(this.#partnerLeader(), { partition: partner, releases: this.#releases })
@@ -121,7 +121,7 @@ export class AdoptionJob<Record> {
     if (this.#isStopped) return false
     if (entries.length === 0) return this.#finish()
     if (writesMarkers && leaderEpoch < response.leaderEpoch) {
-      // The new epoch reloads the partition, which starts a new job.
+      // The new epoch causes a reload of the partition, and the reload starts a new job.
       await ports.raiseLeaderEpoch(partition, response.leaderEpoch)
       return false
     }

@@ -1,6 +1,6 @@
 import type { Misplaced, Release } from './inputs.ts'
 
-/** Asks a partition's leader to delete released state and to list its remaining misplaced state. */
+/** Asks a partition's leader to delete the state that was released, and to list the misplaced state that remains. */
 export interface MisplacedStateRequest {
   readonly partition: number
   readonly releases: readonly Release[]

@@ -78,7 +78,7 @@ export class Relocation<Record> {
     return this.#jobs.get(partition)?.awaits(key) === true
   }
 
-  /** Whether a key stored in a partition belongs to that partition's partner. */
+  /** Whether a key that is stored in this partition belongs in the partner partition. */
   isMisplaced(partition: number, key: string): boolean {
     return this.#misplacedIn(key) === partition
   }
@@ -89,7 +89,7 @@ export class Relocation<Record> {
     return this.#isAllowed(partnerOf(partition, this.#options.partitionCount()), partition)
   }
 
-  /** Serves a request from a partition's partner. */
+  /** Serves a request from a partition's partner partition. */
   async serve({ partition, releases }: MisplacedStateRequest): Promise<MisplacedStateResponse> {
     const { submit, partitionCount } = this.#options
     const count = partitionCount()
@@ -119,7 +119,7 @@ export class Relocation<Record> {
   #respond(partition: number, listed: readonly Misplaced<Record>[]): MisplacedStateResponse {
     const entries: MisplacedStateResponse['entries'][number][] = []
     let bytes = 0
-    // Final entries come first, because releasing them frees space for the rest.
+    // Final entries come first, because releasing them makes space for the other entries.
     for (const misplaced of listed.toSorted((left, right) => Number(right.isFinal) - Number(left.isFinal))) {
       if (bytes > RESPONSE_BYTES_MAX) break
       const records = misplaced.records.map((record) => {

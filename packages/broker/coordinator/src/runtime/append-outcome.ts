@@ -1,9 +1,9 @@
 import { ErrorCode } from '@gregor/protocol'
 
-/** What an append's error code implies about its records. */
+/** What an append's error code implies about the appended records. */
 type AppendOutcome = 'committed' | 'in-log' | 'refused' | 'unknown'
 
-/** Errors specific to one producer. Any other append that is rolled back with the batch gets `dependentError`. */
+/** Errors that apply to only one producer. Other appends that are rolled back with its batch get `dependentError`. */
 const producerErrors: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_TXN_STATE,
   ErrorCode.INVALID_PRODUCER_EPOCH,

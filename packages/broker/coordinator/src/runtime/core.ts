@@ -22,7 +22,7 @@ export interface Now {
 export interface RecordsTransaction {
   readonly producerId: number
   readonly producerEpoch: number
-  /** The guard that the log returned during verification. Undefined if the transaction was already open there. */
+  /** The guard that the log returned during verification. Undefined if the transaction was already open in that log. */
   readonly guard: number | undefined
 }
 
@@ -35,7 +35,7 @@ export interface EndTransactionMarker {
   readonly transactionVersion: number
 }
 
-/** A response that is held until the records it depends on are committed. */
+/** A response that is held back until the records that it depends on are committed. */
 export interface CommittedResponse {
   readonly request: RequestId<never>
   readonly response: unknown
@@ -107,7 +107,7 @@ export interface ShardCore<Record, Input, Event> {
   /** Holds the uncommitted changes to the hard state. The runtime commits them or rolls them back. */
   readonly undoLog: UndoLog
   replay(record: Record): void
-  /** Holds a transactional record until its transaction ends. A core without this method ignores such records. */
+  /** Holds a transactional record until its transaction ends. If a core lacks this method, such records are ignored. */
   replayTransactional?(record: Record, producerId: number): void
   replayEndTransactionMarker?(producerId: number, commits: boolean): void
   /** Called after the entire log has been replayed, before any requests. */

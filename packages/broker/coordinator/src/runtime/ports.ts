@@ -25,7 +25,7 @@ export interface CoordinatorLog {
   scan(partition: number, onRecords: (records: Buffer) => void): Promise<void>
 }
 
-/** A log whose obsolete records are deleted by the coordinator. Neither method rejects. */
+/** A log from which the coordinator deletes obsolete records. Neither method rejects. */
 export interface PrunableLog extends CoordinatorLog {
   /** Resolves with undefined if this broker does not lead the partition. */
   highWatermark(partition: number): Promise<number | undefined>

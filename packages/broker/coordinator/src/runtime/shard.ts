@@ -23,7 +23,7 @@ interface ShardOptions<Record, Input, Event> extends RuntimePorts {
   readonly observer: RuntimeObserver<Event>
   readonly batchBytesMax: number
   readonly queuedBytesMax: number
-  /** Called after an error that makes the log's content uncertain. The shard is closed and must be reloaded. */
+  /** Called after an error that leaves the log's content uncertain. The shard is closed and must be reloaded. */
   readonly onFault: (errorCode: number) => void
 }
 
@@ -168,7 +168,7 @@ export class CoordinatorShard<Record, Input, Event> {
       this.timers.delete(timer)
       this.inject(input)
     }
-    // If the process has stalled, deferring lets queued heartbeats be handled before their sessions expire.
+    // After a process stall, the deferral lets the broker handle queued heartbeats before it expires their sessions.
     const set = scheduler.after(delayMs, () => scheduler.defer(due))
     this.timers.set(timer, set)
   }
@@ -206,7 +206,7 @@ export class CoordinatorShard<Record, Input, Event> {
     this.flushLater()
   }
 
-  /** Returns an error code if a record cannot be encoded in its format. */
+  /** Returns an error code if a record cannot be encoded in the stored format. */
   private encode(records: readonly Record[]): readonly NewRecord[] | number {
     const { clock, codec, logger } = this.options
     const timestamp = clock.wallMs()

@@ -51,7 +51,7 @@ function decideWithBump(transaction: TransactionMetadata, input: EndInput): EndD
 }
 
 /**
- * Whether this request is a retry of the one that ended the last transaction. A retry is possible only if that request
+ * Whether this is a retry of the request that ended the last transaction. A retry is possible only if that request
  * bumped the epoch, or replaced a producer id whose epochs were exhausted. If the transaction ended without a bump, the
  * previous epoch belongs to another producer instance, which is fenced.
  */

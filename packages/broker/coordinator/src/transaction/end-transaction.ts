@@ -11,7 +11,7 @@ import type { EndInput } from './inputs.ts'
 import { identityAfter, isExhausted, NONE, prepared, type TransactionMetadata, TransactionVersion } from './metadata.ts'
 import { isPrepared } from './states.ts'
 
-/** How long to wait before appending an outcome again if the log did not confirm it. */
+/** If the log did not confirm an outcome, the coordinator waits this long before it appends the outcome again. */
 const CONFIRM_MS = 500
 
 /** EndTxn (key 26). Responds once the outcome is committed. The markers are written afterwards. */
@@ -40,7 +40,7 @@ function alreadyDecided(errorCode: ErrorCode, transaction: TransactionMetadata |
 }
 
 /**
- * Aborts a transaction and bumps the epoch to fence the producer, whichever protocol it uses. If the epochs are
+ * Aborts a transaction and bumps the epoch to fence the producer, regardless of its protocol. If the epochs are
  * exhausted, the abort needs a new producer id. Otherwise a producer that retried its own EndTxn would get the last
  * epoch, which is reserved for fencing.
  */
@@ -92,14 +92,14 @@ function onPreparedStored(context: TransactionContext, transactionalId: string, 
     if (transaction !== undefined && isPrepared(transaction.state)) beginMarkers(context, transactionalId, transaction)
     return
   }
-  // A rejected record is rolled back and has no effect. If the record may still be committed, it is written again.
+  // A rejected record is rolled back and has no effect. A record whose outcome is unknown is written again.
   const transaction = transactions.get(transactionalId)
   if (transaction !== undefined && isPrepared(transaction.state)) {
     context.after(CONFIRM_MS, { type: 'confirm-timer', transactionalId })
   } else armTimeouts(context)
 }
 
-/** Appends an unconfirmed outcome again. Once the copy is committed, so is the original. */
+/** Appends an unconfirmed outcome again. Once the copy is committed, the original is committed too. */
 export function confirmPrepared(context: TransactionContext, transactionalId: string): void {
   const transaction = context.state.transactions.get(transactionalId)
   if (transaction === undefined || !isPrepared(transaction.state)) return

@@ -5,10 +5,10 @@ import { completed, type TransactionMetadata } from './metadata.ts'
 import { listed } from './partitions.ts'
 import { TransactionState } from './states.ts'
 
-/** How long to wait before appending a completion record again if the log rejected it. */
+/** If the log rejected a completion record, the coordinator waits this long before it appends the record again. */
 const COMPLETE_RETRY_MS = 500
 
-/** Called once the outcome is committed and final. Requests the markers for the partitions. */
+/** Called once the outcome is committed and final. Requests that the markers be written to the partitions. */
 export function beginMarkers(
   context: TransactionContext,
   transactionalId: string,
@@ -42,7 +42,7 @@ export function complete(context: TransactionContext, task: MarkerTask): void {
     return
   }
   const newest = transactions.get(transactionalId)
-  // The completion and later records may be in the log but unconfirmed. Repeating the latest record confirms them all.
+  // The completion record and later records may still be unconfirmed. Rewriting the latest record confirms them all.
   const value = newest === ending.prepared ? completed(newest, context.now.wallMs) : newest
   context.append(transactionalId, value ?? null, {
     whenComplete: (next, errorCode) => onCompletedStored(next, task, errorCode)

@@ -41,7 +41,7 @@ export function initProducer(context: TransactionContext, input: InitInput): voi
 }
 
 /**
- * A producer that sends a producer id must send the current one. The previous id is also accepted if its epochs were
+ * If a producer sends a producer id, it must be the current one. The previous id is also accepted if its epochs were
  * exhausted, because the producer is then retrying a request whose response was lost (KIP-360).
  */
 function canContinue(transaction: TransactionMetadata, { expected }: InitInput): boolean {

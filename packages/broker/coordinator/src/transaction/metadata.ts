@@ -20,7 +20,7 @@ export interface ProducerIdentity {
 export interface TransactionMetadata extends ProducerIdentity {
   /** The previous producer id; -1 if there is none. */
   readonly previousProducerId: number
-  /** If the producer id has run out of epochs, the id to use after this transaction. Otherwise -1. */
+  /** The producer id to use after this transaction if the current id has run out of epochs. Otherwise -1. */
   readonly nextProducerId: number
   /**
    * The previous epoch, or -1 if there is none. It lets a producer retry InitProducerId (KIP-360). It is not stored, so
@@ -119,7 +119,7 @@ export function prepared(
     nextProducerId,
     producerEpoch: bumps ? Math.min(producerEpoch + 1, EPOCH_MAX) : producerEpoch,
     lastProducerEpoch: bumps ? producerEpoch : lastProducerEpoch,
-    // If no transaction was open, the start time of the abort is the same as its end time.
+    // If no transaction was open, the abort's start time equals its end time.
     startMs: transaction.state === TransactionState.ongoing ? transaction.startMs : nowMs,
     lastUpdateMs: nowMs,
     clientVersion

@@ -1,4 +1,4 @@
-/** Partitions by topic. Records share these maps, so they are never changed in place. */
+/** Partitions by topic. These maps are shared between records, so they are never modified. */
 export type Partitions = ReadonlyMap<string, ReadonlySet<number>>
 
 export interface TopicPartitions {

@@ -1,4 +1,4 @@
-// Moves a transactional id that Kafka stored in the wrong partition to the correct one.
+// Relocates a transactional id that Kafka stored in the wrong partition.
 import { ErrorCode } from '@gregor/protocol'
 import { type Adoption, COPIED, type Misplaced, type RelocationInput } from '../relocation/inputs.ts'
 import { committedResponse } from '../runtime/core.ts'

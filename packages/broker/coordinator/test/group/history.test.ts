@@ -4,7 +4,7 @@ import { settle, StoryClassic } from '../support/classic.ts'
 import { StoryConsumer, withTopics } from '../support/consumer.ts'
 import { GroupStory } from '../support/group-story.ts'
 
-/** The events in short form, without their times. */
+/** The events in short form, without timestamps. */
 const reported = (story: GroupStory): string[] =>
   story.history().events.map(({ what, epoch, member, detail }) => `${epoch} ${what} ${member ?? '-'}: ${detail}`)
 
@@ -108,7 +108,7 @@ test('keeps no history when disabled, and reports the load time', () => {
   expect(story.history()).toMatchObject({ errorCode: ErrorCode.NONE, sinceMs: 1_700_000_000_000, events: [] })
 })
 
-test('reports when a member of a classic group was last heard from', () => {
+test("reports the time of a classic group member's last request", () => {
   const story = withTopics(new GroupStory(), { t: 2 })
   const member = new StoryClassic('one')
   settle(story, [member])
@@ -118,7 +118,7 @@ test('reports when a member of a classic group was last heard from', () => {
   expect(story.history().members).toEqual([{ member: member.memberId, heardAtMs }])
 })
 
-test('reports when a member of a consumer group was last heard from', () => {
+test("reports the time of a consumer group member's last request", () => {
   const story = withTopics(new GroupStory(), { t: 2 })
   const member = new StoryConsumer('a')
   member.join(story)

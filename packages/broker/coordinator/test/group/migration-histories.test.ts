@@ -101,7 +101,7 @@ function play(story: GroupStory, clients: readonly Client[], event: Step): void 
 }
 
 /**
- * Advances the clock past every session timeout, so that members that left silently are removed. The clock moves in
+ * Advances the clock past every session timeout, to remove members that disappeared without leaving. The clock moves in
  * small steps to keep the other members alive.
  */
 function comeToRest(story: GroupStory, clients: readonly Client[]): void {

@@ -270,7 +270,7 @@ describe('when the last consumer protocol member is gone', () => {
   }
 
   test.each([{ isCooperative: false }, { isCooperative: true }])(
-    'the group becomes a classic group with the next generation if that member left voluntarily (%j)',
+    'the group becomes a classic group with the next generation if the member left voluntarily (%j)',
     (options) => {
       const { story, members, consumer } = mixedGroup(options)
       const epoch = members[0].generation
@@ -319,7 +319,7 @@ describe('when the last consumer protocol member is gone', () => {
     expect(all(...members)).toEqual(partitions)
   })
 
-  test("the group becomes a classic group if that member's session expired", () => {
+  test('the group becomes a classic group if the member was removed by a session timeout', () => {
     const { story, members, consumer } = mixedGroup({ sessionTimeoutMs: 120_000 })
     expect(consumer.owned).toHaveLength(2)
     story.advance(45_000)

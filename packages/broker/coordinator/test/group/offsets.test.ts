@@ -130,7 +130,7 @@ describe('deletion', () => {
     expect(story.offsets()).toEqual({ 't-0': 1 })
   })
 
-  test('deleting a group with many offsets completes only after several appends', () => {
+  test('deleting a group with many offsets takes several appends, and completes after the last one', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: Array.from({ length: 2500 }, (_, index) => index) })
     story.holdAppends()
@@ -262,7 +262,7 @@ describe('offset expiry', () => {
     expect(story.offsets()).toEqual({ 'topic-0': 1 })
   })
 
-  test('offsets do not expire as long as the log rejects their tombstones', () => {
+  test('offsets do not expire while the log rejects their tombstones', () => {
     const story = new GroupStory({ 'offsets.retention.minutes': 1 })
     story.commitOffsets({ t: [1] })
     story.holdAppends()

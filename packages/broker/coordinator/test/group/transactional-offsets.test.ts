@@ -193,7 +193,7 @@ describe('with several offsets for one partition', () => {
 })
 
 describe('offsets of an open transaction', () => {
-  test('prevent their group from expiring, and are deleted when the group is deleted', () => {
+  test('prevent their group from expiring, but are deleted if the group is deleted', () => {
     const story = new GroupStory()
     commit(story, 10)
     expect(story.list()).toMatchObject([{ groupId: 'g', groupState: 'Empty', groupType: 'classic' }])
@@ -205,7 +205,7 @@ describe('offsets of an open transaction', () => {
     expect(story.offset('orders', 0)).toBe(-1)
   })
 
-  test('keep the previously committed offset from expiring', () => {
+  test('prevent the previously committed offset from expiring', () => {
     const story = new GroupStory()
     story.commitOffsets({ orders: [3, 4] })
     commit(story, 10)

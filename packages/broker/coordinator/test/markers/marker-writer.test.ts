@@ -9,7 +9,7 @@ import { SteppedTime } from '../support/stepped-time.ts'
 interface Sent {
   readonly broker: number
   readonly request: WriteTxnMarkersRequestInput
-  /** Responds with these error codes by partition. All other partitions get NONE. */
+  /** Responds with the given error code for each listed partition. All other partitions get NONE. */
   answer(codes?: Readonly<Record<string, number>>): void
   fail(): void
 }
@@ -52,7 +52,7 @@ class Cluster {
     this.time.advance(0)
   }
 
-  /** The requests since the last call, as "broker: partitions". */
+  /** The requests since the last call, in the form "broker: partitions". */
   asked(): readonly string[] {
     return this.sent.map(({ broker, request }) => `${broker}: ${partitionsIn(request).join(' ')}`)
   }

@@ -52,7 +52,7 @@ describe('coordinator partitions', () => {
     expect(await read(0, 'k')).toBe(`error ${ErrorCode.NOT_COORDINATOR}`)
   })
 
-  test('fail their pending requests when the broker loses leadership, and reload the committed state when it is leader again', async () => {
+  test('fail their pending requests when the broker loses leadership, and reload the committed state when it regains leadership', async () => {
     const { runtime, time, log, put, read } = startRuntime()
     runtime.onLeadership(0, true, 1)
     await settled()
@@ -126,7 +126,7 @@ describe('coordinator partitions', () => {
     expect(await read(0, 'k')).toBe('v')
   })
 
-  test('each receive every broadcast, but only after they have finished loading', async () => {
+  test('all receive every broadcast, but only after they have finished loading', async () => {
     const { runtime, time, log, events } = startRuntime()
     runtime.onLeadership(0, true, 1)
     await settled()

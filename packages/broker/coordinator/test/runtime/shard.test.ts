@@ -111,7 +111,7 @@ describe('a coordinator shard', () => {
     expect(counts).toEqual([[2], [2]])
   })
 
-  test('exceeds the batch size limit only for a single oversized append', async () => {
+  test('exceeds the batch size limit only if a single append is too large', async () => {
     const story = await Story.loaded({ batchBytesMax: 100 })
     for (const key of ['a', 'b', 'c']) void story.put(key, 'x'.repeat(30))
     void story.put('large', 'x'.repeat(300))
@@ -259,7 +259,7 @@ describe('a coordinator shard', () => {
     expect(story.time.timerCount).toBe(0)
   })
 
-  test('handles pending input before it fires an overdue timer, if the input arrived in time', async () => {
+  test('handles pending input before it fires an overdue timer, provided that the input arrived in time', async () => {
     const story = await Story.loaded()
     const { time, shard } = story
     shard.inject({ type: 'remind', key: 'first', delayMs: 10 })

@@ -37,7 +37,7 @@ describe('a versioned map', () => {
     expect(undoLog.position).toBe(0)
   })
 
-  test('rolls back to the start of an append, and commits only up to the end of an append', () => {
+  test('can roll back to the start of an append, and can commit only up to the end of an append', () => {
     const { undoLog, map } = recordingMap()
     map.set('a', 1)
     const afterFirst = undoLog.position

@@ -28,7 +28,7 @@ export class CoordinatorStory {
   partitionCount = PARTITIONS
   private readonly collectors: (() => void)[] = []
 
-  /** If `relocation` is set, the cluster uses masked hashes to map groups to partitions. */
+  /** If `relocation` is set, the cluster maps groups to partitions by clearing the sign bit of their hash. */
   constructor(
     log = new MemoryLog(),
     settings: Partial<GroupSettings> = {},

@@ -11,7 +11,7 @@ interface Pending {
 export class MemoryLog implements CoordinatorLog {
   /** The batches that a new leader would find, by partition. */
   readonly stored = new Map<number, Buffer[]>()
-  /** Appends that are not complete, oldest first. */
+  /** The incomplete appends, oldest first. */
   readonly pending: Pending[] = []
   scanError: Error | undefined
   private readonly gates: (() => void)[] = []
@@ -44,7 +44,7 @@ export class MemoryLog implements CoordinatorLog {
     done(ErrorCode.NONE, 0)
   }
 
-  /** Rejects the oldest append, so the leader does not have it. */
+  /** Rejects the oldest append. The leader does not store it. */
   refuse(errorCode: ErrorCode): void {
     this.take().done(errorCode, -1)
   }

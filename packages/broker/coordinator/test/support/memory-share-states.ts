@@ -11,7 +11,7 @@ const nameOf = ({ groupId, topicId, partition }: SharePartitionKey): string => `
 export class MemoryShareStates implements ShareStates {
   /** Keyed by "group topicId partition". */
   readonly states = new Map<string, State>()
-  /** Returns the outcome for calls that should fail. */
+  /** Returns an outcome for each call that should fail. */
   refuse: (key: SharePartitionKey) => StateOutcome | undefined = () => undefined
 
   async initialize(key: SharePartitionKey, start: Pick<State, 'stateEpoch' | 'startOffset'>): Promise<StateOutcome> {

@@ -100,7 +100,7 @@ export class ShareStory extends GroupStory {
     return this.tasks[0]!.calls[0]!.start!.stateEpoch
   }
 
-  /** Completes the oldest task. Calls succeed unless `fails` returns an outcome. */
+  /** Completes the oldest task. Each call succeeds unless `fails` returns an outcome for it. */
   finishTask(fails: (partition: string) => CallOutcome | undefined = () => undefined): void {
     const task = this.tasks.shift()!
     this.handle({ type: 'share-task-done', task, outcomes: task.calls.map((call) => fails(this.nameOf(call)) ?? done) })

@@ -54,7 +54,7 @@ export class TransactionStory {
   committedCount = 0
   private holds = false
   private nowMs = 0
-  /** The wall clock's offset from the correct time. */
+  /** The difference between the wall clock and the correct time. */
   wallOffsetMs: number
   private nextRequest = 1
   private readonly timers = new Map<number, SetTimer>()

@@ -39,7 +39,7 @@ describe('adding partitions to a transaction', () => {
     expect(nobody.add({ producerId, producerEpoch }, { a: [0] }).response).toBe(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
   })
 
-  test('has to wait for the previous transaction to end', () => {
+  test('is not possible until the previous transaction has ended', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -197,7 +197,7 @@ describe('an outcome that the log does not commit', () => {
     expect(story.end(producer, 'abort').response).toMatchObject({ errorCode: 0, producerEpoch: 1 })
   })
 
-  test('is rewritten until the log confirms it, if the result of the append is unknown', () => {
+  test('is rewritten after an append with an unknown result, until the log confirms it', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })

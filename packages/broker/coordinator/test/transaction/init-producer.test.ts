@@ -41,7 +41,7 @@ describe('InitProducerId', () => {
     expect(story.add(second.response!, { a: [0] }).response).toBe(ErrorCode.NONE)
   })
 
-  test('bumps a given epoch only once, even if the request is retried', () => {
+  test('bumps the epoch only once, even if the request is retried', () => {
     const story = new TransactionStory()
     const { producerId } = story.producer()
     const expected = { producerId, producerEpoch: 0 }

@@ -153,19 +153,22 @@ function outcomes(log: readonly TransactionRecord[]): ReadonlyMap<string, string
 }
 
 describe('random histories that include rejected appends, lost appends and failovers', () => {
-  test.each([1, 2, 3, 4])('use only legal transitions, keep confirmed outcomes, and terminate (part %i)', (part) => {
-    for (let seed = part * 1000; seed < part * 1000 + 250; seed++) {
-      const history = new History(seed)
-      for (let step = 0; step < 120; step++) history.step()
-      history.settle()
-      const { story } = history
-      const inLog = outcomes(story.log)
-      const kept = [...history.confirmed].map(([who, outcome]) => [who, outcome, inLog.get(who)])
-      expect([seed, transitions(story.log)]).toEqual([seed, []])
-      expect([seed, kept.filter(([, outcome, stored]) => outcome !== stored)]).toEqual([seed, []])
-      // All work is done, so a new producer instance can initialize.
-      expect([seed, story.core.state.ending.size, story.held.length]).toEqual([seed, 0, 0])
-      expect([seed, story.init().errorCode]).toEqual([seed, ErrorCode.NONE])
+  test.each([1, 2, 3, 4])(
+    'make only legal transitions, preserve confirmed outcomes, and terminate (part %i)',
+    (part) => {
+      for (let seed = part * 1000; seed < part * 1000 + 250; seed++) {
+        const history = new History(seed)
+        for (let step = 0; step < 120; step++) history.step()
+        history.settle()
+        const { story } = history
+        const inLog = outcomes(story.log)
+        const kept = [...history.confirmed].map(([who, outcome]) => [who, outcome, inLog.get(who)])
+        expect([seed, transitions(story.log)]).toEqual([seed, []])
+        expect([seed, kept.filter(([, outcome, stored]) => outcome !== stored)]).toEqual([seed, []])
+        // All work is done, so a new producer instance can initialize.
+        expect([seed, story.core.state.ending.size, story.held.length]).toEqual([seed, 0, 0])
+        expect([seed, story.init().errorCode]).toEqual([seed, ErrorCode.NONE])
+      }
     }
-  })
+  )
 })

@@ -40,7 +40,7 @@ describe('a timed-out transaction', () => {
     expect(story.end(last, 'abort').response).toEqual({ errorCode: 0, producerId: next, producerEpoch: 0 })
   })
 
-  test('is not aborted if the new producer id arrives after the transaction has ended', () => {
+  test('is not aborted if the transaction has ended by the time the new producer id arrives', () => {
     const { story, last } = storyAtLastEpoch()
     story.add(last, { a: [0] })
     story.advance(2 * MINUTE_MS)
@@ -85,7 +85,7 @@ describe('a timed-out transaction', () => {
     expect(next.state).toBe('PrepareAbort')
   })
 
-  test('has its deadline removed once it has ended', () => {
+  test('no longer has a deadline once it has ended', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })

@@ -10,7 +10,7 @@ import type { Permission } from './permissions.ts'
 export interface Need {
   /** Any one of these permissions is sufficient. */
   readonly permissions: readonly Permission[]
-  /** The case in which the requirement applies. If undefined, it always applies. */
+  /** The condition under which the requirement applies. If undefined, it always applies. */
   readonly when?: string
   /** If set, a request succeeds even without this permission, but the response omits unauthorized items. */
   readonly hides?: true
@@ -139,7 +139,7 @@ export function onEach<
   }
 }
 
-/** Passes the authorized items to the handler. `refuse` runs once per rejected item, so each gets its own message. */
+/** Passes the authorized items to the handler. `refuse` is called per rejected item, so each has its own message. */
 export function splitItems<Request, ResponseInput, Items extends Lists<Request>, Answers extends Lists<ResponseInput>>(
   call: Pick<GuardedCall<Request, ResponseInput>, 'request' | 'proceed' | 'refuse'>,
   { items: itemsKey, answers: responsesKey, always }: Itemized<Items, Answers>,

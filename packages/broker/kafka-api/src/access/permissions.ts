@@ -5,7 +5,7 @@ type Operation = Exclude<keyof typeof AclOperation, 'any' | 'all'>
 type Resource = 'topic' | 'group' | 'cluster' | 'transactionalId' | 'delegationToken' | 'user'
 
 export interface Permission {
-  /** In Kafka's spelling: 'DescribeConfigs'. */
+  /** The name as Kafka spells it, such as 'DescribeConfigs'. */
   readonly name: string
   readonly resource: Resource
   readonly operation: number

@@ -51,7 +51,7 @@ export class AuditLog {
     this.#changes = new LogLimiter(logger, clock, { kindsMax: CHANGES_MAX })
   }
 
-  /** Denials with the same `kind` are limited to one line per second. */
+  /** Logs at most one line per second for each `kind` of denial. */
   refused(kind: string, act: AuditEvent, message: string): void {
     this.#refusals.warn(kind, { ...act, outcome: 'refused' }, message)
   }
@@ -65,7 +65,7 @@ export class AuditLog {
     const { principal, operation, resource, details = '' } = act
     const done = errorCode === ErrorCode.NONE
     const outcome = done ? 'done' : errorInfo(errorCode).name
-    // Failed changes are rate limited per operation, not per resource, so a looping client cannot flood the log.
+    // The rate limit for failed changes is per operation, not per resource, so a looping client cannot flood the log.
     const kind = done ? `${principal} ${operation} ${resource} ${details}` : `${principal} ${operation} ${outcome}`
     this.#changes.info(kind, { ...act, outcome }, `${operation} of ${resource} by ${principal}: ${outcome}`)
   }

@@ -45,7 +45,7 @@ export function oauthBearerMechanism(options: {
 /** Parses the client's message: an optional authorization id, then key-value pairs that include the token. */
 function parseMessage(text: string): { readonly otherUser: string; readonly token: string } | undefined {
   const [header = '', ...pairs] = text.split('\u0001')
-  // kafkajs sends a stray quote before the user.
+  // kafkajs sends a stray quotation mark before the user name.
   const begins = /^n,(?:"?a=([^,]*))?,$/.exec(header)
   const [token] = pairs.flatMap((pair) => /^auth=bearer +([\w.-]+)$/i.exec(pair)?.[1] ?? [])
   return begins === null || token === undefined ? undefined : { otherUser: begins[1] ?? '', token }

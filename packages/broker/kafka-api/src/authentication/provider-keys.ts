@@ -3,7 +3,7 @@ import type { TokenSettings } from '@gregor/config'
 import { createLocalJWKSet, errors, type JWTVerifyGetKey, type LocalJWKSet } from 'jose'
 import type { ReadUrl } from './sasl-mechanism.ts'
 
-/** These limits are the same as Kafka's. Without them, unknown key ids could trigger constant provider queries. */
+/** Kafka has the same limits. Without them, unknown key ids could flood the provider with requests. */
 const RELOAD_INTERVAL_MS = 60_000
 const UNKNOWN_KEYS_MAX = 16
 const KEY_ID_LENGTH_MAX = 1000

@@ -1,4 +1,4 @@
-/** Calls `onRevoked` when the credential is revoked, or at once if that has happened. Returns a cancel function. */
+/** Calls `onRevoked` when the credential is revoked, or at once if it is already revoked. Returns a cancel function. */
 export type WatchRevocation = (onRevoked: () => void) => () => void
 
 interface Watch {

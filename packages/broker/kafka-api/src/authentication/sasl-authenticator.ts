@@ -31,7 +31,7 @@ export interface SaslAuthenticatorOptions {
   readonly scheduler: Scheduler
   readonly logger: Pick<Logger, 'debug'>
   readonly audit: AuditLog
-  /** Counts successful logins, and connections that were closed without a login. */
+  /** Counts successful logins. Also counts connections that were closed without a login. */
   readonly onLogin: (succeeded: boolean) => void
   /** Closes the connection. `why` completes the sentence "The client …". */
   readonly close: (why: string) => void

@@ -29,7 +29,7 @@ export type ReadUrl = (
   url: URL,
   options: {
     readonly signal: AbortSignal
-    /** Kafka's `ssl.*` keys. They allow certificates other than the default ones to be trusted. */
+    /** Kafka's `ssl.*` keys, which can configure trusted certificates other than the defaults. */
     readonly tls: Readonly<Record<string, string>>
   }
 ) => Promise<string>

@@ -65,7 +65,7 @@ export class SaslSession {
     return this.#login?.principal ?? anonymousPrincipal
   }
 
-  /** The identity that a rejected client claimed. */
+  /** The identity that the client claimed before it was rejected. */
   get refusedPrincipal(): string {
     return this.#refusedUser === undefined ? this.principal : `User:${this.#refusedUser.slice(0, NAME_LENGTH_MAX)}`
   }
@@ -99,7 +99,7 @@ export class SaslSession {
       return outOfOrder
     }
     if (mechanism === undefined) {
-      // One more attempt is allowed, because some clients then try their next mechanism.
+      // One more attempt is allowed, because some clients try their next mechanism after a rejection.
       const before = step.at === 'beginning' ? step.refusedMechanisms : 0
       if (before > 0) this.#end(`tried to log in with ${quoted(name)}; this listener supports ${mechanisms.join(', ')}`)
       else this.#step = { at: 'beginning', refusedMechanisms: before + 1 }

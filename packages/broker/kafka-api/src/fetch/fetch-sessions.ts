@@ -45,7 +45,7 @@ export interface FetchContext {
 
 interface SessionResponse {
   readonly sessionId: number
-  /** Indexes into the partitions of the context. */
+  /** Indexes into the context's list of partitions. */
   readonly included: readonly number[]
 }
 
@@ -200,7 +200,7 @@ class FetchSession {
   /** The epoch that the next request must have. */
   epoch = 1
   lastUsedMs: number
-  /** In read order. A partition that returned data moves to the end, so that no partition starves. */
+  /** Partitions are read in this order. A partition that returned data moves to the end, so that none starves. */
   private readonly cached = new Map<string, CachedPartition>()
 
   constructor(options: { id: number; usesTopicIds: boolean; principal: string; nowMs: number }) {

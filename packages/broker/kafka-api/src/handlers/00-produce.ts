@@ -214,7 +214,7 @@ function requestFault({ acks, transactionalId }: ProduceRequest): ProduceFault |
   }
 }
 
-/** Checks one partition, and adds its batch to the entries when it is valid. */
+/** Checks one partition. If its batch is valid, adds the batch to the entries. */
 function targetOf(
   { index, records }: PartitionProduceData,
   options: {

@@ -192,7 +192,7 @@ function read(call: Call): Promise<FetchResponseInput | undefined> {
   })
 }
 
-/** Returns the client's follower-read options, or undefined if it does not read from followers. */
+/** Returns the client's options for reading from followers, or undefined if it reads only from leaders. */
 function followerReads({ ports, request, context }: Call): FollowerReads | undefined {
   const settings = ports.settings()
   if (context.apiVersion < RACK_VERSION || !selectsByRack(settings)) return undefined
@@ -205,7 +205,7 @@ function followerReads({ ports, request, context }: Call): FollowerReads | undef
 /** Used for a client that specifies no rack, or the same rack as this broker. */
 const NO_PREFERRED_REPLICAS: FollowerReads = { isNear: () => false }
 
-/** Reads local replicas for kafka-replica-verification. Empty responses wait maxWaitMs, to avoid busy polling. */
+/** Reads local replicas for kafka-replica-verification. An empty response is delayed by maxWaitMs to avoid polling. */
 async function compare(call: Call): Promise<FetchResponseInput> {
   const { ports, request, plan } = call
   const bytesMax = Math.min(request.maxBytes, COMPARED_BYTES_MAX)
@@ -216,9 +216,9 @@ async function compare(call: Call): Promise<FetchResponseInput> {
   return respond(call, outcomes)
 }
 
-/** Where a partition's result comes from: either an entry in the read, or an error found before the read. */
+/** The source of a partition's result: either one of the fetched entries, or an error found before fetching. */
 interface PlannedPartition {
-  /** -1 if the partition is not read. */
+  /** The index of the fetched entry, or -1 if the partition is not read. */
   readonly entry: number
   readonly errorCode: number
 }

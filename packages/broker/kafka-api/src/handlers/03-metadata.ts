@@ -72,7 +72,7 @@ export const metadataHandler = serve(MetadataApi, (ports: Ports) => ({
     const { errorCode } = failure
     const topics = (request.topics ?? []).map((topic) => failedTopic(topic, { errorCode, version }))
     if (errorCode !== ErrorCode.ILLEGAL_SASL_STATE) return { brokers: [], topics, errorCode }
-    // The client has not logged in. It would take an empty topic list to mean that there are no topics. It would also
+    // The client has not logged in. It would conclude from an empty topic list that there are no topics. It would also
     // ignore a response that lists no brokers.
     if (asksForAll(request, version)) throw new CloseConnection('sent Metadata without logging in')
     const brokers = aliveEndpoints(ports.metadata.image, connection.listener)
@@ -100,8 +100,8 @@ export function missingNames(
 }
 
 /**
- * Waits for leaders that are starting, and for the controller's verdict on unreachable leaders. A request for all
- * topics skips the second wait if no broker is unreachable.
+ * Waits for leaders that are starting, and for the controller to decide whether unreachable leaders are alive. A
+ * request for all topics skips the second wait if every broker is reachable.
  */
 async function settleLeaders(ports: Ports, request: MetadataRequest, context: RequestContext): Promise<void> {
   const requested = (): PartitionImage[] => requestedPartitions(request, { context, image: ports.metadata.image })

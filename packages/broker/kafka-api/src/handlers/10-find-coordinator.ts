@@ -20,7 +20,7 @@ type Ports = PortsOf<'metadata' | 'unreachableBrokers' | 'startingBrokers' | 'to
 
 export const KeyType = { group: 0, transaction: 1, share: 2 } as const
 
-/** From this version on, a request can have several keys (KIP-699). */
+/** Starting with this version, a request can have several keys (KIP-699). */
 export const BATCHED_VERSION = 4
 
 /** The first version that supports share groups (KIP-932). */

@@ -13,7 +13,7 @@ import type { ListenerInstruments, ListenerLoad } from '../network/listener-metr
 import type { ClientConnection } from '../requests/request-context.ts'
 import { RequestPipeline } from '../requests/request-pipeline.ts'
 
-// Captured at load time, so that a test's fake timers do not stall brokers that run in the same process.
+// Captured at load time, so that fake timers in a test do not stall brokers in the same process.
 const nextTick = process.nextTick.bind(process)
 
 /**
@@ -52,7 +52,7 @@ export class ClientSocket {
   private readonly options: ClientSocketOptions
   private readonly authenticator: SaslAuthenticator | undefined
   private lastActiveMs: number
-  /** When the socket last started or finished sending a response. Used to detect a client that has stopped reading. */
+  /** The last time that the socket started or finished sending a response. Used to detect clients that stop reading. */
   private unsentSinceMs: number
   private firstFrame = true
   private pumping = false
@@ -84,8 +84,8 @@ export class ClientSocket {
   }
 
   /**
-   * Returns the milliseconds since the last complete request or response. It is 0 while a request is being served and
-   * the client is reading, and while the client is throttled. A request that trickles in byte by byte counts as idle.
+   * Returns the milliseconds since the last complete request or response. Returns 0 if the client is throttled, or if a
+   * request is being served and the client is reading. A connection counts as idle while a request trickles in.
    */
   idleMs(nowMs: number): number {
     const sinceMs = Math.max(this.lastActiveMs, this.pipeline.pausedUntilMs)
@@ -166,12 +166,12 @@ export class ClientSocket {
     this.pump()
   }
 
-  /** Feeds frames to the pipeline while it accepts them and the client reads responses. Otherwise pauses the socket. */
+  /** Feeds frames to the pipeline. Pauses the socket if the pipeline is not ready or the client stops reading. */
   private readonly pump = (): void => {
     if (this.draining) this.endWhenDrained()
     if (this.pumping || this.draining || this.closing) return
     this.pumping = true
-    // Once the earlier requests on this connection have completed, a small waiting request no longer needs memory.
+    // Once the earlier requests on this connection have completed, a small request no longer has to wait for memory.
     if (this.admission.waiting && this.pipeline.idle) this.admission.admits(this.reader, true)
     let taken = true
     while (taken && this.mayTake()) taken = this.takeFrame()
@@ -248,7 +248,7 @@ export class ClientSocket {
     this.options.instruments.sent.inc(bytes)
   }
 
-  /** Combines responses that become ready together, such as after a group commit, into one write. */
+  /** Sends responses in a single write if they become ready together, for example after a group commit. */
   private gather(): void {
     if (this.gathering) return
     this.gathering = true

@@ -255,7 +255,7 @@ export class KafkaListener implements ClientListener {
     })
   }
 
-  /** Closes idle connections. Also closes those that have kept memory from others for over `blockingOthersMsMax`. */
+  /** Closes idle connections. Also closes any that have blocked others for more than `blockingOthersMsMax`. */
   private closeIdle(idleMsMax: number, blockingOthersMsMax: number): void {
     const nowMs = this.options.clock.monotonicMs()
     for (const socket of this.sockets) {

@@ -8,7 +8,7 @@ import type { ReadUrl } from '../authentication/sasl-mechanism.ts'
 
 // HTTP and HTTPS are loaded lazily. import() cannot be used: it fails in a bundle loaded from the compile cache.
 
-/** Shorter than the request timeout of clients. */
+/** This is shorter than the clients' request timeout. */
 const TIMEOUT_MS = 5000
 const REDIRECTS_MAX = 5
 const redirectStatuses: ReadonlySet<number | undefined> = new Set([301, 302, 303, 307, 308])
@@ -34,7 +34,7 @@ export const readUrl: ReadUrl = async (url, { signal, tls }) => {
     throw new Error(`${url.host} redirects more than ${REDIRECTS_MAX} times`)
   } catch (cause) {
     const { message, code } = cause as NodeJS.ErrnoException
-    // If all of a host's addresses fail to connect, the error has a code but no message.
+    // If the connection fails for all of a host's addresses, the error has a code but no message.
     const reason = message === '' ? code : message
     throw new Error(timeout.aborted ? `${url.host} did not respond within ${TIMEOUT_MS / 1000} s` : reason, { cause })
   }

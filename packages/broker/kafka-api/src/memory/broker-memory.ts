@@ -8,13 +8,13 @@ const PROCESS_BYTES = 128 * MEBIBYTE
 /** The fraction of the request pool that must be free before paused sockets resume. */
 const REQUESTS_FREE_TO_RESUME = 1 / 8
 
-/** The division of `gregor.memory.max.bytes` into budgets. All values are in bytes. */
+/** How `gregor.memory.max.bytes` is divided into budgets. All values are in bytes. */
 export interface MemoryPlan {
   /** The total for all of the fields below, plus garbage that has not been collected yet. */
   readonly buffers: number
   /** Client requests. Memory is held from the moment a request's size is known until the request completes. */
   readonly requests: number
-  /** Responses to clients. Memory is reserved before the records are read, and held until the socket has sent them. */
+  /** Responses to clients. Memory is reserved before the records are read, and is released once they are sent. */
   readonly answers: number
   /** Appended records that have not been written to their files yet. */
   readonly unwritten: number
@@ -28,11 +28,11 @@ export interface MemoryPlan {
   readonly replication: number
   /** The keys of a log during compaction. This budget comes on top of the others, as compaction is rare and brief. */
   readonly compaction: number
-  /** In-flight share group records. This budget also comes on top, as most brokers hold only a few thousand. */
+  /** In-flight share records. This budget also comes on top of the others, as most brokers hold only a few thousand. */
   readonly shareWindows: number
 }
 
-/** Splits the memory beyond a fixed process reserve: requests 1/4, responses 1/4, logs 5/12, replication 1/12. */
+/** Sets aside a fixed process reserve. Requests and responses each get 1/4 of the rest, logs 5/12, replication 1/12. */
 export function planMemory(bytesMax: number): MemoryPlan {
   const buffers = bytesMax - PROCESS_BYTES
   const part = (twelfths: number): number => Math.floor((buffers * twelfths) / 12)

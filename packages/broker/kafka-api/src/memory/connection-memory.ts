@@ -1,6 +1,6 @@
 import type { BrokerMemory } from './broker-memory.ts'
 
-/** The free memory needed to read records for a response. It must hold one batch, which may exceed the fetch size. */
+/** The free memory needed to read records for a response. One batch must fit, even if it exceeds the fetch size. */
 const READ_BYTES_MIN = 1024 * 1024
 
 /**
@@ -10,7 +10,7 @@ const READ_BYTES_MIN = 1024 * 1024
  */
 const SMALL_RESPONSE_BYTES = 256 * 1024
 
-/** No response gets more than this fraction of the free memory, which leaves space for others. */
+/** A response gets at most this fraction of the free memory, so that some is left for other responses. */
 const RESPONSE_SHARE_OF_FREE = 1 / 16
 
 const nothing = (): void => {}
@@ -21,7 +21,7 @@ export class ConnectionMemory {
   #requestBytes = 0
   /** Bytes reserved for the response whose records are being read. There is at most one such response at a time. */
   #readingBytes = 0
-  /** Bytes of responses that the socket has not sent yet. */
+  /** The number of response bytes that the socket has not sent yet. */
   #unsentBytes = 0
   #cancelWaits = new Set<() => void>()
   #closed = false

@@ -45,20 +45,20 @@ export class MemoryPool {
     this.#used += bytes
   }
 
-  /** Takes the bytes if they fit and there are no waiters. Returns whether they were taken. */
+  /** Reserves the bytes if they are available and there are no waiters. Returns true on success. */
   tryTake(bytes: number): boolean {
     if (this.#waiters.size > 0 || !this.#fits(bytes, this.bytesMax)) return false
     this.#used += bytes
     return true
   }
 
-  /** Takes the bytes once they fit, then calls `granted` (never synchronously). Returns a cancel function. */
+  /** Reserves the bytes once they are available, then calls `granted` asynchronously. Returns a cancel function. */
   waitFor(bytes: number, granted: () => void): () => void {
     const waiter = { bytes, granted }
     this.#waiters.add(waiter)
     this.#waits++
     return () => {
-      // Later waiters may have been blocked only by this one.
+      // This waiter may have been the only one that blocked the waiters behind it.
       if (this.#waiters.delete(waiter)) this.#grant()
     }
   }

@@ -10,7 +10,7 @@ export type PrepareBatchInWorker = (
   unpackedBytesMax: number
 ) => Promise<Result<Buffer, RecordsFault>>
 
-/** Nearly all batches decompress to less than this size. Their memory does not count against the pool. */
+/** Nearly all batches decompress to less than this size. Such batches do not count against the pool. */
 const SMALL_BYTES = 4 * 1024 * 1024
 
 /**

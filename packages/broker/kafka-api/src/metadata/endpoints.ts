@@ -28,7 +28,7 @@ export function aliveEndpoints(
     .sort((left, right) => left.nodeId - right.nodeId)
 }
 
-/** The endpoint of a registered broker, alive or not. */
+/** The endpoint of a registered broker, whether or not the broker is alive. */
 export function endpointFor(registration: BrokerRegistration, listener: string): NodeEndpoint | undefined {
   const endpoint = registration.endpoints.find(({ name }: Endpoint) => name === listener)
   if (endpoint === undefined) return undefined

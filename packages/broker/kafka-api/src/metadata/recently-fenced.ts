@@ -40,7 +40,7 @@ export class RecentlyFenced {
   }
 }
 
-/** From 4.4 on, Java's share consumer keeps fetching from a dead leader for as long as that broker is listed. */
+/** In 4.4 and later, Java's share consumer keeps fetching from a dead leader as long as that broker is listed. */
 function keepsListedLeaders({ name, version }: ClientSoftware): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number)
   return name === 'apache-kafka-java' && (major > 4 || (major === 4 && minor >= 4))

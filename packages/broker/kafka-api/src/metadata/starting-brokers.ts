@@ -4,9 +4,9 @@ import type { MetadataSource } from '../ports.ts'
 import { awaitImage } from './await-image.ts'
 
 /**
- * A broker is expected to start serving and leading partitions within this time after it registers. Brokers that were
- * up when this broker went down get the same time, counted from this broker's registration. They may be restarting too,
- * and on a busy machine some of them start seconds later.
+ * A broker is expected to start serving and leading partitions within this time after it registers. If a broker was up
+ * when this broker went down, its time counts from this broker's registration. Such brokers may be restarting too, and
+ * on a busy machine some of them start seconds later.
  */
 const STARTING_MS = 5_000
 
@@ -27,7 +27,7 @@ export class StartingBrokers {
   readonly #ports: StartingBrokersPorts
   readonly #epochs = new Map<BrokerId, BrokerEpoch>()
   readonly #expectedUntilMs = new Map<BrokerId, number>()
-  /** The broker epochs that were alive according to the metadata on disk. Undefined until that is loaded. */
+  /** The epochs of the brokers that were alive according to the metadata on disk. Undefined until it is loaded. */
   #aliveBefore: ReadonlyMap<BrokerId, BrokerEpoch> | undefined
   #loading = false
 
@@ -45,13 +45,13 @@ export class StartingBrokers {
     })
   }
 
-  /** Resolves once this broker is serving and no partition is still expecting a leader. */
+  /** Resolves once this broker is serving and none of the partitions is still waiting for a leader. */
   async awaitLeaders(partitions: () => Iterable<PartitionImage>): Promise<void> {
     // More partitions may lose their leaders during the wait.
     while (await this.#awaitMissing(partitions));
   }
 
-  /** Returns whether there was anything to wait for. */
+  /** Returns false if there was nothing to wait for. */
   async #awaitMissing(partitions: () => Iterable<PartitionImage>): Promise<boolean> {
     const nowMs = this.#ports.clock.monotonicMs()
     // Usually no broker is starting, so check that before looking up the partitions.
@@ -106,16 +106,16 @@ export class StartingBrokers {
     this.#expectedUntilMs.set(broker, this.#ports.clock.monotonicMs() + STARTING_MS)
   }
 
-  /** The deadline by which this broker is expected to be serving, or 0 if it already is. */
+  /** The time by which this broker is expected to be serving, or 0 if it is already serving. */
   get #selfExpectedUntilMs(): number {
     const { metadata, nodeId } = this.#ports
     return metadata.image.brokers.get(nodeId)?.fenced === true ? (this.#expectedUntilMs.get(nodeId) ?? 0) : 0
   }
 
   /**
-   * Returns the time by which a broker that could lead the partition is expected to be serving. Returns 0 if the
-   * partition has a leader or no such broker is expected. The partition is looked up again, because the caller's copy
-   * may be stale after a wait.
+   * Returns the time by which a potential leader of the partition is expected to be serving. Returns 0 if the partition
+   * has a leader or no such broker is expected. The partition is looked up again, because the caller's copy may be
+   * stale after a wait.
    */
   #leaderExpectedUntilMs({ topicId, partition }: PartitionImage): number {
     const { image } = this.#ports.metadata

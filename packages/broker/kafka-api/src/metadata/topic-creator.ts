@@ -30,7 +30,7 @@ export interface TopicCreator {
   create(names: readonly string[], user: TopicUser): Promise<ReadonlyMap<string, number>>
 }
 
-/** Creates an internal topic if it does not exist. Check the metadata to see whether that succeeded. */
+/** Creates an internal topic if it does not exist. The caller must check the metadata to see if it was created. */
 export async function ensureInternalTopic(
   { metadata, topicCreator }: { readonly metadata: MetadataSource; readonly topicCreator: TopicCreator },
   name: string,
@@ -111,7 +111,7 @@ async function createAll(
   }
 }
 
-/** Clients do not expect a quota error in a Metadata response, but they do retry on an unknown topic error. */
+/** Clients do not expect a quota error in a Metadata response, but they retry if the topic is unknown. */
 const codeForClients = (errorCode: number): number =>
   errorCode === ErrorCode.THROTTLING_QUOTA_EXCEEDED ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode
 

@@ -8,7 +8,7 @@ import type { MetadataSource } from '../ports.ts'
  */
 const DECISION_MS_MAX = 600
 
-/** If the controller makes no decision about a broker, the broker is considered reachable again after this time. */
+/** If the controller makes no decision about a broker within this time, the broker is considered reachable again. */
 const UNREACHABLE_MS_MAX = 2_000
 
 export interface UnreachableBrokersPorts {
@@ -19,7 +19,7 @@ export interface UnreachableBrokersPorts {
   readonly scheduler: Scheduler
   /**
    * The minimum delay for a response that names other brokers. The kernel closes a dying process's connections one by
-   * one, so a client may request the new leader before this broker notices the failure. Defaults to 0.
+   * one, so a client may ask for the new leader before this broker notices the failure. Defaults to 0.
    */
   readonly noticeMs?: number
 }
@@ -47,7 +47,7 @@ export class UnreachableBrokers {
     })
   }
 
-  /** Records a lost connection. `alive` is the controller's verdict, or false if the controller does not know. */
+  /** Records a lost connection. `alive` is the controller's decision, or false if the controller does not know. */
   connectionLost(broker: BrokerId, alive: Promise<boolean>): void {
     const { metadata, clock } = this.#ports
     const registration = metadata.image.brokers.get(broker)
@@ -76,7 +76,7 @@ export class UnreachableBrokers {
     return this.#lost.size > 0
   }
 
-  /** Resolves once the controller has a verdict on each unreachable broker in the set, or after `DECISION_MS_MAX`. */
+  /** Waits up to `DECISION_MS_MAX` for the controller to decide whether the set's unreachable brokers are alive. */
   async awaitDecision(brokers: ReadonlySet<BrokerId>): Promise<void> {
     const { self, scheduler, noticeMs = 0 } = this.#ports
     const others = Array.from(brokers).filter((broker) => broker !== self && broker !== NO_BROKER)

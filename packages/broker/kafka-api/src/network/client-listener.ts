@@ -48,7 +48,7 @@ export interface ClientListener {
   readonly connectionCount: number
   /** Resolves once connections are being accepted. Rejects with Node's error (such as EADDRINUSE). */
   start(): Promise<void>
-  /** Closes the listener. Each connection is closed once its requests complete, but no later than after `graceMs`. */
+  /** Closes the listener. Each connection is closed when its requests complete, or after `graceMs` at the latest. */
   stop(options: { readonly graceMs: number }): Promise<void>
 }
 

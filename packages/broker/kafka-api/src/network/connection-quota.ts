@@ -7,23 +7,23 @@ export type ConnectionLimits = Pick<
 
 export interface Delay {
   readonly delayMs: number
-  /** If set, the connection is closed after the delay. Closing it sooner would only make the client reconnect. */
+  /** If set, the connection is closed after the delay. If it were closed sooner, the client would just reconnect. */
   readonly held?: true
 }
 
-/** The decision on a new connection. It names either the exceeded limit or the delay before admission. */
+/** The decision on a new connection. It contains either the limit that was exceeded or the delay before admission. */
 export type Admission =
   | { readonly refusedBy: keyof ConnectionLimits | 'max.connections of this listener' | 'open files' }
   | Delay
 
 const SECOND = 1000
 
-/** Spreads new connections over time. */
+/** Limits the rate of new connections. */
 export class CreationRate {
   /** The time at which the allowed rate catches up with the connections accepted so far. */
   #paidUntilMs = 0
 
-  /** Allows a burst of one second's worth of connections and delays the rest. A rate of 0 means 1 per second. */
+  /** Allows a burst of one second's worth of connections and delays the rest. A rate of 0 is treated as 1. */
   delayMs(perSecond: number, nowMs: number): number {
     const costMs = SECOND / Math.max(perSecond, 1)
     this.#paidUntilMs = Math.max(this.#paidUntilMs, nowMs) + costMs
@@ -31,7 +31,7 @@ export class CreationRate {
   }
 }
 
-/** Counts the connections across all of a broker's listeners, and decides whether to accept a new one. */
+/** Counts the connections across all of a broker's listeners, and decides whether to accept a new connection. */
 export class ConnectionQuota {
   readonly #limits: () => ConnectionLimits
   readonly #descriptors: number
@@ -56,7 +56,7 @@ export class ConnectionQuota {
     return this.#count >= this.#descriptors
   }
 
-  /** Admits or refuses a connection. An admitted one counts until `release`. `isExempt` skips broker-wide limits. */
+  /** Admits or refuses a connection. If admitted, it counts until `release`. `isExempt` skips broker-wide limits. */
   admit(address: string, nowMs: number, isExempt = false): Admission {
     const limits = this.#limits()
     if (!isExempt && this.#count >= limits['max.connections']) return { refusedBy: 'max.connections' }

@@ -2,7 +2,7 @@ import type { TlsRefusal } from '@gregor/tls'
 
 /** A non-Kafka protocol that a client appears to be using. It is detected from the client's first bytes. */
 export interface ForeignProtocol {
-  /** A log message that says what was received and what to do. */
+  /** A log message that explains what was received and how to fix the problem. */
   readonly what: string
   /** The reply to send before closing the connection. Undefined if the client would not understand any reply. */
   readonly answer: Buffer | undefined

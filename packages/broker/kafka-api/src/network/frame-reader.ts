@@ -7,20 +7,20 @@ export const REQUEST_BYTES_MIN = 8
 /** The length of a request's size field and API key. */
 const HEAD_BYTES = FRAME_SIZE_BYTES + 2
 
-/** The pieces of an incomplete frame are never merged while there are fewer than this many. */
+/** An incomplete frame must have at least this many pieces before they are merged. */
 const PIECES_MIN = 64
 /** The pieces of an incomplete frame are merged if their average size is below this. */
 const PIECE_BYTES_MIN = 1024
 
-/** Frames of this size or more are assembled as they arrive, in a pooled buffer if there is one of that size. */
+/** Frames of at least this size are assembled as they arrive. They use a pooled buffer if one of their size exists. */
 const LARGE_BYTES = 16 * 1024
-/** A large frame's buffer is allocated once this fraction has arrived, so a claimed size alone uses no memory. */
+/** A large frame's buffer is allocated once this fraction has arrived. Merely claiming a size uses no memory. */
 const LARGE_PART_MIN = 1 / 16
 
 /** A frame whose size is invalid or exceeds the available memory. Framing is lost, so the connection must close. */
 export interface FrameRefusal {
   readonly size: number
-  /** The four bytes of the size as received. */
+  /** The four bytes of the size field, exactly as they were received. */
   readonly sizeBytes: Buffer
   readonly why: 'size' | 'memory'
 }
@@ -53,7 +53,7 @@ export class FrameReader {
     this.frameBytesMax = frameBytesMax
   }
 
-  /** Bytes received and not returned yet. */
+  /** The number of bytes that were received but have not been returned yet. */
   get bufferedBytes(): number {
     return this.bytes + (this.large?.filled ?? 0)
   }
@@ -64,7 +64,7 @@ export class FrameReader {
     return size === undefined || this.refuses(size) ? undefined : FRAME_SIZE_BYTES + size
   }
 
-  /** API key of the next frame; call it only when `nextBytes` is defined. */
+  /** The API key of the next frame. Read it only when `nextBytes` is defined. */
   get nextApiKey(): number {
     return this.pieces[0]!.readInt16BE(FRAME_SIZE_BYTES)
   }
@@ -77,7 +77,7 @@ export class FrameReader {
     if (this.pieces.length > PIECES_MIN + this.bytes / PIECE_BYTES_MIN) this.merge()
   }
 
-  /** Returns the next frame without its size field, a refusal if the frame is rejected, or undefined if incomplete. */
+  /** Returns the next frame without its size field, a refusal if it is rejected, or undefined if it is incomplete. */
   next(): Buffer | FrameRefusal | undefined {
     this.lease = undefined
     if (this.large !== undefined) return this.takeLarge(this.large)
@@ -97,7 +97,7 @@ export class FrameReader {
     return undefined
   }
 
-  /** Returns the next frame's size field once its first `headBytes` have arrived, merging them into one piece. */
+  /** Returns the next frame's size field once the first `headBytes` have arrived. Merges those bytes into one piece. */
   private claimedSize(headBytes: number): number | undefined {
     if (this.bytes < headBytes) return undefined
     if (this.pieces[0]!.length < headBytes) this.merge()
@@ -150,7 +150,7 @@ export class FrameReader {
   }
 }
 
-/** Copies the bytes that belong to the frame; returns how many. */
+/** Copies the bytes that belong to the frame. Returns the number of bytes copied. */
 function fill(large: LargeFrame, piece: Buffer): number {
   const copied = piece.copy(large.frame, large.filled)
   large.filled += copied

@@ -39,7 +39,7 @@ export interface ListenerLoad {
   readonly requestsQueued: number
   readonly responsesQueued: number
   readonly bufferedBytes: number
-  /** The average delay of new connections, both for the listener or broker limit and for the per-address limit. */
+  /** The average delays of new connections, caused by listener or broker limits and by per-address limits. */
   readonly waitMs: number
   readonly addressWaitMs: number
 }

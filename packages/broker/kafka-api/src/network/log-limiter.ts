@@ -3,7 +3,7 @@ import type { Clock, Logger } from '@gregor/base'
 /** The default minimum interval between two lines of the same kind. */
 const INTERVAL_MS = 1000
 
-/** By default, this many kinds of message get their own limit in each interval. Any further kinds share one limit. */
+/** The default number of message kinds that get their own limit in each interval. Any further kinds share one limit. */
 const KINDS_MAX = 100
 
 /** Returns the kind of a message. Messages that differ only in their numbers have the same kind. */
@@ -74,7 +74,7 @@ export class LogLimiter {
     return state
   }
 
-  /** Drops old kinds. Otherwise they would prevent new kinds from being logged. */
+  /** Forgets old message kinds. Otherwise they would prevent new kinds from being logged. */
   private forgetOld(nowMs: number): void {
     if (nowMs < this.forgottenMs + this.intervalMs) return
     this.forgottenMs = nowMs

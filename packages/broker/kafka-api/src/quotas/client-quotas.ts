@@ -48,7 +48,7 @@ export class ClientQuotas {
   readonly worked: ClientLimits
   /** Tracks only throttle times, because the controller enforces this quota. */
   readonly mutated: ClientLimits
-  /** Connections opened per address (KIP-612). */
+  /** The limits on new connections per address (KIP-612). */
   readonly connected: ClientLimits
   readonly #windows: QuotaWindows
   #isSet = false
@@ -84,7 +84,7 @@ export class ClientQuotas {
     return this.fetched.tryUse(clientOf(requester), bytesOf(outcomes))
   }
 
-  /** Charges a client for acquired records, which are delivered even over quota. Returns the throttle time. */
+  /** Charges for acquired records, which are delivered even if the quota is exceeded. Returns the throttle time. */
   chargeAcquired(requester: Requester, outcomes: readonly { readonly records: Buffer }[]): number {
     return this.fetched.isSet && isClient(requester) ? this.fetched.use(clientOf(requester), bytesOf(outcomes)) : 0
   }

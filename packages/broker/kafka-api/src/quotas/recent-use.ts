@@ -23,8 +23,8 @@ interface Sample {
 }
 
 /**
- * Recent quota usage, measured like Kafka's rates. Each sample covers one window. It is dropped once it has been idle
- * for as long as all windows together. The rate is averaged over at least (`quota.window.num` - 1) windows, so a
+ * Recent quota usage, measured like Kafka's rates. Each sample covers one window. A sample is dropped once it has been
+ * idle for the total length of all windows. The rate is averaged over at least (`quota.window.num` - 1) windows, so a
  * previously idle client can use ten seconds of quota in one burst.
  */
 export class RecentUse {
@@ -47,7 +47,7 @@ export class RecentUse {
     }
   }
 
-  /** Returns the pause that would bring the client's rate back down to `perSecond` after it has used `more`. */
+  /** Returns the delay that would reduce the client's rate to `perSecond` if `more` were added to its usage. */
   waitMs(perSecond: number, nowMs: number, more = 0): number {
     return Math.max(Math.round(((this.#sum(nowMs) + more) / perSecond) * SECOND_MS - this.#spanMs(nowMs)), 0)
   }

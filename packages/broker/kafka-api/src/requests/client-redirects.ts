@@ -3,7 +3,7 @@ import { ApiKey } from '@gregor/protocol'
 import type { Replicas } from '@gregor/replication'
 import { type ClientConnection, CloseConnection } from './request-context.ts'
 
-/** How long a connection to an isolated broker stays open. The time grows, like a client's reconnect backoff. */
+/** How long a connection to an isolated broker stays open. The time increases like a client's reconnect backoff. */
 const stayMs = { least: 500, most: 30_000 }
 
 /**
@@ -21,7 +21,7 @@ export interface RedirectedRequest {
   readonly clientId: string | null
 }
 
-/** One period during which this broker is isolated. */
+/** A period during which this broker is isolated. */
 interface Episode {
   /** When the isolation was first detected. */
   readonly sinceMs: number

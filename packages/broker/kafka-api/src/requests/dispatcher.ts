@@ -24,12 +24,12 @@ import { RequestTimes } from './request-times.ts'
 /** A complete response frame in chunks, or undefined if there is no response. */
 export type ResponseFrame = readonly Buffer[] | undefined
 
-/** A request whose header was decoded. */
+/** A request whose header has been decoded. */
 export interface PreparedRequest {
   readonly pipelined: boolean
   /** Throws or rejects only with CloseConnection. */
   run(): ResponseFrame | Promise<ResponseFrame>
-  /** Called when this response is next in line to be sent. Call `sent` once the socket has accepted it. */
+  /** Called when this response is the next one to be sent. Call `sent` once the socket has accepted it. */
   leaving?(): void
   sent?(): void
 }
@@ -39,7 +39,7 @@ export interface RequestOrigin {
   readonly connection: ClientConnection
   readonly memory?: ConnectionMemory
   readonly onGone: (task: () => void) => () => void
-  /** Stops taking requests from the connection for `delayMs`. */
+  /** Accepts no requests from the connection for `delayMs`. */
   readonly pause?: (delayMs: number) => void
 }
 
@@ -102,7 +102,7 @@ export class Dispatcher implements RequestServer {
     return this.send(call, served.handler.failed(failure, decode(call), contextOf(call)))
   }
 
-  /** ApiVersions gets a response in any version, so that the client can choose a supported one (KIP-511). */
+  /** ApiVersions gets a response regardless of its version, so that the client can choose a supported one (KIP-511). */
   private unsupportedVersion({ api }: ServedApi, header: DecodedRequestHeader): PreparedRequest {
     const { min, max } = api.versions
     if (api.key !== ApiKey.ApiVersions) {

@@ -46,7 +46,7 @@ export function createHandlerPorts(options: HandlerPortOptions) {
   const software = new ClientSoftwareNames()
   const sessions = new FetchSessionCache(values['max.incremental.fetch.session.cache.slots'])
   registerFetchSessionGauges(ports.metrics, sessions)
-  // The group coordinator writes the markers for its own partitions, to keep them in order with its other records.
+  // The group coordinator writes the markers for its own partitions, so that they stay in order with its other records.
   const offsetsMarkers: OffsetsMarkers = {
     complete: ({ partition, ...end }) => ports.groups.endTransaction(partition, end)
   }

@@ -10,7 +10,7 @@ export interface Failure {
   readonly errorMessage: string
 }
 
-/** Serves one API key, in every version of its schema. */
+/** Serves all versions of one API. */
 export interface Handler<Request, ResponseInput> {
   /** Whether requests of this kind may overlap on one connection. Responses are still sent in order. */
   readonly pipelined?: boolean

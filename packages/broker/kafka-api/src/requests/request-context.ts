@@ -43,7 +43,7 @@ export interface RequestContext {
 /** Thrown by a handler that cannot respond and needs the connection closed. The message is logged. */
 export class CloseConnection extends Error {
   override readonly name = 'CloseConnection'
-  /** A response to send before closing the connection. */
+  /** The response to send before the connection is closed. */
   readonly response: readonly Buffer[] | undefined
   /** True if the reason has already been logged. */
   readonly isLogged: boolean

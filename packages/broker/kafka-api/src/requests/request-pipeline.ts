@@ -3,7 +3,7 @@ import type { ConnectionMemory } from '../memory/connection-memory.ts'
 import { CloseConnection, type ClientConnection } from './request-context.ts'
 import type { PreparedRequest, RequestOrigin, RequestServer, ResponseFrame } from './dispatcher.ts'
 
-/** A started request; its response is sent after all earlier ones. */
+/** A request that has started. Its response is sent after all earlier responses. */
 interface Slot {
   readonly request: PreparedRequest
   /** The size of the request, which stays in memory at least until it completes. */
@@ -17,7 +17,7 @@ interface Slot {
 }
 
 export interface PipelineEffects {
-  /** Sends one complete response, and calls `onSent` once it has finished with the chunks, which are then reused. */
+  /** Sends one complete response. Calls `onSent` when the chunks are no longer needed and can be reused. */
   send(response: readonly Buffer[], onSent?: () => void): void
   /** `why` completes the sentence "The client …", or is undefined if the reason has already been logged. */
   close(why: string | undefined): void
@@ -83,7 +83,7 @@ export class RequestPipeline {
     return !this.closed && this.held === undefined && this.pipelined && space && this.pauseTimer === undefined
   }
 
-  /** When the latest pause ends or ended. Inactivity before that time is not the client's fault. */
+  /** The end time of the latest pause. Inactivity before that time is not the client's fault. */
   get pausedUntilMs(): number {
     return this.pauseEndMs
   }
@@ -92,14 +92,14 @@ export class RequestPipeline {
     return this.slots.length === 0 && this.held === undefined
   }
 
-  /** The current load: queued requests, queued responses, and the bytes of all requests. */
+  /** The current load: the number of queued requests, the number of queued responses, and the total request size. */
   get load(): { readonly requestsQueued: number; readonly responsesQueued: number; readonly bytes: number } {
     const { held } = this
     const responsesQueued = this.slots.reduce((sum, { done }) => sum + (done ? 1 : 0), 0)
     return { requestsQueued: held === undefined ? 0 : 1, responsesQueued, bytes: this.bytes + (held?.bytes ?? 0) }
   }
 
-  /** `reservedBytes` of the broker's memory are released when the request completes. */
+  /** When the request completes, `reservedBytes` are released from the broker's memory. */
   take(frame: Buffer, reservedBytes = 0, lease?: Lease): void {
     const request = this.dispatcher.prepare(frame, this.origin)
     const slot = { request, bytes: frame.length, reservedBytes, lease, done: false, response: undefined }
@@ -156,7 +156,7 @@ export class RequestPipeline {
   private flush(): void {
     while (!this.closed && this.slots[0]?.done === true) {
       const { request, response, bytes, reservedBytes, lease } = this.slots.shift()!
-      // Only Produce is pipelined, and the logs have copied its records. Other handlers may keep views of a request.
+      // Only Produce is pipelined, and its records were copied to the logs. Other handlers may keep views of a request.
       if (request.pipelined) lease?.release()
       this.bytes -= bytes
       request.leaving?.()
@@ -173,7 +173,7 @@ export class RequestPipeline {
     if (this.takes) this.effects.ready()
   }
 
-  /** Stops starting requests for `delayMs`. Requests in progress still complete. */
+  /** Starts no new requests for `delayMs`. Requests in progress still complete. */
   private pause(delayMs: number): void {
     const endMs = this.clock.monotonicMs() + delayMs
     if (this.closed || endMs <= this.pauseEndMs) return

@@ -37,7 +37,7 @@ import { stateTopicProblem } from './state-topic.ts'
 /** How long a call is retried before it fails. */
 const GIVE_UP_MS = 10_000
 const ATTEMPT_MS = 5_000
-/** The retry interval when no metadata change will end the wait, for example while a coordinator is loading. */
+/** The retry interval for errors that no metadata change will resolve, such as a coordinator that is still loading. */
 const RETRY_MS = 50
 
 const topic = internalTopics.shareGroupState
@@ -79,7 +79,7 @@ export class ShareStateClient implements ShareStates {
   readonly #topicCreator: TopicCreator
   readonly #log: LogLimiter
   readonly #flights = new Set<Flight>()
-  /** Calls to send at the end of this event-loop iteration. */
+  /** The calls that will be sent at the end of this event-loop iteration. */
   #due: Call[] = []
   /** Calls that must be retried, because they had no coordinator or the coordinator could not serve them. */
   #stranded: Call[] = []

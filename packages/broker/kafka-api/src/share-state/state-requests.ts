@@ -2,7 +2,7 @@ import { groupBy } from '@gregor/base'
 import type { SharePartitionKey, StateChange, StateOutcome } from '@gregor/coordinator'
 import type { Api } from '@gregor/protocol'
 
-/** Inter-broker messages have a size limit, so a message is full once its states total this many batches (10 MB). */
+/** Inter-broker messages have a size limit. A message is full once it holds this many state batches (10 MB). */
 export const MESSAGE_BATCHES_MAX = 500_000
 
 /** The shape shared by API keys 83 to 87: one group, with fields for each partition. */

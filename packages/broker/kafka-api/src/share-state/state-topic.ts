@@ -2,7 +2,7 @@ import type { BrokerConfigValues } from '@gregor/config'
 import { internalTopics, type MetadataImage } from '@gregor/metadata'
 import type { CreatableTopicInput } from '@gregor/protocol/messages/create-topics'
 
-/** A share partition's state is a single record. It can reach about 8 MB when the most records are waiting. */
+/** A share partition's state is one record. It can reach about 8 MB with the maximum number of waiting records. */
 const RECORD_BYTES_MAX = 16 * 1024 * 1024
 
 const REPLICAS_KEY = 'share.coordinator.state.topic.replication.factor'

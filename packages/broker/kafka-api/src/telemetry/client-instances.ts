@@ -7,7 +7,7 @@ interface Instance {
   readonly requested: RequestedMetrics
   requestedMs: number
   pushedMs: number
-  /** True if the client has requested its subscription and has not pushed since. */
+  /** True if the client has requested its subscription and has not pushed metrics since then. */
   mayPush: boolean
   /** True if the last push was rejected. The client must fetch its subscription again, and may do so immediately. */
   mustResubscribe: boolean

@@ -65,7 +65,7 @@ export class ClientSeries {
     return this.#size
   }
 
-  /** The number of dropped data points. The cause is the series limit or a type conflict with another client. */
+  /** The number of data points dropped because of the series limit or a type conflict with another client. */
   get dropped(): number {
     return this.#dropped
   }

@@ -11,7 +11,7 @@ export interface RequestedMetrics {
   readonly pushIntervalMs: number
 }
 
-/** How often clients without a subscription check for one. */
+/** How often a client without a subscription checks whether it has one. */
 const DEFAULT_INTERVAL_MS = 300_000
 
 /** Merges the subscriptions that match a client. The result has all their metrics and their shortest interval. */

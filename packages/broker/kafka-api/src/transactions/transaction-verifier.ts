@@ -61,7 +61,7 @@ interface Query {
 
 /**
  * Batches the queries for one coordinator. Queries from the same event-loop iteration share a request. So do queries
- * that pile up while too many requests are in flight. A thousand concurrent producers need only a few requests.
+ * that accumulate while too many requests are in flight. A thousand concurrent producers need only a few requests.
  */
 class VerificationQueue {
   readonly #ports: TransactionVerifierPorts

@@ -150,7 +150,7 @@ class MarkerPlan {
   }
 }
 
-/** The request uses topic names, so a topic deleted in the meantime must not be reported as an unknown id. */
+/** The request uses topic names. If a topic was deleted in the meantime, it must not be reported as an unknown id. */
 function namedTopicCode(errorCode: number): number {
   return errorCode === ErrorCode.UNKNOWN_TOPIC_ID ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode
 }

@@ -48,7 +48,7 @@ describe('topics that the client may not describe', () => {
     expect(brokers).toHaveLength(3)
   })
 
-  test('are omitted from a Metadata v0 response even if all requested topics are unauthorized', async () => {
+  test('are omitted from a Metadata v0 response even if no requested topic remains', async () => {
     const harness = await withOrders(topic.read)
     const { topics, brokers } = await harness.call(MetadataApi, 0, {
       topics: [{ name: 'salaries', topicId: ZERO_TOPIC_ID }]

@@ -18,7 +18,8 @@ import type { Message } from '../support/sample-message.ts'
 
 export interface Case {
   /**
-   * All entries are required. Within a nested list, any one is enough. The first missing entry determines the error.
+   * The client needs every entry. If an entry is a list, any permission in it is enough. The first missing entry
+   * determines the error.
    */
   readonly needs: readonly (Permission | readonly Permission[])[]
   readonly ask?: (message: Message) => Message
@@ -198,7 +199,7 @@ export function* waysOf({ needs }: Case): Generator<readonly Permission[]> {
   }
 }
 
-/** Returns each of an API's cases for the oldest and newest version. A case may limit the version range. */
+/** Returns each test case of an API for the oldest and the newest version. A case may limit the version range. */
 export function casesOf(
   api: Pick<Api<unknown, unknown, unknown, unknown>, 'key' | 'name' | 'versions'>,
   versions = api.versions
@@ -210,7 +211,7 @@ export function casesOf(
   })
 }
 
-/** If one of these permissions is missing, part of the response is hidden. Each is covered by a test. */
+/** If one of these permissions is missing, part of the response is hidden. Each permission has its own test. */
 export const leftOut: Readonly<Record<string, readonly Permission[]>> = {
   Metadata: [cluster.describe],
   ListGroups: [cluster.describe, group.describe],

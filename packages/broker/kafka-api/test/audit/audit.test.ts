@@ -134,7 +134,7 @@ test("a client's repeated denials are logged once per second, without affecting 
     { ...refused, resource: 'topic orders' },
     { ...refused, resource: 'topic flights' }
   ])
-  // Thousands of resources produce only one line per second. A second later, other lines are logged again.
+  // The number of lines is limited, even for thousands of resources. A second later, denials are logged again.
   await createTopics(Array.from({ length: 2000 }, (_, index) => `made-up-${index}`))
   expect(lines).toHaveLength(101)
   harness.time.advance(1000)

@@ -19,7 +19,7 @@ function fullMemory() {
   return { time, shares, granted, waiting }
 }
 
-test('a fetch acquires memory that becomes available in time, and cancels its timer', () => {
+test('a fetch cancels its timer if it gets memory before the timeout', () => {
   const { time, shares, granted, waiting } = fullMemory()
   const space = waiting(500)
   time.advance(499)

@@ -92,7 +92,7 @@ describe('OffsetCommit', () => {
   })
 })
 
-test("returns the coordinator's results in request order, and identifies topics the same way as the request does", async () => {
+test("returns the coordinator's results in request order, with the same topic names or ids as the request", async () => {
   const { harness, topicId } = await withFlights()
   const requested = [
     { name: 'flights', topicId: ZERO, partitions: [partition(5, 1), partition(1, 2), partition(0, 3)] },

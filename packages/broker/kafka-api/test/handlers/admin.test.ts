@@ -235,7 +235,7 @@ describe('a request that the previous controller may have applied', () => {
     [true, [0, unknown]],
     [false, [unknown, unknown]]
   ])(
-    'DeleteTopics succeeds for an already deleted topic only after a controller change (changed: %s)',
+    'DeleteTopics succeeds although the topic is gone, but only after a controller change (changed: %s)',
     async (moves, codes) => {
       const harness = new Harness()
       harness.cluster.removeTopic(harness.cluster.addTopic({ name: 'never-seen', leaders: [1] }))
@@ -255,7 +255,7 @@ describe('a request that the previous controller may have applied', () => {
     [true, 0],
     [false, INVALID_PARTITIONS]
   ])(
-    'CreatePartitions succeeds for existing partitions only after a controller change (changed: %s)',
+    'CreatePartitions succeeds although the partitions exist, but only after a controller change (changed: %s)',
     async (moves, code) => {
       const harness = new Harness()
       const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
@@ -274,7 +274,7 @@ describe('a request that the previous controller may have applied', () => {
     [true, 0],
     [false, BROKER_ID_NOT_REGISTERED]
   ])(
-    'UnregisterBroker succeeds for an already removed broker only after a controller change (changed: %s)',
+    'UnregisterBroker succeeds although the broker is gone, but only after a controller change (changed: %s)',
     async (moves, code) => {
       const harness = new Harness()
       harness.controller.moves = moves

@@ -105,7 +105,7 @@ describe('follower fetching (KIP-392)', () => {
     { id: 3, rack: 'b', fenced: true },
     { id: 4, rack: 'b', listeners: ['OTHER'] }
   ]
-  /** Returns the brokers that count as close to a consumer, or undefined if the consumer reads only from leaders. */
+  /** Returns the brokers that are considered close to a consumer, or undefined if it reads only from leaders. */
   async function nearTo(rackId: string, config = {}, version = 18): Promise<number[] | undefined> {
     const harness = new Harness({ config, brokers })
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
@@ -149,7 +149,7 @@ describe('errors', () => {
     expect(harness.replicas.fetches[0]!.maxWaitMs).toBe(0)
   })
 
-  test('the response has a leader hint after a leader change, including the endpoint in v16 and later', async () => {
+  test('after a leader change, the response has a leader hint, which includes the endpoint in v16 and later', async () => {
     const { harness, topicId } = await setUp()
     const leaderHint = { leaderId: BrokerId(2), leaderEpoch: LeaderEpoch(9) }
     harness.replicas.refusals.set(`${topicId}-0`, { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderHint })

@@ -119,7 +119,7 @@ describe('a fenced broker', () => {
     ['4.4.0', [1, 3]],
     ['5.0.0', [1, 3]]
   ])(
-    'is hidden from a Java client whose share consumer would otherwise keep fetching from it: %s',
+    'is hidden from a Java client, because its share consumer would otherwise keep fetching from the broker: %s',
     async (version, brokers) => {
       const harness = cluster()
       await harness.call(ApiVersionsApi, 3, { clientSoftwareName: 'apache-kafka-java', clientSoftwareVersion: version })

@@ -108,7 +108,7 @@ describe('a Metadata request', () => {
     expect(await code(5)).toBe(ErrorCode.LEADER_NOT_AVAILABLE)
   })
 
-  test('includes authorized operations on request', async () => {
+  test('includes authorized operations if they are requested', async () => {
     const harness = new Harness()
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const wanted = { includeTopicAuthorizedOperations: true, includeClusterAuthorizedOperations: true }

@@ -117,7 +117,7 @@ describe('a producer over its quota', () => {
     expect(harness.pauses).toEqual([bytesOf(request) * 1000 - 10_000])
   })
 
-  test("quota.window.num, quota.window.size.seconds: a producer's burst allowance is the combined quota of all windows but one", async () => {
+  test("quota.window.num, quota.window.size.seconds: a producer's burst allowance is the total quota of all windows except one", async () => {
     const config = { 'quota.window.num': '3', 'quota.window.size.seconds': '2' }
     const { harness, topicId } = brokerWith({ user: null }, 'producer_byte_rate', 100, config)
     const request = produceTo(topicId)

@@ -12,8 +12,8 @@ const later = (): Promise<void> => new Promise(setImmediate)
 
 /**
  * Creates broker 1 just after a restart. Before the restart, brokers 1 and 2 were alive and broker 3 was down. The new
- * active controller has fenced the brokers, and broker 1 has registered again. Topic `of-2` has its replica on broker
- * 2. Topic `of-3` has its replica on broker 3.
+ * active controller has fenced the brokers, and broker 1 has registered again. The topics `of-2` and `of-3` have their
+ * replicas on brokers 2 and 3, respectively.
  */
 function restarted(): Harness {
   const harness = new Harness({ brokers: [{ id: 1 }, { id: 2 }, { id: 3, fenced: true }] })

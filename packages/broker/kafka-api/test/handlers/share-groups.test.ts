@@ -82,7 +82,7 @@ test('with share.version 0, the error explains how to enable share groups', asyn
 })
 
 describe('a topic that the client is not authorized to access', () => {
-  test('is hidden and keeps its offset, but other topics are still served', async () => {
+  test('is hidden and keeps its offset, while other topics are still served', async () => {
     const { harness } = await start()
     await alter(harness, 5)
     harness.cluster.replay([{ type: 'removeAcl', acl: readSalaries }])

@@ -168,7 +168,7 @@ describe('per-connection limits', () => {
       let count = 0
       for (let index = 0; index < ${clients}; index++) connect(${port}, '127.0.0.1', () => count++).on('error', () => {})
       setTimeout(() => { console.log(count); process.exit() }, 300)`
-    // No connection is accepted while this process is blocked on the child process.
+    // This process accepts no connections while it waits for the child process.
     return Number(execFileSync(process.execPath, ['-e', script], { encoding: 'utf8' }))
   }
 
@@ -210,7 +210,7 @@ describe('bad input', () => {
     ['a version that is too new', header(3, 99), /Metadata version 99; versions 0 to 13/],
     ['a version that is too old', header(0, 2), /Produce version 2; versions 3 to 13/],
     ['a truncated body', header(3, 9), /malformed Metadata request/],
-    ['a client id with an excessive length', Buffer.from('0000000a00030009000000017fff', 'hex'), /malformed header/],
+    ['a client id that is too long', Buffer.from('0000000a00030009000000017fff', 'hex'), /malformed header/],
     ['a frame over the limit', Buffer.from('7fffffff', 'hex'), /2147483647 bytes; .*socket\.request\.max\.bytes/],
     ['a negative size', Buffer.from('80000000', 'hex'), /-2147483648 bytes/],
     ['a TLS hello', Buffer.from('16030100c8010000c403', 'hex'), /TLS hello/],

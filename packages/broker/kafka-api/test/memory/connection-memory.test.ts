@@ -23,7 +23,7 @@ describe('fetch responses', () => {
     expect(shares.answers.usedBytes).toBe(2000 + Math.floor((64 * mebibyte - 2000) / 16))
   })
 
-  test('get less memory once half the pool is used, and wait if a batch does not fit', () => {
+  test('get less memory once half the pool is used, and are delayed if a batch does not fit', () => {
     const { shares, one, other } = connections({ answers: 4 * mebibyte })
     expect(one.tryRead(50 * mebibyte, 50 * mebibyte)).toBe(mebibyte)
     one.recordsRead(2.5 * mebibyte)

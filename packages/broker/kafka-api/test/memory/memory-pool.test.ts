@@ -23,7 +23,7 @@ describe('MemoryPool', () => {
     expect([share.usedBytes, share.waiting, share.waitCount]).toEqual([90, 0, 2])
   })
 
-  test('serves waiters only once enough memory is free again', () => {
+  test('serves waiters only when enough memory is free again', () => {
     const share = new MemoryPool({ bytesMax: 100, bytesResume: 80 })
     let granted = 0
     share.tryTake(100)
@@ -79,7 +79,7 @@ describe('MemoryPool', () => {
   })
 })
 
-test('for any sequence of takes and releases, the limit is respected and every waiter is eventually served', () => {
+test('for any sequence of reservations and releases, the limit is respected and every waiter is eventually served', () => {
   const step = fc.oneof(
     fc.record({ kind: fc.constant('ask' as const), bytes: fc.integer({ min: 1, max: 150 }) }),
     fc.record({ kind: fc.constant('release' as const), which: fc.nat() }),

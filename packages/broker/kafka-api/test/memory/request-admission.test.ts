@@ -41,7 +41,7 @@ describe('a request with records', () => {
     expect(one.admits(produce(5000), true)).toBe(true)
   })
 
-  test('reports how long it has been holding memory without being fully received', () => {
+  test('reports how long it has held memory while it is incomplete', () => {
     const { time, one } = twoConnections()
     one.admits(produce(400), true)
     time.advance(1500)

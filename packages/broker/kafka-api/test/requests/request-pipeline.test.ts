@@ -161,7 +161,7 @@ describe('limits', () => {
 })
 
 describe('closing', () => {
-  test('a request closes the connection only after earlier requests have completed', async () => {
+  test('the connection is closed only after earlier requests have completed', async () => {
     const story = new Story().take('p1', 'x')
     await story.answer('p1')
     expect(story.events).toEqual(['started p1', 'sent p1', 'started x', 'closed: x'])

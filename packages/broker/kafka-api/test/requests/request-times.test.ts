@@ -73,7 +73,7 @@ test('request time is reported per stage, and the stages add up to the total', a
   await settled()
   time.advance(5)
   sent.shift()!()
-  // The next request on the connection ran before the socket accepted this response.
+  // The connection's next request ran before the socket accepted this response.
   expect(observed.splice(0)).toEqual([
     ['totaltimems', 31],
     ['requestqueuetimems', 0],

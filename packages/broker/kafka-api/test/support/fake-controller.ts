@@ -15,7 +15,7 @@ export interface Forwarded {
 /** A fake active controller. It creates topics in the fake cluster. Other requests get canned responses. */
 export class FakeController implements AdminForwarder, ProducerIdAllocator {
   readonly forwarded: Forwarded[] = []
-  /** Canned responses by API key. An Error is thrown instead of returned. */
+  /** Canned responses by API key. If a response is an Error, it is thrown instead of returned. */
   readonly answers = new Map<number, unknown>()
   /** Whether created topics get leaders immediately. */
   elects = true

@@ -61,7 +61,7 @@ test('a thousand concurrent transactional ids need only a few requests to their 
   expect(coordinators.inFlightMax).toBeLessThanOrEqual(4)
 })
 
-test('producers that were verified together resume across several event-loop iterations', async () => {
+test('producers that were verified together are resumed over several event-loop iterations', async () => {
   const { verify } = verifying()
   const wentOn: number[] = []
   const all = Array.from({ length: 200 }, async (_, index) => {

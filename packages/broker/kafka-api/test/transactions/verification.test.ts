@@ -66,7 +66,7 @@ async function settled<Result>(verifying: Verifying, result: Result | Promise<Re
 }
 
 describe('the transaction coordinator', () => {
-  test('simulator seed 1396: a partition that another broker leads is rejected during the verification of other partitions', async () => {
+  test('simulator seed 1396: a partition led by another broker is rejected while other partitions are being verified', async () => {
     const verifying = new Verifying()
     expect(await settled(verifying, verifying.verify([0, 9]))).toEqual([
       { errorCode: 0, guard: -1 },

@@ -83,7 +83,7 @@ function dropRejectedMember(context: GroupContext, group: ClassicGroup, memberId
   maybeCompleteJoin(context, group)
 }
 
-/** Removes a pending member id. Returns whether it existed. */
+/** Removes a pending member id. Returns false if it did not exist. */
 export function forgetPendingMember(context: GroupContext, group: ClassicGroup, memberId: string): boolean {
   context.cancelTimer(group.pendingMembers.get(memberId))
   return group.pendingMembers.delete(memberId)
@@ -133,8 +133,8 @@ function joinKnownMember(context: GroupContext, group: ClassicGroup, input: Join
 function rejoin(context: GroupContext, group: ClassicGroup, member: Member, input: JoinInput): void {
   const unchanged = sameProtocols(member.protocols, input.request.protocols)
   const leads = group.leaderId === member.memberId
-  // While the assignment is pending, send the response again, because the first one may have been lost. In a stable
-  // group, a leader rejoins to trigger a rebalance, for example after topics have changed.
+  // While the assignment is pending, resend the response, because the first one may have been lost. In a stable group,
+  // a leader rejoins to trigger a rebalance, for example after topics have changed.
   const isRetry =
     group.state === GroupStateName.completingRebalance || (group.state === GroupStateName.stable && !leads)
   if (unchanged && isRetry) return context.respond(input.requestId, joinSuccess(group, member))

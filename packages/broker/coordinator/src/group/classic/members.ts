@@ -79,7 +79,7 @@ export function disconnect(context: GroupContext, group: ClassicGroup, member: M
   cancelSession(context, member)
 }
 
-/** Holds the member's JoinGroup until the next generation. Any earlier JoinGroup was abandoned, so it fails. */
+/** Holds the member's JoinGroup until the next generation. An earlier JoinGroup fails, because it was abandoned. */
 export function awaitJoin(
   context: GroupContext,
   group: ClassicGroup,
@@ -91,7 +91,7 @@ export function awaitJoin(
   group.awaitingJoinCount++
 }
 
-/** Responds to the member's pending JoinGroup. Returns whether there was one. */
+/** Responds to the member's pending JoinGroup. Returns false if none was pending. */
 export function respondToJoin(
   context: GroupContext,
   group: ClassicGroup,
@@ -110,7 +110,7 @@ export function awaitSync(context: GroupContext, member: Member, requestId: Requ
   member.awaitingSync = requestId
 }
 
-/** Responds to the member's pending SyncGroup. Returns whether there was one. */
+/** Responds to the member's pending SyncGroup. Returns false if none was pending. */
 export function respondToSync(context: GroupContext, member: Member, response: SyncGroupResponse): boolean {
   if (member.awaitingSync === undefined) return false
   context.respond(member.awaitingSync, response)

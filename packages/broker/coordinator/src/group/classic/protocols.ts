@@ -12,7 +12,7 @@ export function supportsProtocols(
   return protocols.some(({ name }) => (group.protocolCounts.get(name) ?? 0) === group.members.size)
 }
 
-/** Each member votes for its favorite among the common protocols. A tie goes to the one that got a vote first. */
+/** Each member votes for its favorite common protocol. In a tie, the protocol that was voted for first wins. */
 export function selectProtocol(group: ClassicGroup): string {
   const votes = new Map<string, number>()
   for (const { protocols } of group.members.values()) {

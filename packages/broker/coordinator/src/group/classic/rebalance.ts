@@ -121,7 +121,7 @@ function removeNotYetRejoined(context: GroupContext, group: ClassicGroup): void 
   }
 }
 
-/** If the leader has not rejoined, elects the first rejoined member. Returns false if no member has rejoined. */
+/** If the leader has not rejoined, elects the first member that has. Returns false if no member has rejoined. */
 function electJoinedLeader(group: ClassicGroup): boolean {
   const leader = group.leaderId === undefined ? undefined : group.members.get(group.leaderId)
   if (leader?.awaitingJoin !== undefined) return true

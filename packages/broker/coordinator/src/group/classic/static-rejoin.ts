@@ -20,7 +20,7 @@ interface Replacement {
   readonly requestId: JoinInput['requestId']
   /** The old member. It is restored if the log rejects the change. */
   readonly replaced: Pick<Member, 'memberId' | 'protocols' | 'sessionTimeoutMs' | 'rebalanceTimeoutMs'>
-  /** The previous leader's id. Clients that cannot skip the assignment see it and act as followers (KIP-814). */
+  /** The previous leader's id. Clients that cannot skip the assignment get this id and act as followers (KIP-814). */
   readonly leaderBefore: string
   readonly canSkipAssignment: boolean
 }

@@ -23,7 +23,7 @@ interface MemberUpdate {
   /** The partitions that the member says it owns, or null if they are unchanged. */
   readonly owned: Assignment | null
   readonly records: GroupRecord[]
-  /** Whether regular expressions are allowed to match a topic. If undefined, all topics are allowed. */
+  /** Whether a regular expression may be used to subscribe to a topic. If undefined, all topics are allowed. */
   readonly seesTopic?: ((topic: string) => boolean) | undefined
 }
 
@@ -42,7 +42,7 @@ export function advanceMember(
   return 'rejection' in target ? target : { current: reconcileMember(group, update, target) }
 }
 
-/** Whether everything except the member's own partitions is unchanged. If so, the other members can be skipped. */
+/** Whether nothing has changed except the member's own partitions. If so, the other members can be skipped. */
 function isQuiet(context: GroupContext, group: ConsumerGroup, { known, member }: MemberUpdate): boolean {
   return (
     known.member !== undefined &&

@@ -157,7 +157,7 @@ function updatedMember(
   }
 }
 
-/** The assignment is included if it has changed, or if a full request suggests that the member has lost it. */
+/** Includes the assignment if it has changed, or if a full request suggests that the member has lost its assignment. */
 function success(
   context: GroupContext,
   request: ConsumerGroupHeartbeatRequest,

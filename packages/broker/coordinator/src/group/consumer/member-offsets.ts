@@ -29,7 +29,7 @@ export function checkCommitOfMember(
   return memberEpoch === group.currentOf(memberId).memberEpoch ? ErrorCode.NONE : ErrorCode.STALE_MEMBER_EPOCH
 }
 
-/** Returns NONE if the member may fetch offsets with this epoch. Admin clients name no member and also get NONE. */
+/** Returns NONE if the member may fetch offsets with this epoch. Admin clients send no member id and also get NONE. */
 export function checkFetchOfMember(
   group: ConsumerGroup,
   { memberId, memberEpoch }: { readonly memberId: string | null; readonly memberEpoch: number }

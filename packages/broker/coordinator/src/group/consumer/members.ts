@@ -12,7 +12,7 @@ export interface KnownMember {
   /** Undefined for a new member. */
   readonly member: ConsumerMember | undefined
   readonly current: MemberAssignment
-  /** The member id of the previous instance that this static member replaces. */
+  /** The member id of the previous instance, which this static member replaces. */
   readonly replaces: string | undefined
 }
 
@@ -70,7 +70,7 @@ function identifyJoining(
   return { member: group.members.get(owner), current: { ...NEW_ASSIGNMENT, assigned }, replaces: owner }
 }
 
-/** A member that missed its latest epoch may use the previous epoch, provided it claims only assigned partitions. */
+/** A member that missed its latest epoch may use the previous one if it claims only its assigned partitions. */
 function checkEpoch(
   current: MemberAssignment,
   { memberEpoch, topicPartitions }: ConsumerGroupHeartbeatRequest

@@ -25,7 +25,7 @@ export const MemberState = {
 export interface MemberAssignment {
   /** The member's epoch, or -2 for a static member that has left temporarily. */
   readonly memberEpoch: number
-  /** A member that missed the response with its latest epoch still uses this epoch. */
+  /** A member still uses this epoch if it missed the response that carried its latest epoch. */
   readonly previousMemberEpoch: number
   /** One of MemberState, or a state that a newer version wrote. */
   readonly state: number
@@ -48,7 +48,7 @@ export type OfMember<Type, Value> = OfGroup<Type, Value> & { readonly member: st
 export type ConsumerRecord =
   | OfGroup<'consumer-group', ConsumerGroupValue>
   | OfMember<'consumer-member', ConsumerMember>
-  /** The group epoch of the target assignment. */
+  /** The group epoch for which the target assignment was computed. */
   | OfGroup<'consumer-target-epoch', number>
   | OfMember<'consumer-target', Assignment>
   | OfMember<'consumer-current', MemberAssignment>

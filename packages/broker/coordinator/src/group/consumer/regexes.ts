@@ -77,7 +77,7 @@ function regexesAfter(
   return regexes
 }
 
-/** Records that topics were created or deleted. Each group rechecks its regular expressions on its next heartbeat. */
+/** Notes that topics were created or deleted. Each group rechecks its regular expressions on its next heartbeat. */
 export function noteChangedTopics({ state }: GroupContext, names: ReadonlySet<string>): void {
   state.topicChanges++
   for (const { changedTopics } of state.consumerSoftState.values()) {

@@ -89,7 +89,7 @@ export class PendingOffsets {
     return records
   }
 
-  /** Drops a partition's pending offsets. Called when its offset is deleted, or committed outside a transaction. */
+  /** Drops a partition's pending offsets. Called when its offset is deleted or is committed outside a transaction. */
   drop(key: OffsetKey): void {
     this.dropBefore(key, this.nextOrder)
   }

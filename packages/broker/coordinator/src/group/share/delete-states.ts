@@ -15,7 +15,7 @@ interface Deletion {
 
 type FinishedDeletion = Deletion & { readonly outcomes: readonly CallOutcome[] }
 
-/** Returns the records and calls needed to delete all states of these topics. The records list no partitions. */
+/** Returns the records and calls that delete all states of these topics. The records do not list partitions. */
 export function deletionOf(context: GroupContext, group: ShareGroup, topicIds: ReadonlySet<string>): Deletion {
   const { topics } = context.cluster
   const partitions = partitionsOfTopics(topics, namesOf(topics, topicIds))
@@ -32,7 +32,7 @@ export function deletionFailures({ calls, outcomes }: FinishedDeletion): Readonl
   return new Map(byTopic.filter(([, { errorCode }]) => errorCode !== ErrorCode.NONE))
 }
 
-/** Returns the records that remove a topic once all its states are deleted. For other topics, deletion is retried. */
+/** Returns the records that remove each topic whose states are all deleted. For other topics, deletion is retried. */
 export function recordsAfterDeletion(
   context: GroupContext,
   group: ShareGroup,

@@ -45,7 +45,7 @@ export function isOutdated(context: GroupContext, group: ShareGroup): boolean {
   if (group.targetEpoch < group.epoch) return true
   const soft = context.shareSoftStateOf(group.groupId)
   const assignor = assignorOf(shareConfigOf(context, group.groupId))
-  // This check lets most heartbeats skip the other members.
+  // Thanks to this check, most heartbeats do not have to look at the other members.
   const inputs = `${group.epoch} ${context.state.topicChanges} ${assignor}`
   if (soft.checkedInputs === inputs) return false
   if (hashOf(assignor, assignorInput(context, group, {}).partitions) !== group.metadataHash) return true
@@ -64,7 +64,7 @@ function changeRecords({ cluster }: GroupContext, group: string, { member: chang
   return [...records, { type: 'share-member', group, member, value }]
 }
 
-/** Returns the members as they are after a change, and the assignable (initialized) partitions of their topics. */
+/** Returns the members with a change applied, and the assignable (initialized) partitions of their topics. */
 function assignorInput(
   { cluster: { topics } }: GroupContext,
   group: ShareGroup,

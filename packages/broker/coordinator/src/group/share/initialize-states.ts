@@ -32,7 +32,7 @@ export function initializationOf(
   return { records, calls: starts.map(({ startOffset, ...key }) => ({ ...key, start: { stateEpoch, startOffset } })) }
 }
 
-/** Marks a partition as initialized if its state now exists, and then assigns it. */
+/** Marks a partition as initialized if its state now exists, and then assigns the partition. */
 export function recordsAfterInitialization(
   context: GroupContext,
   group: ShareGroup,

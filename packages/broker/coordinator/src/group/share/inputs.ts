@@ -26,7 +26,7 @@ export interface ShareHeartbeatInput extends ShareHeartbeat {
   readonly clientHost: string
 }
 
-/** Signals that a held heartbeat must be completed now. */
+/** Signals that a delayed heartbeat must be completed now. */
 export interface HeldResponseInput extends ShareHeartbeat {
   readonly type: 'share-response-timer'
 }
@@ -51,7 +51,7 @@ export interface DeleteOffsetsInput extends RequestInput<'share-delete-offsets',
 export interface TaskDoneInput {
   readonly type: 'share-task-done'
   readonly task: StateTask
-  /** In the order of the task's calls. */
+  /** The outcomes, in the same order as the task's calls. */
   readonly outcomes: readonly CallOutcome[]
 }
 

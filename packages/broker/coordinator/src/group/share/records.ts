@@ -7,7 +7,7 @@ export type ShareMember = ShareGroupMemberMetadataValue
 /** The assignment last sent to a member. Partitions are shared, so nothing has to be revoked first. */
 export interface ShareAssignment {
   readonly memberEpoch: number
-  /** A member that missed the response with its latest epoch still uses this epoch. */
+  /** A member still uses this epoch if it missed the response that carried its latest epoch. */
   readonly previousMemberEpoch: number
   readonly assigned: Assignment
 }
@@ -30,7 +30,7 @@ export interface NamedStatePartitions extends StatePartitions {
 export type ShareRecord =
   | OfMember<'share-member', ShareMember>
   | OfGroup<'share-group', ConsumerGroupValue>
-  /** The group epoch of the target assignment. */
+  /** The group epoch for which the target assignment was computed. */
   | OfGroup<'share-target-epoch', number>
   | OfMember<'share-target', Assignment>
   | OfMember<'share-current', ShareAssignment>

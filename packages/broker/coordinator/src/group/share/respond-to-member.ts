@@ -15,7 +15,7 @@ import type { ShareGroup } from './share-group.ts'
 
 /** The maximum time that a response is held while the member's partitions are initialized. */
 const HOLD_MS_MAX = 2000
-/** The heartbeat interval to return if the member's partitions are still not initialized when the hold ends. */
+/** The heartbeat interval to return if the member's partitions are still not initialized after the maximum wait. */
 const WAITING_INTERVAL_MS = 500
 
 /** Whether any of the member's topics has partitions that cannot be assigned yet. */
@@ -80,7 +80,7 @@ function pace(
   return { heartbeatIntervalMs: Math.min(intervalMs, WAITING_INTERVAL_MS), errorMessage }
 }
 
-/** Holds the response until the group's next job ends or the hold times out. */
+/** Holds the response until the group's next job ends or a timeout expires. */
 export function holdResponse(context: GroupContext, { request, requestId }: ShareHeartbeat): void {
   const input: HeldResponseInput = { type: 'share-response-timer', request, requestId }
   const timer = context.setTimer(HOLD_MS_MAX, input)

@@ -86,7 +86,7 @@ function endJob(context: GroupContext, groupId: string): void {
   planUpkeep(context, groupId)
 }
 
-/** Queues a request to be retried after the group's current job. Returns false if no job is running. */
+/** Queues a request for a retry after the group's current job. Returns false if no job is running. */
 export function waitForJob(
   context: GroupContext,
   groupId: string,

@@ -32,7 +32,7 @@ export const knowsTopic = ({ initializing, initialized }: StatePartitions, topic
 
 /**
  * If a topic is new to the group, marks all its partitions as initializing. Partitions that are added to the topic
- * later never get this mark, so they can be recognized even after a coordinator change.
+ * later are never marked, so they can be recognized even after a coordinator change.
  */
 export function addNewTopics(states: StatePartitions, topics: Assignment): StatePartitions {
   const met = filterPartitions(topics, (topicId) => () => !knowsTopic(states, topicId))

@@ -15,7 +15,7 @@ export function onUpkeepTimer(context: GroupContext, groupId: string): void {
   if (group !== undefined) runUpkeep(context, group)
 }
 
-/** Initializes or deletes states as needed. This depends only on the records, so a new coordinator can resume it. */
+/** Initializes or deletes states as needed. A new coordinator can resume this work from the records alone. */
 export function runUpkeep(context: GroupContext, group: ShareGroup): void {
   const { groupId, states } = group
   const { topics } = context.cluster

@@ -14,8 +14,8 @@ export type ShareCoordinatorSettings = Pick<
 export interface ShareCoreOptions {
   readonly settings: ShareCoordinatorSettings
   /**
-   * Whether the partition is in this broker's metadata. If it is missing but has state, it must have been deleted. See
-   * `MarkerPorts.leaderOf` for the reason.
+   * Whether the partition is in this broker's metadata. A partition that has state but is not in the metadata must have
+   * been deleted. See `MarkerPorts.leaderOf` for the reason.
    */
   readonly partitionExists: (key: SharePartitionKey) => boolean
 }

@@ -3,7 +3,7 @@ import type { InputOf, Mark, Pruning, ShareContext, ShareEffect, ShareShard } fr
 import type { ShareStateRecord } from './record-codec.ts'
 import { snapshotOf, weightOf } from './stored-state.ts'
 
-/** The number of state batches written per step, about 200 KB. A larger state is written alone. */
+/** The number of state batches written per step (about 200 KB). A state with more batches gets its own step. */
 const STEP_WEIGHT = 10_000
 
 const STEP_TIMER = 1
@@ -49,7 +49,7 @@ const nextStep = (pruning: Pruning): ShareEffect => ({
   input: { type: 'prune-on', pruning }
 })
 
-/** Whether a committed state still needs records below the mark. This happens while its tombstone is uncommitted. */
+/** Whether a committed state still needs records below the mark, because the state's tombstone is not committed yet. */
 const isNeeded = ({ states }: ShareShard, mark: Mark): boolean =>
   [...states.committedEntries()].some(([, { origin }]) => origin.round < mark.round)
 

@@ -71,7 +71,7 @@ function overlayAll(layers: readonly Ranges[], from = 0, to = layers.length): Ra
   return overlay(overlayAll(layers, from, middle), overlayAll(layers, middle, to), 0)
 }
 
-/** Each offset from `startOffset` on gets the higher of its two ranks. */
+/** Each offset at or above `startOffset` gets the higher of its two ranks. */
 function overlay(left: Ranges, right: Ranges, startOffset: number): number[] {
   const merged: number[] = []
   let [atLeft, atRight, next] = [0, 0, startOffset]
@@ -86,7 +86,7 @@ function overlay(left: Ranges, right: Ranges, startOffset: number): number[] {
   }
 }
 
-/** If the range at index `at` contains `offset`, returns its end. Otherwise returns the end of the preceding gap. */
+/** Returns the end of the range at index `at` if it contains `offset`, or else the end of the gap before it. */
 function sameUntil(ranges: Ranges, at: number, offset: number): number {
   const first = ranges[at] ?? Infinity
   return offset < first ? first - 1 : ranges[at + 1]!

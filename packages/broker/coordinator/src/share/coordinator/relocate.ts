@@ -1,4 +1,4 @@
-// Moves share state that Kafka stored in the wrong partition of __share_group_state to the correct one.
+// Finds share state that Kafka stored in the wrong partition of __share_group_state, and relocates it.
 import { ErrorCode } from '@gregor/protocol'
 import { type Adoption, COPIED } from '../../relocation/inputs.ts'
 import { committedResponse } from '../../runtime/core.ts'

@@ -7,7 +7,7 @@ import type { ShareStateRecord } from './record-codec.ts'
 /** An update without batches takes as much space in the log as this many batches. */
 const UPDATE_WEIGHT = 4
 
-/** A snapshot is written once the updates total this many batches (about 1 MB), however few updates there are. */
+/** A snapshot is written once the updates contain this many batches (about 1 MB), regardless of their number. */
 const UPDATES_WEIGHT_MAX = 50_000
 
 /** Changes that are not merged into the ranges yet, newest first. */
@@ -52,7 +52,7 @@ export function fromSnapshot(key: SharePartitionKey, snapshot: ShareSnapshotValu
   }
 }
 
-/** Applies an update. Changes are merged once they are as large as the ranges, so large states rarely merge. */
+/** Applies an update. Changes are merged once they are as large as the ranges, so merges are rare for a large state. */
 export function withUpdate(state: StoredState, update: ShareUpdateValue): StoredState {
   const weight = UPDATE_WEIGHT + update.stateBatches.length
   const startOffset = Math.max(state.startOffset, update.startOffset)

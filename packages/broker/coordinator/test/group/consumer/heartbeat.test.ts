@@ -140,7 +140,7 @@ describe('member epochs', () => {
     expect(story.describeConsumers()).toMatchObject({ groupEpoch: 3, assignmentEpoch: 3 })
   })
 
-  test('only a full heartbeat returns an assignment that has not changed', () => {
+  test('an unchanged assignment is returned only in response to a full heartbeat', () => {
     const { story, first } = pair()
     expect(first.beat(story).assignment).toBeNull()
     const full = { rebalanceTimeoutMs: 60_000, subscribedTopicNames: ['t'] }

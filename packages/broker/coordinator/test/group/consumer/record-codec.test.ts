@@ -25,7 +25,7 @@ describe('the consumer group record format', () => {
     )
   })
 
-  test('is compatible in both directions with the member records of Kafka and earlier Gregor releases', () => {
+  test('is compatible in both directions with the member records of Kafka and of earlier Gregor releases', () => {
     const value = {
       instanceId: null,
       rackId: 'r',

@@ -20,7 +20,7 @@ test('a non-empty group cannot be deleted or have its offsets changed', () => {
 })
 
 describe('AlterShareGroupOffsets', () => {
-  test('uses a higher state epoch for each request, and waits for the previous request', () => {
+  test('waits for the previous request, and then uses a higher state epoch', () => {
     const story = emptyGroup()
     const answers = [story.alter({ t: [5, -7] }), story.alter({ t: [6] })]
     expect([story.tasks.length, story.calls]).toEqual([1, ['t-0 at 5', 't-1 at -1']])
@@ -40,7 +40,7 @@ describe('AlterShareGroupOffsets', () => {
     expect(codes).toEqual([[0, unavailable.errorCode, unknown], [unknown]])
   })
 
-  test('creates the group, and leaves the start offsets of unlisted partitions to share.auto.offset.reset', () => {
+  test('creates the group, and lets share.auto.offset.reset determine the start offsets of unlisted partitions', () => {
     const story = ShareStory.with({ t: 2 })
     story.served(story.alter({ t: [5] }))
     expect(story.describeShare().groupState).toBe('Empty')
@@ -64,7 +64,7 @@ describe('AlterShareGroupOffsets', () => {
     expect(story.told(story.served(joined))).toEqual(['t-0', 't-1'])
   })
 
-  test('limits the number of requests that are queued behind it', () => {
+  test('limits the number of queued requests', () => {
     const story = emptyGroup()
     const answers = Array.from({ length: 1002 }, () => story.alter({ t: [5] }))
     expect(answers.flatMap(({ errorCode }) => errorCode ?? [])).toEqual([ErrorCode.COORDINATOR_LOAD_IN_PROGRESS])

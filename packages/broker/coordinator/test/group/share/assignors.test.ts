@@ -29,7 +29,7 @@ function assignEqual(memberCount: number, partitions: Assignment, before?: Targe
   )
 }
 
-/** Counts the partitions that the remaining members have lost. */
+/** Counts the partitions that were taken away from the remaining members. */
 const lost = (before: Target, after: Target): number =>
   [...after].flatMap(([id, own]) => namesIn(before.get(id)).filter((name) => !namesIn(own).includes(name))).length
 
@@ -52,7 +52,7 @@ test('the assignment stays balanced after any change, with one member per partit
   fc.assert(property)
 })
 
-test('a join moves only the partitions that the new member gets, and a departure moves at most one member', () => {
+test('a join moves only the partitions that the new member gets, and a leave moves at most one member', () => {
   const property = fc.property(memberCount, topics, (count, partitions) => {
     const before = assignEqual(count, partitions)
     expect(assignEqual(count, partitions, before)).toEqual(before)
@@ -64,7 +64,7 @@ test('a join moves only the partitions that the new member gets, and a departure
   fc.assert(property)
 })
 
-test('every partition has a member and every subscriber has a partition, even if subscriptions differ', () => {
+test('assigns every partition and gives every subscriber a partition, even if subscriptions differ', () => {
   const subscriptions = fc.array(fc.subarray(['t0', 't1', 't2']), { maxLength: 12 })
   const property = fc.property(subscriptions, subscriptions, topics, (earlier, wanted, partitions) => {
     const members = membersOf(wanted, shareAssignors.simple(membersOf(earlier), partitions))

@@ -42,7 +42,7 @@ describe('the state of a partition', () => {
     expect(story.states.initialized).toEqual(['t-0'])
   })
 
-  test('delays a heartbeat response by at most two seconds, after which the member gets a short heartbeat interval', () => {
+  test('can delay a heartbeat response by at most two seconds, and the member then gets a short heartbeat interval', () => {
     const story = ShareStory.with({ t: 1 })
     const joined = story.askToEnter('a')
     story.advance(2000)
@@ -69,7 +69,7 @@ describe('the state of a partition', () => {
     expect(told.map(({ detail }) => detail)).toEqual([expect.stringContaining('too few brokers')])
   })
 
-  test('is replaced if it was left behind by an earlier group with the same name', () => {
+  test('is replaced if it is left over from an earlier group with the same name', () => {
     const story = ShareStory.with({ t: 1 })
     story.askToEnter('a')
     story.finishTask(() => ({ errorCode: ErrorCode.FENCED_STATE_EPOCH, errorMessage: null, stateEpoch: 900 }))
@@ -131,7 +131,7 @@ describe('topics', () => {
     expect(story.calls).toEqual(['t-1 at 0'])
   })
 
-  test('a deleted topic is dropped, and its start offsets come from the config if it is recreated', () => {
+  test('a deleted topic is dropped, and a recreated topic gets its start offsets from the config', () => {
     const story = ShareStory.with({ t: 2, u: 1 })
     story.enter('a', ['t', 'u'])
     story.deleteTopic('t')

@@ -8,7 +8,7 @@ import { group, topic } from '../permissions.ts'
 
 type Subscription = Pick<ConsumerGroupHeartbeatRequest, 'subscribedTopicNames'>
 
-/** A pattern matches only topics that the member may describe. */
+/** A pattern matches only topics that the member is allowed to describe. */
 export const subscriptionAccess = <Request extends Subscription, ResponseInput>(): Access<Request, ResponseInput> => ({
   needs: [{ permissions: [topic.describe], when: 'subscribed topics' }],
   guard: ({ request, context, client, proceed, refuse }) => {

@@ -40,7 +40,7 @@ export const initProducerIdAccess: Access<InitProducerIdRequest, InitProducerIdR
   }
 }
 
-/** Either all partitions are added or none. From v4 on, only brokers send this request. */
+/** Either all partitions are added or none are. In v4 and later, only brokers send this request. */
 export const addPartitionsToTxnAccess: Access<AddPartitionsToTxnRequest, AddPartitionsToTxnResponseInput> = {
   needs: [
     { permissions: [transactionalId.write], when: 'up to v3' },

@@ -27,7 +27,7 @@ export function take(share: Share, topicId: string, partition: number): void {
   share.changed = true
 }
 
-/** Records which partitions are assigned. Each topic id maps to an array with one byte per partition. */
+/** Tracks which partitions are assigned. Each topic id maps to an array with one byte per partition. */
 export type Taken = ReadonlyMap<string, Uint8Array>
 
 export const createTaken = (partitionCounts: ReadonlyMap<string, number>): Taken =>

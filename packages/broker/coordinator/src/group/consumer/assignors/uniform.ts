@@ -18,7 +18,7 @@ export const assignUniformly: Assignor = (input) => {
   )
 }
 
-/** Members keep their partitions if the topic exists and they still subscribe to it. On a conflict, the first wins. */
+/** Members keep their partitions of existing topics that they still subscribe to. The first of two claims wins. */
 function keepPrevious({ members }: AssignorInput, taken: Taken): readonly Share[] {
   const ordered = [...members].sort((left, right) => compareText(left.memberId, right.memberId))
   return ordered.map((member) => {

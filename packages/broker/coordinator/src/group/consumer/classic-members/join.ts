@@ -21,7 +21,7 @@ import { setClassicDeadline } from './deadlines.ts'
 
 /**
  * JoinGroup (key 11) for a non-empty consumer group. The member joins, or moves one step towards its target assignment.
- * It gets an immediate response and never becomes the leader, because the coordinator assigns the partitions.
+ * It gets an immediate response. It never becomes the leader, because the coordinator assigns the partitions.
  */
 export function joinConsumerGroup(context: GroupContext, group: ConsumerGroup, input: JoinInput): void {
   const rejected = join(context, group, input)

@@ -41,7 +41,7 @@ function respond(context: GroupContext, group: ConsumerGroup, request: SyncGroup
   return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, protocolType, protocolName, assignment }
 }
 
-/** From v5 on, SyncGroup must name the member's first protocol, which JoinGroup returned (KIP-559). */
+/** In v5 and later, SyncGroup must specify the protocol that JoinGroup returned: the member's first one (KIP-559). */
 function contradicts(
   { classicMemberMetadata }: ClassicMember,
   { protocolType, protocolName }: SyncGroupRequest
