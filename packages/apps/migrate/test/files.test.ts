@@ -45,7 +45,7 @@ const start = () =>
   openMigrated({ logDirs: [host.path('data-gregor')], metadataDir: host.path('data-gregor') }, silentLogger)
 
 describe('the files of a log', () => {
-  test("are hard-linked if they belong to closed segments, leaving Kafka's directory unchanged", async () => {
+  test("are hard-linked if they belong to closed segments, and Kafka's directory is not changed", async () => {
     await withLog({ logStartOffset: 1 })
     const before = await directoryChecksums(host.path('data'))
     expect((await host.migrate()).outcome).toBe('built')
@@ -70,13 +70,13 @@ describe('the files of a log', () => {
     expect(await directoryChecksums(host.path('data'))).toEqual(before)
   })
 
-  test('are copied above the high watermark, where Kafka may truncate them', async () => {
+  test('are copied if they hold records above the high watermark, because Kafka may truncate them', async () => {
     await withLog({ highWatermark: 3 })
     await host.migrate()
     expect(await host.files('t-0', '.log')).toEqual(['0.log linked', '2.log own', '4.log own'])
   })
 
-  test('are copied without indexes from the recovery point onward if Kafka was killed, so that Gregor recovers them', async () => {
+  test('are copied without the indexes after the recovery point if Kafka was killed, so that Gregor runs recovery', async () => {
     await withLog({ recoveryPoint: 2 }, { ended: 'killed' })
     await appendFile(inLog(4, '.log'), 'torn')
     expect((await host.migrate()).notes).toContain('Kafka was killed on this node')
@@ -107,7 +107,7 @@ describe('the files of a log', () => {
 })
 
 describe('logs of 100 GiB with 1 GiB segments', () => {
-  test('are fully hard-linked, and Gregor rolls a new segment in each log', async () => {
+  test('are hard-linked completely, and Gregor rolls a new segment in each log', async () => {
     const names = Array.from({ length: 50 }, (_, index) => `t${index}`)
     const logs = Object.fromEntries(
       names.map((name) => [name, { segments: segments.slice(0, 2), holeBytes: gibibyte }])
@@ -162,7 +162,7 @@ describe("Gregor's directories", () => {
     })
   })
 
-  test('are not used for a disk that is added later, so Gregor uses the configured path directly', async () => {
+  test('are not created for a disk that is added later, which Gregor uses directly', async () => {
     await withLog()
     await host.migrate()
     const logDirs = [host.path('data'), host.path('disk')]
@@ -194,7 +194,7 @@ describe("Gregor's directories", () => {
     expect((await stat(host.path('data-gregor'))).mode & 0o777).toBe(0o750)
   })
 
-  test('are built with a warning if Gregor has enough disk space to start but not to accept records', async () => {
+  test('are built, with a warning, if there is enough disk space to start Gregor but not enough to accept records', async () => {
     await withLog()
     expect((await host.migrate({ isDryRun: true })).notes).not.toContain('log.dir.reserved.bytes')
     jest.spyOn(nodeFileSystem, 'freeBytes').mockResolvedValue(gibibyte / 8)
@@ -210,7 +210,7 @@ describe("Gregor's directories", () => {
     expect(await readdir(host.folder)).toEqual(['data'])
   })
 
-  test('are removed if the disk fills up during the build', async () => {
+  test('are removed if the disk fills up while they are being built', async () => {
     await withLog()
     const replaceFile = nodeFileSystem.replaceFile.bind(nodeFileSystem)
     const full = Object.assign(new Error('no space left on device'), { code: 'ENOSPC' })
@@ -228,7 +228,7 @@ describe('a log directory that is a volume root', () => {
   const logDirsInUse = () =>
     settingsAfterMigration({ ...host.node(), cordonedDirs: [], hasVoters: true }).get('log.dirs')
 
-  test("gets a nested Gregor directory, which stays in use after Kafka's files are deleted", async () => {
+  test("gets a nested Gregor directory, which is still used after Kafka's files are deleted", async () => {
     await withLog()
     await mkdir(host.path('data', 'lost+found'))
     const { plan, notes } = await host.migrate()
@@ -256,7 +256,7 @@ describe('a log directory that is a volume root', () => {
     }
   })
 
-  test('keeps using a sibling directory created by the operator or an earlier release', async () => {
+  test('keeps using a sibling directory that the operator or an earlier release created', async () => {
     await withLog()
     await Promise.all([mkdir(host.path('data', 'lost+found')), mkdir(host.path('data-gregor'))])
     expect((await host.migrate()).notes).toContain('In a container, that directory must be a volume too')
@@ -427,7 +427,7 @@ describe('a repeated migration', () => {
     expect(await directoryChecksums(host.folder)).toEqual(before)
   })
 
-  test('restarts an interrupted build, which must finish before Gregor can start', async () => {
+  test('restarts an interrupted build, and Gregor cannot start until the build has finished', async () => {
     await again(() =>
       Promise.all([writeFile(host.path('data-gregor', 'from-kafka.json'), '{}'), rm(inLog(2, '.log', 'data-gregor'))])
     )

@@ -101,7 +101,7 @@ describe('the inventory entry for a committed offset', () => {
     ['also accepts the value of an open transaction', [offset('g', 1), offset('g', 2, 7)], [['1', ['2']]]],
     ['prefers a later non-transactional commit', [offset('g', 2, 7), offset('g', 3), commit], [['3', undefined]]],
     [
-      'prefers the later write if two transactions commit it, regardless of which one ends last',
+      'uses the later write if two transactions commit the offset, regardless of which transaction ends last',
       [offset('g', 2, 7), offset('g', 3, 8), endOfTransaction('g', 8, 'COMMIT'), commit],
       [['3', undefined]]
     ]

@@ -36,7 +36,7 @@ async function stateAfter(...records: Buffer[]): Promise<string> {
 }
 
 describe("Kafka's metadata", () => {
-  test('keeps its ids when it is imported, and no producer id is reused', async () => {
+  test('keeps its ids when it is imported, so that no producer id is reused', async () => {
     const { image } = await imported(
       kafka.topic('t'),
       kafka.partition('t', [3, 2]),
@@ -93,7 +93,7 @@ describe("Kafka's metadata", () => {
     ])
   })
 
-  test('keeps the feature levels that clients depend on, with a warning if streams groups are enabled', async () => {
+  test('keeps the feature levels that clients depend on, and logs a warning if streams groups are enabled', async () => {
     const { image, notes } = await imported(
       kafka.feature('metadata.version', 21),
       kafka.feature('share.version', 1),
@@ -232,14 +232,14 @@ describe('configs', () => {
     ])
   })
 
-  test('are skipped if they are unknown to Gregor, and a single note lists only their names', async () => {
+  test('are skipped if Gregor does not know them, and one note lists their names without their values', async () => {
     const unknown = ['a', 'b', 'c', 'd'].map((name) => kafka.config(TOPIC, name, 'vendor.secret', 'hidden'))
     const { image, notes } = await imported(...unknown)
     expect(notes).toBe('The topic config vendor.secret of a, b, c and 1 more is not migrated: it is unknown to Gregor')
     expect(image.configOverrides(TOPIC, 'a').size).toBe(0)
   })
 
-  test('that are invalid or enable tiered storage block the migration with a single report', async () => {
+  test('the migration fails with one report that lists all configs that are invalid or enable tiered storage', async () => {
     const reasons = await refusal(
       kafka.config(TOPIC, 'a', 'remote.storage.enable', 'true'),
       kafka.config(TOPIC, 'b', 'retention.ms', '-7')
@@ -265,7 +265,7 @@ describe('the balancer', () => {
     expect(await setting()).toBe('false')
   })
 
-  test('uses the setting in the config file if there is one', async () => {
+  test('follows the config file if the file has a setting for it', async () => {
     await imported()
     expect(await setting()).toBeUndefined()
   })

@@ -1,5 +1,4 @@
-// Tests which differences the check accepts. The tests in test/cluster and test/interop run it against real
-// coordinators.
+// These tests cover which differences the check accepts. test/cluster and test/interop use real coordinators.
 import { expect, test } from '@jest/globals'
 import type { MetadataImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
@@ -63,7 +62,11 @@ const [served, changed] = ['passed, 1 served, 0 changed', 'passed, 0 served, 1 c
 const [failed, pending] = ['failed, 0 served, 0 changed', 'pending, 0 served, 0 changed']
 
 test.each<[string, Scenario, string]>([
-  ['verifies an offset once its coordinator has loaded', { served: ['loading', 'loading', 5] }, served],
+  [
+    "verifies an offset once the group's coordinator has finished loading",
+    { served: ['loading', 'loading', 5] },
+    served
+  ],
   ['waits for a coordinator that is loading', { served: ['loading'] }, pending],
   ['waits for a partition that has no leader', { leader: -1, served: [5] }, pending],
   ['fails if an offset is missing', { served: ['nothing'] }, failed],

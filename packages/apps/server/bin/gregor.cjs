@@ -11,8 +11,8 @@ const { isBundleFresh } = require('./fresh-bundle.cjs')
 if (process.env.GREGOR_BUNDLE !== 'off' && isBundleFresh()) require('../../../../bin/gregor.cjs')
 else {
   require('../../../../bin/compile-cache.cjs').keepCompiledCode()
-  // Loading the separate files starts the thread pool before the broker can size the pool for its log directories
-  // (thread-pool.ts).
+  // When the code is loaded from separate files, the thread pool starts before the broker can size it for its log
+  // directories (thread-pool.ts).
   process.env.UV_THREADPOOL_SIZE ??= '32'
   void import('../dist/cli.js').then(({ main }) => main(process.argv))
 }

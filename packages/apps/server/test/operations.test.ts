@@ -126,7 +126,7 @@ describe('the operations table', () => {
       const program = gregorProgram()
       expect(program.helpInformation()).toContain(`\n  ${name.split(' ')[0]} `)
       await addCommandsFor(program, name.split(' '))
-      // A command with arguments handles the operations below it. For example, `brokers drain <id>` handles `brokers
+      // A command with arguments also handles its nested operations. For example, `brokers drain <id>` handles `brokers
       // drain status`.
       const command = name
         .split(' ')

@@ -9,7 +9,7 @@ export interface LeaderReports<Report> {
   readonly missing: readonly string[]
 }
 
-/** A failure is reported in `missing` and is not thrown, because callers can do without the reports. */
+/** A failure is reported in `missing` instead of being thrown, because the reports are optional for callers. */
 export async function queryLeaders<Reports extends LeaderReports<unknown>>(
   session: Session,
   url: string

@@ -1,7 +1,7 @@
 import type { Clock } from '@gregor/base'
 import type { Cluster } from './cluster.ts'
 
-/** What producers and consumers need from the program that runs them. */
+/** The services that producers and consumers need from the program that runs them. */
 export interface ClientContext {
   readonly cluster: Cluster
   readonly clock: Clock

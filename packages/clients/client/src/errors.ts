@@ -5,7 +5,7 @@ export class KafkaError extends Error {
   override readonly name: string = 'KafkaError'
   /** Undefined if no broker returned an error code, for example after a connection failure. */
   readonly code: number | undefined
-  /** Whether another attempt may succeed. Defaults to true if the Kafka error code is retriable or there is no code. */
+  /** Whether another attempt may succeed. Defaults to true if the Kafka error code is retriable or absent. */
   readonly retriable: boolean
 
   constructor(

@@ -16,7 +16,7 @@ export interface RetryOptions {
   readonly retryIf?: (error: unknown) => boolean
 }
 
-/** If no broker at all is reachable, the address is probably wrong or the cluster is down, so fail fast. */
+/** If no broker is reachable, the address is probably wrong or the cluster is down, so fail fast. */
 export const isTransient = (error: unknown): error is KafkaError =>
   error instanceof KafkaError && error.retriable && !(error instanceof ClusterUnreachableError)
 

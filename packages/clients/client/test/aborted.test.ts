@@ -30,7 +30,7 @@ function readable(bytes: Buffer, aborted: Parameters<typeof createAbortedFilter>
   return offsets
 }
 
-test("each producer's aborted batches are skipped from the first offset up to the abort marker", () => {
+test("each producer's aborted batches are skipped, from the transaction's first offset to the abort marker", () => {
   const { ABORT, COMMIT } = ControlRecordType
   const bytes = log(
     data(1), // 0: aborted

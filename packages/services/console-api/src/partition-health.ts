@@ -5,7 +5,7 @@ import { type PartitionImage, requiredReplicas } from '@gregor/metadata'
 
 type Node = Pick<HttpNode, 'metadata' | 'nodeId' | 'config'>
 
-/** Looks up a topic's `min.insync.replicas`. Do not keep the returned function beyond one pass over the metadata. */
+/** Looks up a topic's `min.insync.replicas`. Use the returned function for only one pass over the metadata. */
 export function minIsrOf({ metadata: { image }, nodeId, config }: Node): (topic: string) => number {
   const sources = brokerConfigSources(image, nodeId, config)
   const resolve = oncePerOverrides((overrides) => resolveTopicConfig(overrides, sources))

@@ -21,16 +21,16 @@ export interface OpenSession extends Session {
   readonly close: () => void
 }
 
-/** A principal at a client address. A caller may outlive its request, and is always subject to the current ACLs. */
+/** A principal and its client address. A caller may outlive its request. The current ACLs always apply to it. */
 export interface Caller {
-  /** As in `User:alice`. */
+  /** For example `User:alice`. */
   readonly principal: string
   readonly address: string
   /** For example `may(permissions.topic.read, 'orders')`. Omit the name for cluster permissions. Nothing is logged. */
   may(permission: Permission, name?: string): boolean
   /** Describes the permission, as in 'Delete on topic orders', if the caller lacks it. Logs nothing. */
   lacks(permission: Permission, name?: string): string | undefined
-  /** If the caller lacks the permission, writes to the audit log and fails with 403. */
+  /** Writes to the audit log and fails with 403 if the caller lacks the permission. */
   require(permission: Permission, name?: string): void
   /** Writes a change to the audit log. Can also record details that the Kafka request omits, such as the old value. */
   changed(change: { readonly operation: string; readonly resource: string; readonly details?: string }): void

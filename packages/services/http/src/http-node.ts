@@ -6,7 +6,7 @@ import type { Caller } from './caller.ts'
 /** Per-node state that routes share. */
 export interface Part<State> {
   open(node: HttpNode): State
-  /** Called when the node stops, while Kafka requests are still served. */
+  /** Called when the node is stopping but still serving Kafka requests. */
   close?(state: State): void | Promise<void>
 }
 
@@ -36,6 +36,6 @@ export interface HttpNode {
   readonly self: Caller
   /** Aborts when the node starts to shut down. */
   readonly stopping: AbortSignal
-  /** Returns the state of a part. Opens the part on first use. */
+  /** Returns the state of a `Part`, which is opened on first use. */
   part<State>(part: Part<State>): State
 }

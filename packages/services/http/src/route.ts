@@ -24,7 +24,7 @@ export interface Route {
   readonly isReadOnly?: true
   /** The route is a GET that delivers its data only once. HEAD is rejected, because it would discard that data. */
   readonly consumes?: true
-  /** The route is a GET that joins a group if the query has this parameter. */
+  /** The route is a GET request that joins a group if the query has this parameter. */
   readonly joinsBy?: string
   readonly handle: (request: HttpRequest) => HttpResponse | Promise<HttpResponse>
 }

@@ -11,7 +11,7 @@ import { register, type Setting } from './proposals.ts'
 interface Kind<Input, Output> {
   /** `administer` requires a permission on the cluster, regardless of the scope. */
   readonly action: Action | 'administer'
-  /** Whether the change sets a value. Such a change is idempotent. It needs a valid name and space in the registry. */
+  /** True if the change sets a value. Such a change is idempotent, and needs a valid name and space in the registry. */
   readonly sets: boolean
   readonly decide: (setting: Setting, input: Input) => Decision<Output> | Promise<Decision<Output>>
 }

@@ -32,7 +32,7 @@ export interface Submission {
   readonly normalize: boolean
 }
 
-/** Finds a matching version. Any broker can do this, because producers re-register whenever they start. */
+/** Finds a matching version. Any broker can do this lookup, because producers re-register on every start. */
 export async function findRegistered(
   setting: Setting,
   { scope: subject, draft, normalize }: Submission

@@ -128,7 +128,7 @@ describe('registration', () => {
     })
   })
 
-  test('version -1 makes an earlier schema the latest version unless it already is', async () => {
+  test('registering an earlier schema with version -1 makes it the latest version, unless it is already the latest', async () => {
     const { register } = await filled()
     expect([await register('s', { ...first, version: -1 }), await register('s', { ...first, version: -1 })]).toEqual([
       3, 3
@@ -144,7 +144,7 @@ describe('registration', () => {
 })
 
 describe('deletion', () => {
-  test('a soft-deleted schema can be found only by its id, which it keeps if it is registered again', async () => {
+  test('a soft-deleted schema can be found only by its id, and keeps that id if it is registered again', async () => {
     const { ask, register } = await filled()
     expect([await ask('DELETE /subjects/s/versions/latest'), await ask('DELETE /subjects/s/versions/2')]).toEqual([
       2, 40406
@@ -270,7 +270,7 @@ describe('contexts', () => {
 })
 
 describe('responses', () => {
-  test('include the newer fields only for clients that accept them', async () => {
+  test('include the newer fields only if the client accepts them', async () => {
     const { ask } = await filled()
     const response = (await ask('GET /subjects/s/versions/1', undefined, allFields)) as { guid: string }
     expect(response).toMatchObject({ schemaType: 'AVRO', ts: 1000, deleted: false })

@@ -200,7 +200,7 @@ describe('a topic written by another registry', () => {
     expect([await ask('GET /schemas/ids/1?subject=b'), await register('b', b)]).toEqual([a, 2])
   })
 
-  test('a Redpanda write that lost a race is ignored, even in a copy of the topic that has different offsets', async () => {
+  test('a Redpanda write that lost a race is ignored, even if the topic was copied and its offsets changed', async () => {
     const { ask, log } = new Registries()
     log.add(
       stored('a', 1, a, { seq: 7, node: 0 }),

@@ -17,7 +17,7 @@ function cellText(cell: Cell): string {
   return printable(String(cell))
 }
 
-/** `1,2,3`, or a dash for an empty list. */
+/** Formats a list as `1,2,3`, or as a dash if it is empty. */
 export const list = (ids: readonly (number | string)[]): string => (ids.length === 0 ? '-' : ids.join(','))
 
 const BULLETS_MAX = 20

@@ -52,7 +52,7 @@ function warnOfOrphans({ message }: Error): void {
 
 async function follow(child: ChildProcess, { value, timeLimitMs }: JobInput): Promise<Ending> {
   await once(child, 'spawn')
-  // A command need not read its input.
+  // A command does not have to read its input.
   child.stdin!.on('error', () => {}).end(value)
   const kill = (): void => signalAll(child, 'SIGKILL')
   let isLate = false
@@ -69,7 +69,7 @@ async function follow(child: ChildProcess, { value, timeLimitMs }: JobInput): Pr
   clearTimeout(timer)
   child.stdin!.destroy()
   if (!isLate) return status === null ? { kind: 'signal', signal: signal! } : { kind: 'exit', status }
-  // The command's children must not keep running during the next attempt.
+  // The command's child processes must not keep running during the next attempt.
   kill()
   return { kind: 'time-limit' }
 }
@@ -83,7 +83,7 @@ function signalAll(child: ChildProcess, signal: NodeJS.Signals): void {
   }
 }
 
-/** Runs before the first job is acquired, because each failure to start would use up a delivery attempt. */
+/** Runs before the first job is acquired, because each failed start of the program would waste a delivery attempt. */
 async function checkProgram(name: string): Promise<void> {
   const paths = name.includes('/') ? [name] : (process.env['PATH'] ?? '').split(delimiter).map((at) => join(at, name))
   for (const path of paths) if (await isExecutable(path)) return checkInterpreter(path)

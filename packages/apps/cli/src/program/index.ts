@@ -19,7 +19,7 @@ import { addUsers } from './users.ts'
 import { addWhy } from './why.ts'
 import { addDoctor } from './doctor.ts'
 
-/** This loads only the code for `--help`. Each command loads its own code when it runs. */
+/** This loads only the code that `--help` needs. Each command loads its own code when it runs. */
 export function addOperatorCommands(program: Command): void {
   addTopics(program)
   addBrokers(program)

@@ -2,12 +2,12 @@ import { count } from '@gregor/base/format'
 import { abbreviatedList } from '../findings.ts'
 import { type Counts, countsText } from './inventory.ts'
 
-/** Progress of the check that runs after a node's first start. It is persisted so that it survives a restart. */
+/** The progress of the check that runs after a node's first start. The progress is persisted across restarts. */
 export interface CheckResult {
   /** Names of the logs that remain to be checked, plus `metadata` until the metadata has been checked. */
   readonly pending: readonly string[]
   readonly served: Counts
-  /** The number of entries that were changed by clients or timeouts after Kafka wrote this node's files. */
+  /** The number of entries that clients or timeouts changed after Kafka wrote this node's files. */
   readonly changed: number
   readonly mismatches: readonly string[]
 }

@@ -49,9 +49,9 @@ export class EntryReplay {
   readonly #topic: string
   readonly #decode: (key: Buffer, value: Buffer | null) => unknown
   readonly #entries = new Map<string, StoredEntry>()
-  /** Offsets in open transactions, by entry id and producer id. */
+  /** The offsets that open transactions have written, keyed by entry id and producer id. */
   readonly #pending = new Map<string, Map<number, Entry>>()
-  /** The latest record of each key, if it supersedes all earlier ones. This way, most records are never decoded. */
+  /** The latest record of each key, if it supersedes all earlier ones. As a result, most records are never decoded. */
   readonly #deferred = new Map<string, Omit<KeyedRecord, 'key'>>()
   /** Keys that were written in a transaction. Their records and markers must be applied in order. */
   readonly #transactional = new Set<string>()

@@ -32,7 +32,7 @@ export type SendRequest = <Request, RequestInput, Response, ResponseInput>(
 export interface Served {
   /** Reported values by entry id, in the same format as `Entry.value`. */
   readonly values: Map<string, string>
-  /** Classic groups that are rebalancing. Their membership can change without a record being written. */
+  /** Classic groups that are rebalancing. Their membership can change even though no record is written. */
   readonly rebalancing: Set<string>
 }
 

@@ -37,7 +37,7 @@ const ROUNDS_FOR_MISMATCH = 5
 const recordIdOf = (entry: Entry): string =>
   entryId(entry.protocol === 'classic' ? { ...entry, kind: 'group', item: '' } : entry)
 
-/** Checks that the cluster serves the data in this node's Kafka files. Later changes by clients are allowed. */
+/** Checks that the cluster serves the data from this node's Kafka files. Later changes by clients are allowed. */
 export class ServedCheck {
   lastProblem: string | undefined
   readonly #inventory: Inventory
@@ -58,8 +58,8 @@ export class ServedCheck {
   }
 
   /**
-   * `isOwnCopy` is true if the cluster just started from this node's copy of the metadata. If it started from another
-   * node's copy, this node's copy may be out of date.
+   * `isOwnCopy` is true if the cluster has just started from this node's copy of the metadata. If it started from
+   * another node's copy, this node's copy may be out of date.
    */
   checkMetadata({ isOwnCopy }: { readonly isOwnCopy: boolean }): void {
     if (!this.#pending.has(PENDING_METADATA)) return

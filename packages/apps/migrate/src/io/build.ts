@@ -52,7 +52,7 @@ export async function buildDirectories(build: Build): Promise<void> {
     for (const { path } of build.dirs) {
       const target = gregorDirectoryOf(path)
       await nodeFileSystem.makeDirectory(target)
-      // Kafka's files are world-readable, so only the log directory's permissions protect the records.
+      // Kafka's files are world-readable, so the records are protected only by the log directory's permissions.
       if (created.includes(target)) await chmod(target, ((await stat(path)).mode & 0o777) | 0o700)
       locks.push(await nodeDirectoryLocks.acquire(target))
     }
@@ -86,7 +86,7 @@ async function fillDirectories(build: Build): Promise<void> {
     await writeMarker(path, { origin, borrowed: borrowed[index]! })
 }
 
-/** Compares the built logs directly with the logs in Kafka's directory, not with the migration plan. */
+/** Compares the new logs directly with the logs in Kafka's directory, not with the migration plan. */
 async function verifyLogs({ path, target, logs }: DirPlan): Promise<void> {
   const segmentsOf = ({ files }: FoundLog): string =>
     [...files].filter(([name, bytes]) => name.endsWith(LOG_SUFFIX) && bytes > 0).join()
@@ -139,7 +139,7 @@ async function fillLogs({ path, logs }: DirPlan): Promise<BorrowedSegment[]> {
     }
   })
   if (failure !== undefined) throw failure
-  // Syncing between the writes would cost one file system commit per file.
+  // An fsync after each write would cost one file system commit per file.
   const written = logs.flatMap(({ log, files }) => {
     const directory = join(gregorDirectoryOf(path), log.name)
     return [...files.filter(({ how }) => how === 'copy').map(({ name }) => join(directory, name)), directory]
@@ -158,7 +158,7 @@ async function fillLog(kafkaDir: string, { log, files, borrowed }: LogPlan): Pro
   return [{ path: join(log.name, borrowed.name), bytes: borrowed.bytes, endOffset: log.endOffset!, inode: String(ino) }]
 }
 
-/** Uses copy-on-write if possible. Preserves the mtime, because retention uses it if records lack timestamps. */
+/** Uses copy-on-write if possible. Preserves the mtime, which retention uses if records have no timestamps. */
 async function copy(from: string, to: string): Promise<void> {
   await copyFile(from, to, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL)
   if (!to.endsWith(LOG_SUFFIX)) return

@@ -13,7 +13,7 @@ export interface CheckedNode extends CheckedCluster {
   readonly isOwnCopy: () => boolean
 }
 
-/** Starts the check in the background of a running node. */
+/** Starts the check in the background on a running node. */
 export type StartCheck = (node: CheckedNode) => { stop(): Promise<void> }
 
 interface CheckContext {

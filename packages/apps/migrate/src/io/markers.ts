@@ -22,8 +22,8 @@ export function hasRun(directory: string): boolean {
 }
 
 /**
- * True if Kafka has definitely never used this log directory. Gregor uses such a directory directly. A sibling of a new
- * disk's mount point would fill up a different disk.
+ * True if Kafka has definitely never used this log directory. Gregor then uses the directory itself, because a
+ * directory next to a new disk's mount point would be on a different disk.
  */
 export function isAddedLater(directory: string): boolean {
   if (existsSync(gregorDirectoryOf(directory))) return false
@@ -31,7 +31,7 @@ export function isAddedLater(directory: string): boolean {
     if (!readdirSync(directory).includes('meta.properties')) return true
     return readFileSync(join(directory, 'meta.properties'), 'utf8').includes('gregor.quorum.member=')
   } catch {
-    // The directory may belong to Kafka, on a disk that is unmounted or has failed.
+    // The directory may belong to Kafka and be on a disk that is unmounted or has failed.
     return false
   }
 }

@@ -42,7 +42,7 @@ export function settingsAfterMigration(
   return settings
 }
 
-/** Rejects Kafka's own directories before anything is written. Otherwise Kafka's records would appear lost. */
+/** Rejects Kafka's own directories before anything is written. Otherwise Kafka's records would seem to be lost. */
 export function rejectKafkaDirectory({ logDirs, metadataDir }: Directories): void {
   // A Gregor topic could have the same name as Kafka's metadata log.
   if (existsSync(join(metadataDir, 'metadata'))) return
@@ -79,8 +79,8 @@ export async function openMigrated(
 }
 
 /**
- * Before its first start, a broker does not know which log directories it had under Kafka. If one were missing, the
- * broker would lead those partitions with empty logs.
+ * Before its first start, a broker does not know which log directories it had when it ran Kafka. If one were missing,
+ * the broker would become the leader of that directory's partitions with empty logs.
  */
 function checkAllPresent({ logDirs, metadataDir }: Directories, origin: Origin): void {
   const there = [...new Set([metadataDir, ...logDirs])].filter(isBuilt)
@@ -109,7 +109,7 @@ async function dropWhatKafkaAdded(
   const path = join(dir, within)
   const found = await stat(path, { bigint: true }).catch(() => undefined)
   if (found === undefined || found.size <= bytes) return
-  // If the file is no longer Kafka's, Gregor has merged the two segments into a new file with the same name.
+  // If the file no longer belongs to Kafka, Gregor has merged the two segments into a new file with the same name.
   const isKafkas =
     (found.nlink > 1 && String(found.ino) === inode) ||
     (existsSync(join(dirname(path), offsetFileName(endOffset, LOG_SUFFIX))) &&

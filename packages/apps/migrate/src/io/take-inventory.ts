@@ -20,7 +20,7 @@ const STREAMS_TYPES = { first: 17, last: 23 }
 /** Record types in which Kafka 4.0 cached topic metadata. Later Kafka versions ignore them too. */
 const OBSOLETE_TYPES = new Set([4, 9])
 
-/** The migration is blocked if the coordinators would be unable to read or find any of the records. */
+/** The migration is blocked if there is a record that its coordinator would be unable to find or read. */
 export async function takeInventory(
   found: FoundNode,
   options: { readonly nodeId: number; readonly imported: MetadataImage; readonly findings: Findings }
@@ -73,7 +73,7 @@ interface ReadLog {
   readonly damage: string | undefined
 }
 
-/** Reads a coordinator log in full. Other logs are read only if Kafka was killed, and only their unflushed part. */
+/** Reads a coordinator log in full. For other logs, reads only the unflushed part, and only if Kafka was killed. */
 async function readLog(directory: string, log: FoundLog, state: KafkaState): Promise<ReadLog> {
   const { topic, recoveryPoint, logStartOffset = 0 } = log
   const replay = coordinatorTopics.includes(topic) ? new EntryReplay(topic, decoderOf(topic)) : undefined
@@ -138,7 +138,7 @@ function reportSkipped(records: readonly (SkippedRecord & { readonly log: FoundL
   }
 }
 
-/** Finds metadata problems before the downtime. They would otherwise fail the first-start check. */
+/** Finds metadata problems before the downtime begins. Otherwise they would fail the check on the first start. */
 function checkImported(inventory: Inventory, imported: MetadataImage, findings: Findings): void {
   const misplaced = inventory.logs.flatMap((log) =>
     [...new Set(log.entries.map(({ owner }) => owner))]

@@ -11,7 +11,7 @@ import { refuse } from '../refusal.ts'
 import { gregorDirectoryOf, isVolumeRoot } from './gregor-directory.ts'
 import { hasRun, kafkaLogEnd, readMarker } from './markers.ts'
 
-/** A Gregor directory counts as empty if it has only file system entries, lock files and files from marker writes. */
+/** A Gregor directory counts as empty if it has only file system entries, lock files and leftovers of marker writes. */
 export const isIgnorableEntry = (name: string): boolean =>
   name === 'lost+found' || name.startsWith('.lock') || name === `${MARKER_FILE}.tmp`
 
@@ -76,7 +76,7 @@ export async function canLinkFrom(
   return isLinked
 }
 
-/** The minimum space that a file or directory occupies, and the extra space that a broker needs to start. */
+/** The minimum space that a file or directory occupies, and the extra space that a broker needs at startup. */
 const BLOCK_BYTES = 4096
 const START_BYTES = 16 * 1024 * 1024
 

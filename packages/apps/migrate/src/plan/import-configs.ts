@@ -104,7 +104,7 @@ function classifyConfig({ type, name: owner }: KafkaConfigs, name: string, text:
 }
 
 /**
- * Only a broker itself knows which of its log directories are volume roots. For other brokers, each directory is
+ * Only the broker itself knows which of its log directories are volume roots. For other brokers, each directory is
  * therefore mapped to both possible paths.
  */
 function movedDirs(list: string, broker: string, { nodeId, targets }: ImportingNode): string {

@@ -29,7 +29,7 @@ export function importFeatures(image: KafkaImage, findings: Findings): MetadataR
   const records = features
     .filter(({ name }) => imported.includes(name))
     .map((feature) => featureRecord(feature, image.features.get(feature.name) ?? 0))
-  // Records in the internal topics stay in the partitions where Kafka put them.
+  // Records in the internal topics stay in the partitions that Kafka wrote them to.
   records.push(featureRecord(coordinatorVersion, 1))
   const hasMoves = [...image.topics.values()].some(({ partitions }) => partitions.some(isMoving))
   return hasMoves ? [...records, featureRecord(gregorVersion, MOVES_LEVEL)] : records

@@ -1,4 +1,4 @@
-// Encodes the records of Apache Kafka's metadata log by hand, following its schemas.
+// Hand-written encoders for the records in Apache Kafka's metadata log. They follow Kafka's schemas.
 import { Writer } from '@gregor/protocol'
 
 type Write = (writer: Writer) => void

@@ -2,7 +2,7 @@ import { err, ok, type Result } from '@gregor/base'
 import type { SaslSettings } from '@gregor/config'
 import { isScramMechanism, scramIterations, type ScramMechanism } from '@gregor/protocol'
 
-/** A user that is created along with the cluster. Without one, no client could authenticate to add the first user. */
+/** A user that is created along with the cluster. Without such a user, no client could log in to add the first user. */
 export interface BootstrapUser {
   readonly user: string
   readonly mechanism: ScramMechanism

@@ -73,7 +73,7 @@ export function checkProperties(file: string, resolved: ReturnType<typeof resolv
     if (tolerated.kept === undefined) entries.delete(key)
     else entries.set(key, tolerated.kept)
   }
-  // An unresolved variable is harmless if its key is unknown. A provider that no variable uses is harmless too.
+  // An unresolved variable is harmless if its config key is unknown. An unused provider is harmless too.
   const isIgnored = (key: string): boolean => brokerKey(key) === undefined || key === 'config.providers'
   const unresolved = resolved.problems.filter(({ property }) => !isIgnored(property.key))
   for (const { property, message } of resolved.problems) {

@@ -1,7 +1,7 @@
 import { brokerKey, parseConfigValue } from '@gregor/config'
 
 interface Tolerance {
-  /** The consequence, as stated in the warning. */
+  /** The consequence that the warning describes. */
   readonly effect: string
   /** Selects the values to tolerate. Defaults to all values. */
   readonly applies?: (text: string) => boolean
@@ -16,7 +16,7 @@ const overrides = 'max.connections.per.ip.overrides'
 const isAllowed = (name: string, text: string): boolean => parseConfigValue(brokerKey(name)!, text).ok
 
 /**
- * Kafka or Gregor's first release accepts these values, but Gregor cannot use them. None of them affects security, so
+ * Values that Kafka or Gregor's first release accepts but that Gregor cannot use. None of them affects security, so
  * they cause a warning instead of preventing startup.
  */
 const tolerances = new Map<string, Tolerance>([

@@ -9,7 +9,7 @@ import type { BrokerSettings } from './broker-settings.ts'
 
 const origin = 'settings of startBroker'
 
-/** Settings that mention no other nodes describe a single-broker cluster. In that case, only `log.dirs` is required. */
+/** If the settings mention no other nodes, the cluster has a single broker, and only `log.dirs` is required. */
 export function embeddedConfig(settings: BrokerSettings): NodeConfig {
   reject(
     Object.keys(settings)

@@ -6,7 +6,7 @@ import { embeddedConfig } from './embedded-config.ts'
 export type { BrokerSettings, Logger }
 
 export interface StartBrokerOptions {
-  /** Receives the broker's log: a pino logger, or an object with the same methods. By default, nothing is logged. */
+  /** The logger for the broker: a pino logger, or an object with the same methods. By default, nothing is logged. */
   readonly logger?: Logger
   /**
    * Called after the broker has failed and stopped, for example because of a disk failure. By default, the failure is

@@ -46,7 +46,7 @@ export function readHostConfig(
   return { file: first, processes, warnings: [...warnings] }
 }
 
-/** Having too few cores is only a warning, because a host must start every broker to serve all of its data. */
+/** Only warns if there are too few cores. All brokers must start anyway, because each of them stores data. */
 export function warnOfCores({ processes: { length } }: Pick<HostConfig, 'processes'>, cores: number): string[] {
   if (length <= cores) return []
   return [

@@ -5,8 +5,8 @@ import { mergeMetrics } from './merge-metrics.ts'
 type BrokerResponse = Pick<HostedBroker, 'id' | 'ask'>
 
 /**
- * Computes the response of a host's admin server. That server has the same paths as a broker's, but aggregates all
- * brokers on the host. With `?node=ID`, only the given broker responds, as it would on its own port.
+ * Computes the response of a host's admin server. That server has the same paths as a broker's admin server, but
+ * aggregates all brokers on the host. With `?node=ID`, only the given broker responds, as it would on its own port.
  */
 export async function hostResponse(brokers: readonly BrokerResponse[], url: string): Promise<AdminResponse> {
   const { pathname, searchParams } = new URL(url, 'http://localhost')

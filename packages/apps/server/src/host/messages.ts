@@ -5,7 +5,7 @@ import type { AdminResponse } from '../node/admin-responses.ts'
 export type ToProcess =
   /** The first message. The config contains passwords, so it is not passed in arguments or files. */
   | { readonly type: 'start'; readonly file: string; readonly properties: readonly Property[] }
-  /** Accompanies an HTTP connection whose `first` bytes were already read. */
+  /** Sent with an HTTP connection. `first` holds the bytes that were already read from it. */
   | { readonly type: 'connection'; readonly first: Uint8Array }
   | AdminMessage
 

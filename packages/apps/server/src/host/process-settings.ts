@@ -12,7 +12,7 @@ export function idOfProcess({ nodeId, values }: NodeConfig, index: number): numb
   return nodeId + index * values['gregor.processes.id.step']
 }
 
-/** Returns the offset of a process's ports from those of the first process. */
+/** Returns the difference between a process's ports and the first process's ports. */
 export function portsAbove(first: NodeConfig, index: number): number {
   if (index === 0) return 0
   const { clientListeners, rpc, admin, advertised, advertisedRpc } = first

@@ -2,7 +2,7 @@ import { content, type Route } from '@gregor/http'
 import { adminRoutes } from '../node/admin-responses.ts'
 import type { Wiring } from './wiring.ts'
 
-/** The admin server handles these paths itself. The routes let other brokers read the time from the Date header. */
+/** The admin server handles these paths itself. The routes exist so that other brokers can read the Date header. */
 export function nodeRoutes({ sources }: Wiring): Route[] {
   return Object.entries(adminRoutes).map(([path, { doc, answer }]) => ({
     method: 'GET',

@@ -16,7 +16,7 @@ export const routes = (wiring: Wiring): readonly Route[] =>
     join
   })
 
-/** Returns the reports of the tiered partitions that this broker leads. */
+/** Returns a report for each tiered partition that this broker leads. */
 export function leaderTiers({ http, running }: Wiring): LeaderTier[] {
   const { nodeId, clock } = http()
   const here = { leader: nodeId, atMs: clock.wallMs() }

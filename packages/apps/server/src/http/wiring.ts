@@ -4,8 +4,8 @@ import type { AdminSources } from '../node/admin-responses.ts'
 import type { RunningNode } from '../node/node.ts'
 
 /**
- * The parts of a node that routes can use. Call these functions only while handling a request. The routes are also
- * listed to generate the reference page, and no node exists then.
+ * The node components that routes can use. Call these functions only while handling a request. The routes are also
+ * listed to generate the reference page, and no node exists at that time.
  */
 export interface Wiring {
   readonly http: () => HttpNode

@@ -31,7 +31,7 @@ interface Connection {
   requests: number
 }
 
-/** Timeout for the first byte of a connection, and for the headers of a request. */
+/** The timeout for receiving the first byte of a connection, and for receiving the headers of a request. */
 const ARRIVAL_MS = 10_000
 /** Longer than the idle timeout of load balancers, so that they never send a request on a closing connection. */
 const KEEP_ALIVE_MS = 65_000
@@ -61,7 +61,7 @@ export class AdminHttp {
   }
 
   async listen(address: HostPort): Promise<number> {
-    // A minimal buffer limits the socket to its first read. Any further bytes would be lost in a handover.
+    // A minimal buffer stops the socket after its first read. Any further bytes would be lost in a handover.
     const buffer = this.#options.handOver === undefined ? {} : { highWaterMark: 1 }
     const listener = createTcpServer({ ...buffer, noDelay: true, keepAlive: true }, (socket) => this.accept(socket))
     await new Promise<void>((resolve, reject) => {

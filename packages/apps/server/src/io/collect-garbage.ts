@@ -8,7 +8,7 @@ import { nodeClock } from './node-ports.ts'
 /** How often buffer memory is checked. The longer interval applies while usage is low. */
 const POLL_INTERVAL_MS = 100
 const IDLE_POLL_INTERVAL_MS = 400
-/** When the pool has dropped this much, a collection returns the memory. An idle process would not collect on its own. */
+/** After the pool has dropped this many bytes, a garbage collection is forced. An idle process would not run one. */
 const TRIMMED_BYTES_MIN = 8 * 1024 * 1024
 
 /** For the lifetime of the process, triggers garbage collection whenever buffer memory approaches `bytesMax`. */
@@ -35,7 +35,7 @@ function noteTraffic(bytes: number): void {
   if (youngPacer.isDue(bytes)) garbageCollector()({ type: 'minor' })
 }
 
-/** Wraps a file system so that read buffers that are not pooled are collected promptly. */
+/** Wraps a file system so that unpooled read buffers are garbage collected promptly. */
 export function collectingAfterReads(fileSystem: FileSystem): FileSystem {
   return {
     ...fileSystem,

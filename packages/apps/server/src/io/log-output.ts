@@ -53,11 +53,11 @@ class PipeOutput implements LogOutput {
   }
 }
 
-/** A file or terminal. Writes are synchronous, so that no line is lost if the process dies. */
+/** Output to a file or terminal. Writes are synchronous, so that no line is lost if the process dies. */
 class FileOutput implements LogOutput {
   lost = 0
   readonly #descriptor: number
-  /** Whether the last line was truncated by a full disk. */
+  /** Whether the last line was truncated because the disk was full. */
   #torn = false
 
   constructor(descriptor: number) {

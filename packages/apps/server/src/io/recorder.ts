@@ -14,15 +14,15 @@ import type { RunningNode } from '../node/node.ts'
 import { nodeClock, nodeScheduler } from './node-ports.ts'
 import type { PrometheusMetrics } from './prometheus.ts'
 
-/** How long the broker keeps measuring group lag after the console was last used. */
+/** How long the broker continues to measure group lag after the console was last used. */
 const WATCHED_MS = 86_400_000
 /** Gauges older than this are omitted from a sample. */
 const GAUGES_LAST_MS = 90_000
 
 /**
- * Records what the console cannot reconstruct later: the last hour of metrics, and when each problem started. This is
- * the only part of the console that runs in the background. To stay cheap, it reads only metrics that are collected
- * anyway.
+ * Stores the data that the console cannot reconstruct later: the last hour of metrics and the start time of each
+ * problem. This is the only part of the console that runs in the background. To keep the overhead low, it reads only
+ * metrics that are collected anyway.
  */
 export class Recorder {
   readonly lastHour = new LastHour()
@@ -40,11 +40,11 @@ export class Recorder {
   constructor(node: RunningNode, metrics: PrometheusMetrics) {
     this.#node = node
     this.metrics = metrics
-    // Damage is often detected during startup, and should appear in the first sample.
+    // Corruption is often detected during startup and should appear in the first sample.
     this.#before = { atMs: nodeClock.monotonicMs(), totals: { ...this.#totals(), damages: 0 } }
     this.#timer = this.#schedule()
     this.#unsubscribe = node.controller.onDelta((delta, image) => {
-      // A node that is catching up replays old changes, so those changes get no timestamp.
+      // A node that is catching up replays old changes, so no timestamp is recorded for those changes.
       if (node.readiness.ready) this.onsets.apply(delta, image, nodeClock.wallMs())
       else for (const id of delta.brokers) this.onsets.fencedMs.delete(id)
     })

@@ -33,8 +33,8 @@ export interface StopWatchdogOptions {
 }
 
 /**
- * Kills this process if it stays suspended (SIGSTOP) for `stoppedMs`. By then, other brokers lead its partitions. Its
- * connections stay open, though, so its clients would keep waiting until they timed out. The watchdog does not react to
+ * Kills this process if it stays suspended (SIGSTOP) for `stoppedMs`. By then, other brokers lead its partitions, but
+ * its connections are still open, so its clients would wait until they timed out. The watchdog does not react to
  * slowness, such as a busy machine or a slow disk. It does not react to Ctrl-Z in a terminal either, because Ctrl-Z
  * stops the watchdog too. The watchdog requires Linux and bash, and logs a message if it cannot run.
  */

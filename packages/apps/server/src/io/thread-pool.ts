@@ -5,8 +5,8 @@ const RESERVED_THREADS = 8
 const DEFAULT_THREADS = 4
 
 /**
- * All file operations share one pool, which has four threads by default. A hung disk would soon occupy them all and
- * block the other disks and the metadata log. Call this early, because libuv reads the size only on first use.
+ * All file operations share one thread pool, which has four threads by default. A hung disk would soon occupy all of
+ * them and block the other disks and the metadata log. Call this early, because libuv reads the size only on first use.
  */
 export function sizeThreadPool(logDirs: number): void {
   process.env['UV_THREADPOOL_SIZE'] ??= String(RESERVED_THREADS + logDirs * THREADS_PER_DIR)

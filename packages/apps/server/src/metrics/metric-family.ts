@@ -131,7 +131,7 @@ function escaped(value: string): string {
   return value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
 }
 
-/** A series with one line. Its prefix is formatted lazily, because new topics can add thousands of series. */
+/** A series that takes one line. Its prefix is formatted lazily, because new topics can add thousands of series. */
 class SingleLineSeries {
   readonly #name: string
   readonly #labels: Labels

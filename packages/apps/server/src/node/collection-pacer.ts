@@ -1,7 +1,7 @@
-/** A collection is triggered only once buffers have reached this fraction of their memory limit. */
+/** A garbage collection is triggered only after buffers have reached this fraction of their memory limit. */
 const FULL = 3 / 4
 
-/** This fraction of the limit must be allocated between collections, so that live buffers do not cause constant GC. */
+/** This fraction of the limit must be allocated between collections. Otherwise live buffers would cause constant GC. */
 const GROWTH = 1 / 8
 
 /**

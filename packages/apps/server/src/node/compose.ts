@@ -35,11 +35,11 @@ export interface NodeResources {
   readonly onFailure: (error: Error) => void
 }
 
-/** The callbacks that a node provides to its parts. */
+/** The callbacks that a node provides to its components. */
 interface NodeCallbacks {
   /** Returns undefined while the client listeners are open. */
   readonly whyNotServing: () => string | undefined
-  /** The last metadata index that the broker has applied to the partitions that it leads and serves. */
+  /** The last metadata index that the broker has applied to the partitions that it leads. */
   readonly servedIndex: () => number
   readonly onMetadata: (delta: MetadataDelta) => void
 }
@@ -57,7 +57,7 @@ export interface NodeParts {
   readonly components: readonly Component[]
 }
 
-/** Creates the parts of a node and connects them to each other. Nothing listens until the node starts them. */
+/** Creates the components of a node and connects them. No port is opened until the node starts them. */
 export function composeNode(resources: NodeResources, node: NodeCallbacks): NodeParts {
   const { config, platform, logs, identities, metadataLog, firstUsers, takenOver, onFailure } = resources
   const { nodeId, roles, values } = config
@@ -103,7 +103,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
       previousBrokerEpoch: logs.cleanShutdownEpoch,
       storageId: identities.storageId
     }),
-    // Once this broker is unfenced, clients are sent to it. The controller must therefore wait until it can serve them.
+    // Clients are directed to this broker once it is unfenced, so the controller must wait until the broker is ready.
     appliedIndex: node.servedIndex,
     lacksRoom: () => logs.isShort,
     isCordoned: () => logs.isCordoned,

@@ -3,7 +3,7 @@ import type { HttpNode } from '@gregor/http'
 import type { HttpService, HttpServiceOptions, NodeExchange } from '@gregor/http/server'
 import type { PeerHandlers } from '@gregor/rpc'
 
-/** The parts of a node that the HTTP services need. */
+/** The components of a node that the HTTP services need. */
 export interface HttpParts extends Pick<HttpServiceOptions, 'broker' | 'whyNotServing' | 'openRelay'> {
   readonly node: Omit<HttpServiceOptions['node'], 'version' | 'recordsIn' | 'connectionsMax'>
 }

@@ -14,11 +14,11 @@ export interface DirectoryIdentity {
   readonly quorumMember: boolean
   /**
    * `gregor.storage.id`: the storage id that this node registers with. It is stored in the metadata directory, but only
-   * if it differs from the `directory.id` of the first log directory. That happens if the log directory is offline or
-   * was given a new id when the metadata log was recreated.
+   * if it differs from the `directory.id` of the first log directory. The ids differ if the log directory is offline,
+   * or if it was given a new id when the metadata log was recreated.
    */
   readonly storageId?: string | undefined
-  /** `gregor.metadata.sealed`: every version that has written the metadata log since this key was set seals it. */
+  /** `gregor.metadata.sealed`: since this key was set, only versions that seal the metadata log have written it. */
   readonly sealed: boolean
 }
 

@@ -10,7 +10,7 @@ export interface MetadataLog {
   /**
    * This node's directory id in the quorum. Normally this is the directory's own id. If the log was lost, the node
    * needs a new id, because the other voters rely on the promises recorded in the old log. The new id is stored only
-   * after the other voters have admitted the node under that id.
+   * after the other voters have admitted the node with that id.
    */
   readonly directoryId: string
   readonly isLost: boolean
@@ -18,7 +18,7 @@ export interface MetadataLog {
 
 /**
  * Opens the metadata log before anything in the directories is changed. If the log was lost, the other voters restore
- * it. A sole voter that has lost its log refuses to start, because starting would create an empty cluster.
+ * it. If the only voter has lost its log, it refuses to start, because starting would create an empty cluster.
  */
 export async function openMetadataLog(
   { nodeId, metadataDir, voters, bootstrapServers }: NodeConfig,

@@ -19,7 +19,7 @@ export async function openMigrationCheck(
   { config, logger }: { readonly config: NodeConfig; readonly logger: Logger }
 ): Promise<MigrationCheck> {
   const startCheck = await openCheck({ metadataDir: config.metadataDir, logger })
-  // The voters read only one copy of Kafka's metadata: the one that the cluster is initialized from.
+  // The voters read only the copy of Kafka's metadata that is used to initialize the cluster.
   let wasRead = false
   const read = (): Promise<Buffer> => {
     wasRead = true

@@ -25,7 +25,7 @@ export interface Readiness {
   readonly detail: string
 }
 
-/** A running node. Its parts are exposed for HTTP routes, the simulator and tests. */
+/** A running node. Its components are exposed to HTTP routes, the simulator and tests. */
 export interface RunningNode
   extends
     Pick<NodeParts, 'controller' | 'replicas' | 'brokers' | 'tier'>,
@@ -150,7 +150,7 @@ async function openLogs(
   return logs
 }
 
-/** Starts and stops the parts of a node in the right order, and decides when it serves clients. */
+/** Starts and stops the components of a node in the right order, and decides when the node serves clients. */
 class Node {
   readonly parts: NodeParts
   readonly #resources: NodeResources

@@ -18,12 +18,12 @@ export const descriptorUses = ({ logDirs, values }: NodeConfig): DescriptorUses 
 
 /** Keeping more files open than this does not improve performance. */
 const LOG_FILES_MAX = 1024
-/** Reserved for the runtime, metadata log, peers and admin port, and for each directory's journal and checkpoints. */
+/** File descriptors for the runtime, metadata log, peers, admin port, and each directory's journal and checkpoints. */
 const RESERVED = 100
 const RESERVED_PER_DIR = 16
-/** Reserved for connections to the bucket and the open files of its cache. */
+/** File descriptors that are reserved for connections to the bucket and for the files in its cache. */
 const RESERVED_FOR_TIER = 64
-/** The reserve already covers the minimum number of HTTP connections. */
+/** The reserved descriptors already cover the minimum number of HTTP connections. */
 const httpConnections = { min: 50, max: 1000, share: 1 / 64 }
 
 export function httpConnectionsMax(limit: number): number {
@@ -36,7 +36,7 @@ export function httpConnectionsMax(limit: number): number {
  * port therefore keep working no matter how many clients connect.
  */
 export function planDescriptors(limit: number, uses: DescriptorUses): DescriptorPlan {
-  // With very few descriptors, even the reserve has to be reduced.
+  // If very few descriptors are available, even the reserve has to be reduced.
   const free = Math.max(
     limit - reserved(uses) - (httpConnectionsMax(limit) - httpConnections.min),
     Math.floor(limit / 4)

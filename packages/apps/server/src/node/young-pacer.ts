@@ -25,7 +25,7 @@ export class YoungPacer {
     this.#readBytes = 0
     const bytes = this.#bufferBytes()
     const isDue = bytes - this.#leastBytes >= GROWTH_BYTES
-    // Garbage is freed in the background, so the minimum is observed some time after a collection.
+    // Garbage is freed in the background, so memory usage reaches its minimum some time after a collection.
     if (isDue || bytes < this.#leastBytes) this.#leastBytes = bytes
     return isDue
   }

@@ -61,7 +61,7 @@ async function keptFiles(): Promise<ReadonlyMap<string, number>> {
   )
 }
 
-test('a broker caches its compiled code, which is reused on the next start', async () => {
+test('a broker caches its compiled code and reuses it on the next start', async () => {
   await runBroker()
   const kept = await keptFiles()
   expect(kept.size).toBeGreaterThan(5)

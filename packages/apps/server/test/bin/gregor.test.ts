@@ -110,7 +110,7 @@ describe('lazy loading in the gregor command', () => {
     expect(files).toContain('broker.cjs')
   })
 
-  test('a server loads only a few files, which include no commands and no third-party code except native modules', () => {
+  test('a server loads only a few files, and loads no commands and no third-party code other than native modules', () => {
     const run = gregor(['server', unusable])
     expect(run.code).toBe(1)
     expect(run.output).toContain('cannot start')
@@ -130,7 +130,7 @@ describe('lazy loading in the gregor command', () => {
     expect([...loaded].filter((name) => ['core', 'broker', 'host', 'operator'].includes(name))).toEqual(['core'])
   })
 
-  test('an unbundled server loads only the reader from protobufjs, and skips the code for colored logs', () => {
+  test('an unbundled server loads only the protobufjs reader and does not load the code for colored logs', () => {
     const run = gregor(['server', unusable], { GREGOR_BUNDLE: 'off' })
     expect(run.output).toContain('cannot start')
     expect(packagesOf(run)).toEqual(expect.arrayContaining(['@grpc/grpc-js', 'level', 'pino', 'protobufjs']))

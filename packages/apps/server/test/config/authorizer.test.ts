@@ -29,7 +29,7 @@ describe('the authorizer in a config file', () => {
     expect(() => readNodeConfig('f', text)).toThrow(standard)
   })
 
-  test('is required by super.users, unless the nodes use TLS', () => {
+  test('must be set if super.users is set, unless the nodes use TLS', () => {
     expect(warningsOf('super.users=User:admin')).toEqual([
       `super.users has no effect without authorizer.class.name=${standard}`
     ])

@@ -47,16 +47,13 @@ describe('node config', () => {
     ['127.0.0.1', '10.0.0.7', true],
     ['broker-two', '10.0.0.7', false],
     ['localhost', '127.0.0.1', false]
-  ])(
-    'if a broker advertises %s and has a peer at %s, a loopback warning is expected: %s',
-    (advertised, other, warns) => {
-      const text = combined.replace('broker-two.example', advertised).replace('1@127.0.0.1', `1@${other}`)
-      const found = readNodeConfig('server.properties', text).warnings.filter((line) =>
-        line.includes('advertised.listeners')
-      )
-      expect(found).toHaveLength(warns ? 1 : 0)
-    }
-  )
+  ])('a broker that advertises %s and has a peer at %s logs a loopback warning: %s', (advertised, other, warns) => {
+    const text = combined.replace('broker-two.example', advertised).replace('1@127.0.0.1', `1@${other}`)
+    const found = readNodeConfig('server.properties', text).warnings.filter((line) =>
+      line.includes('advertised.listeners')
+    )
+    expect(found).toHaveLength(warns ? 1 : 0)
+  })
 
   test('node.id, broker.id: either key sets the node id', () => {
     const older = combined.replace('node.id=2', 'broker.id=3')
@@ -152,7 +149,7 @@ describe('node config', () => {
     }
   })
 
-  test('a key causes a warning if it refers to a listener that this node does not have', () => {
+  test('a key that refers to a nonexistent listener causes a warning', () => {
     const text = `${combined}listener.name.plaintext.num.network.threads=5\nlistener.name.outside.num.network.threads=5\n`
     expect(readNodeConfig('f', text).warnings).toEqual([
       expect.stringContaining('without effect: listener.name.plaintext.num.network.threads'),
@@ -196,7 +193,7 @@ log.retention.check.interval.ms=300000
     expect(config.warnings[0]).not.toContain('num.io.threads')
   })
 
-  test('a node that is not in the voter list joins the quorum, with a warning unless it is broker-only', () => {
+  test('a node that is not in the voter list joins the quorum, and a warning is logged unless the node is broker-only', () => {
     const outsider = combined.replace('node.id=2', 'node.id=7')
     expect(readNodeConfig('f', outsider)).toMatchObject({
       nodeId: 7,

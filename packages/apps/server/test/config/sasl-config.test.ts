@@ -88,7 +88,7 @@ describe('client authentication', () => {
     expect(problem).not.toContain('secret')
   })
 
-  test('login modules can be defined in the JAAS file named in KAFKA_OPTS', () => {
+  test('login modules can be defined in the JAAS file that KAFKA_OPTS refers to', () => {
     const environment = { KAFKA_OPTS: '-Xmx1g -Djava.security.auth.login.config=/etc/jaas.conf' }
     const readFile = (path: string): string => {
       if (path !== '/etc/jaas.conf') throw new Error(`there is no ${path}`)
@@ -103,7 +103,7 @@ describe('client authentication', () => {
     expect(() => readNodeConfig('f', text, lost)).toThrow('refers to /lost, which cannot be read: there is no /lost')
   })
 
-  test('missing PLAIN users cause only a warning', () => {
+  test('only a warning is logged if no PLAIN users are defined', () => {
     const { warnings } = read(
       'sasl.enabled.mechanisms=PLAIN',
       `listener.name.external.plain.sasl.jaas.config=${plain} required username="b" password="x";`

@@ -19,7 +19,7 @@ describe('the bucket settings', () => {
     })
   })
 
-  test('may be missing from a Kafka config file, which disables tiered storage with a warning', () => {
+  test('may be missing from a Kafka config file, in which case tiered storage is disabled and a warning is logged', () => {
     const { warnings, values } = read(on, 'remote.log.storage.manager.class.name=io.example.Plugin')
     expect(values['remote.log.storage.system.enable']).toBe(false)
     expect(warnings).toContainEqual(expect.stringContaining('is ignored without gregor.tier.bucket'))

@@ -31,7 +31,7 @@ test.each<[keyof BrokerConfigValues, string]>([
   expect(warnings).toContainEqual(expect.stringContaining(`f:8: ${key}=${value}`))
 })
 
-test('per-address limits still apply if one entry in the list uses a host name', () => {
+test('per-address limits still apply if one entry in the list is a host name', () => {
   const key = 'max.connections.per.ip.overrides'
   const { values, warnings } = read(`${key}=hostName:100, 127.0.0.1:200,[::1]:5`)
   expect([values[key], warnings]).toEqual(['127.0.0.1:200,::1:5', [expect.stringContaining('host names')]])

@@ -54,7 +54,7 @@ test.each([
   expect(resolved(value).problems).toEqual([`${value} cannot be resolved: ${reason}`])
 })
 
-test('a variable is left unchanged if it has no provider, and an unknown provider class is reported', () => {
+test('a variable that has no provider is left unchanged, and an unknown provider class is reported', () => {
   expect(resolved('${env:HOST}', '')).toMatchObject({ value: '${env:HOST}', problems: [] })
   const { problems } = resolved('a', 'config.providers=vault\nconfig.providers.vault.class=com.example.Vault\n')
   expect(problems).toEqual([

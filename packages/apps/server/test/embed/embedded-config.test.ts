@@ -6,7 +6,7 @@ import { embeddedConfig } from '../../src/embed/embedded-config.ts'
 const data = { 'log.dirs': ['data'] }
 
 describe('the config of an embedded broker', () => {
-  test('needs only a directory for a single-broker cluster without an admin port', () => {
+  test('needs only a directory, and defaults to a single-broker cluster with no admin port', () => {
     const config = embeddedConfig(data)
     expect(config).toMatchObject({
       nodeId: 1,
@@ -46,7 +46,7 @@ describe('the config of an embedded broker', () => {
     expect(config.clientListeners).toHaveLength(1)
   })
 
-  test('describes a multi-broker cluster if it mentions other nodes', () => {
+  test('describes a multi-broker cluster if the settings mention other nodes', () => {
     const voters = { 'controller.quorum.voters': ['1@10.0.0.1:9093', '2@10.0.0.2:9093'] }
     expect(() => embeddedConfig({ ...data, ...voters })).toThrow(
       /node\.id: is required.*\n.*process\.roles: is required/

@@ -98,7 +98,7 @@ describe('the ports of additional processes', () => {
     ['are consecutive', ':9092', ':19092', [9092, 9093, 9094]],
     ["are spaced apart to avoid collisions with Kafka's default ports", ':9092', ':9093', [9092, 9094, 9096]],
     [
-      'are spaced apart if the client and inter-node ports differ by less than 100',
+      'are spread out if the client port and the inter-node port differ by less than 100',
       ':9092',
       ':9190',
       [9092, 9095, 9098]

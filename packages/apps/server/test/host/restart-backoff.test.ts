@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { RestartBackoff } from '../../src/host/restart-backoff.ts'
 
-test('the restart delay grows until the host gives up, but it resets if a process stays up long enough', () => {
+test('the restart delay grows until the host gives up, but is reset if a process stays up long enough', () => {
   const backoff = new RestartBackoff()
   expect([10, 10, 10].map((ranMs) => backoff.next(ranMs))).toEqual([1000, 2000, 4000])
   expect(backoff.next(3_600_000)).toBe(1000)

@@ -139,7 +139,7 @@ test('brokers that are removed from the config stop permanently', async () => {
 test.each([
   ['an existing broker keeps its old config', [1, 2], ['2 stops', '2+ starts', '2 starts']],
   ['a new broker is not added', [1, 2, 3], ['2 stops', '2+ starts', '3+ starts']]
-])('if the new config fails, %s, and the other brokers are not restarted', async (_, ids, expected) => {
+])('if a broker fails with the new config, %s, and the other brokers are not restarted', async (_, ids, expected) => {
   await started(1, 2)
   const changed = supervisor.change(hostOf(ids, '+'))
   const happened = await seen()

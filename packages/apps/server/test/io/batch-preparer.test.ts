@@ -63,7 +63,7 @@ describe('the batch preparer thread', () => {
     expect(await preparer.prepare(batchOf('a', 10), gzip, unpackedBytesMax)).toMatchObject({ ok: true })
   })
 
-  test('keeps its batches queued and retries if a lack of file descriptors prevents it from starting', async () => {
+  test('keeps its batches queued and retries if it cannot start because no file descriptor is available', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'gregor-thread-'))
     const [entry, mark] = [join(directory, 'worker.mjs'), join(directory, 'started')]
     const worker = new URL('../../dist/io/batch-worker.js', import.meta.url).href
@@ -83,7 +83,7 @@ describe('the batch preparer thread', () => {
     await rm(directory, { recursive: true })
   })
 
-  test('receives at most one window of batches at a time, unless a single batch exceeds the window', async () => {
+  test('receives at most one window of batches at a time, unless a single batch is larger than the window', async () => {
     const large = Array.from({ length: 4 }, () => preparer.prepare(batchOf('a', 5_000_000), gzip, unpackedBytesMax))
     for (const result of await Promise.all(large)) expect(result.ok).toBe(true)
   })

@@ -12,7 +12,7 @@ import { nodeClock, nodeRandom, nodeScheduler } from '../../src/io/node-ports.ts
 import { topicSettings } from '../../src/node/topic-settings.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'gregor-compaction-'))
-/** Worker threads can run only compiled code. */
+/** Worker threads can only run compiled code. */
 const thread = new CompactionThread(new URL('../../dist/io/compaction-worker.js', import.meta.url))
 afterAll(async () => {
   await thread.close()

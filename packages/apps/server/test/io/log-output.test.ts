@@ -31,7 +31,7 @@ test('lines are dropped and counted when the disk is full', async () => {
   await output.close()
 })
 
-test('an unread pipe neither blocks the process nor causes truncated lines', async () => {
+test('a pipe that nobody reads does not block the process or truncate lines', async () => {
   const path = join(directory, 'pipe')
   execFileSync('mkfifo', [path])
   const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK)

@@ -4,7 +4,7 @@ import { nodeScheduler } from '../../src/io/node-ports.ts'
 
 const dayMs = 86_400_000
 
-/** For each distinct upper limit among the duration configs, this holds one key that has that limit. */
+/** Holds one duration config key for each distinct upper limit. */
 const largestTimes = new Map(
   [...allBrokerKeys.values(), ...Object.values<ConfigKey>(topicKeys)]
     .filter(({ name, type }) => name.endsWith('.ms') && type !== 'string')

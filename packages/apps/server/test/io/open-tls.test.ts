@@ -27,7 +27,7 @@ log.dirs=/data
 const ownKey = (file: string): string => `listener.name.controller.ssl.keystore.location=${file}`
 const trust = `ssl.truststore.location=${authority.file}`
 
-test("a node uses its listener's certificates, or else the broker-wide certificates", async () => {
+test("a node uses its listener's certificates and falls back to the broker-wide certificates", async () => {
   const { peers, told } = await open(ownKey(own), trust, 'super.users=User:CN=one;User:CN=two')
   expect(peers!.tls.certificate.subject).toBe('CN=node')
   expect(peers!.tls.clientAuth).toBe('required')

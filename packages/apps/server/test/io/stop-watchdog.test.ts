@@ -48,6 +48,6 @@ test('a process that is suspended only briefly resumes and exits normally', asyn
   watched.kill('SIGCONT')
   const ended = once(watched, 'close')
   watched.stdin!.end()
-  // 'close' fires only once no process holds the output open, so the watchdog must have exited too.
+  // 'close' fires only after every process has closed the output, so the watchdog must have exited too.
   expect(await ended).toEqual([0, null])
 })

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import type { PartitionImage } from '@gregor/metadata'
 import { Onsets } from '../../src/metrics/onsets.ts'
 
-/** Applies these ISRs to a partition at times 1, 2 and so on, and returns the resulting onset. */
+/** Applies these ISRs to a partition at times 1, 2 and so on, and returns the recorded onset times. */
 function onsetAfter(...isrs: number[][]) {
   const onsets = new Onsets()
   const states = isrs.map((isr) => ({ replicas: [1, 2, 3], isr, leader: isr[0] ?? -1 }) as unknown as PartitionImage)
@@ -16,7 +16,7 @@ function onsetAfter(...isrs: number[][]) {
   return onsets.partitions.get(states.at(-1)!)
 }
 
-test('records the first and the most recent time that a partition lost a replica', () => {
+test('records when a partition first lost a replica and when it last lost one', () => {
   expect(onsetAfter([1, 2, 3], [1, 2], [1], [1, 3])).toEqual({ lackingMs: 1, worseMs: 2 })
 })
 
@@ -25,6 +25,6 @@ test('clears both times when the ISR is complete again', () => {
   expect(onsetAfter([1, 2, 3], [1], [1, 2, 3], [2, 3])).toEqual({ lackingMs: 3, worseMs: 3 })
 })
 
-test('records no time for a loss that happened before this broker started', () => {
+test('does not record a time for a replica that was lost before this broker started', () => {
   expect(onsetAfter([1, 2], [])).toEqual({ worseMs: 1 })
 })

@@ -12,7 +12,7 @@ test('garbage is collected again only after another eighth of the limit has been
   expect([pacer.isDue(1000), pacer.isDue(1025), pacer.isDue(1026)]).toEqual([false, false, true])
 })
 
-test('collections that V8 starts on its own are taken into account', () => {
+test('the garbage collections that V8 starts by itself are taken into account', () => {
   const pacer = new CollectionPacer(1000)
   pacer.collected(900)
   expect([pacer.isDue(600), pacer.isDue(760)]).toEqual([false, true])

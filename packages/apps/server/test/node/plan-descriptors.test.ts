@@ -19,7 +19,7 @@ describe('the file descriptor plan', () => {
     expect(planDescriptors(1024, { logDirs: 1, hasTier: true })).toMatchObject({ logFiles: 422, connections: 422 })
   })
 
-  test('warns at startup if the limit is too low for the number of partitions, and suggests a higher limit', () => {
+  test('warns at startup and suggests a higher limit if the limit is too low for the number of partitions', () => {
     const there = { partitions: 500, logDirs: 1 }
     const warning = descriptorWarning(planDescriptors(256, { logDirs: 1 }), there)
     expect(warning).toMatch(

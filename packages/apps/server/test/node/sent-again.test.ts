@@ -68,7 +68,7 @@ const topicResource = { resourceType: 2, resourceName: 'there' }
 
 const movesTo = (replicas: number[] | null) => [{ name: 'there', partitions: [{ partitionIndex: 0, replicas }] }]
 
-/** Every API that changes something on the controller. Some APIs have several cases. */
+/** Every API that changes something on the controller. Some APIs have several test cases. */
 const changes: Readonly<Record<string, Change>> = {
   CreateTopics: change(CreateTopicsApi, [ErrorCode.TOPIC_ALREADY_EXISTS], async () => ({
     topics: [{ name: 'new', numPartitions: 3, replicationFactor: 3, assignments: [], configs: [] }],
@@ -220,7 +220,7 @@ async function tokenOf(cluster: TestCluster, via: number): Promise<Buffer> {
 
 /**
  * Kills a broker and waits until it is back in the ISR. Returns the partitions for which it is the preferred leader but
- * not the current one.
+ * not the current leader.
  */
 async function withoutPreferredLeader(cluster: TestCluster, via: number): Promise<number[]> {
   const away = BrokerId(cluster.ids.find((id) => id !== via && id !== cluster.activeId)!)

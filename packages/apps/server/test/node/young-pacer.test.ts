@@ -17,15 +17,15 @@ test('the young generation is collected whenever reads have produced 8 MiB of ga
   expect(dueAt([20, 24, 28, 24, 28, 32, 21])).toEqual([28, 32])
 })
 
-test('live buffers do not trigger repeated collections', () => {
+test('buffers that are still in use do not trigger repeated garbage collections', () => {
   expect(dueAt([20, 28, 29, 30, 35, 36])).toEqual([28, 36])
 })
 
-test('reads into the same buffer cause no collection', () => {
+test('reading into the same buffer does not trigger a garbage collection', () => {
   expect(dueAt([20, 20, 20, 20, 20])).toEqual([])
 })
 
-test('buffer memory is measured only occasionally during small reads', () => {
+test('buffer memory is measured only occasionally if reads are small', () => {
   let looks = 0
   const pacer = new YoungPacer(() => looks++)
   for (let read = 0; read < 2048; read++) pacer.isDue(4096)

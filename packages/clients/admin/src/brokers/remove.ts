@@ -99,10 +99,10 @@ function lossMessage({ nodeId }: Session, id: number, lost: readonly LostRecords
   return `without broker ${id}, ${count(lost.length, 'partition')} would lose records: ${examples}${more}. ${advice}`
 }
 
-/** How long to wait for an observer with the controller role to replace the removed voter. */
+/** How long to wait until an observer with the controller role replaces the removed voter. */
 const REPLACEMENT_MS = 5_000
 
-/** Waits briefly for a replacement voter. `remaining` is the voter count if no replacement joins. */
+/** Waits briefly for a replacement voter. `remaining` is the number of voters if no replacement joins. */
 async function votersAfterReplacement(session: Session, removed: number, remaining: number): Promise<number[]> {
   const { cluster, clock, pause, stopping } = session
   const deadlineMs = clock.monotonicMs() + REPLACEMENT_MS

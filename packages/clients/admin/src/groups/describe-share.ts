@@ -21,7 +21,7 @@ export async function describeShareOffsets(
   session: Session,
   offsets: readonly ShareOffset[]
 ): Promise<SharePartitionLag[]> {
-  // An offset of Infinity skips the read for partitions that have no unfinished records.
+  // With an offset of Infinity, partitions that have no unfinished records are not read.
   const from = offsets.map((at) => ({ ...at, offset: at.lag === 0 ? Infinity : (at.startOffset ?? Infinity) }))
   const [lags = []] = await withLagSeconds(session, [await partitionLags(session.cluster, from)])
   return offsets.map(({ topic, partition, startOffset, lag }, index) => {

@@ -4,7 +4,7 @@ import { distinct, isBehind, type PartitionLag } from './lag.ts'
 import { mapInSlices } from './map-in-slices.ts'
 import { firstTimestamp, recordsAt } from './records-at.ts'
 
-/** Caches the oldest unread record's timestamp per position. It is Infinity if only transaction markers remain. */
+/** Caches the timestamp of the oldest unread record at each position. Infinity if only transaction markers remain. */
 export interface UnreadTimes {
   get(lag: PartitionLag): number | undefined
   set(lag: PartitionLag, timeMs: number): void
@@ -15,7 +15,7 @@ export interface LagSecondsOptions {
   /** Returns the time at which the first record started waiting. Defaults to the record's timestamp. */
   readonly timeOf?: (records: FetchedRecords) => number
   readonly mayRead?: (topic: string) => boolean
-  /** Each position requires reading one batch. For positions beyond these limits, `lagSeconds` stays null. */
+  /** One batch must be read for each position. For positions beyond these limits, `lagSeconds` stays null. */
   readonly readsMax?: number
   readonly bytesMax?: number
 }

@@ -123,7 +123,7 @@ export interface GroupOffsetsLag extends ListedGroup {
 const GROUPS_PER_REQUEST = 50
 
 /**
- * Returns all groups. Lag is included for those that pass `mayDescribe`. `unlisted` explains why groups may be absent.
+ * Returns all groups, with the lag of those that pass `mayDescribe`. `unlisted` explains why groups may be absent.
  * `missing` explains why groups or their offsets may be absent.
  */
 export async function groupLags(

@@ -34,7 +34,7 @@ export function firstRecord({ bytes, batches, fromOffset }: FetchedRecords): Kaf
   return undefined
 }
 
-/** Negative if the record has no timestamp. It may be off by a second, so that few batches are decompressed. */
+/** Negative if the record has no timestamp. The result may be off by a second, which avoids most decompression. */
 export function firstTimestamp(records: FetchedRecords): number {
   const { baseTimestamp, maxTimestamp } = records.batches[0]!
   if (Math.abs(maxTimestamp - baseTimestamp) < 1000) return maxTimestamp

@@ -11,7 +11,7 @@ export const vitalsOf = ({ vitals }: Facts, broker: number) => vitals.value?.fin
 
 export const running = ({ brokers }: Facts) => brokers.filter(({ probe, fenced }) => probe.value && !fenced)
 
-/** Explains why some brokers could not be checked. Brokers that are down get their own finding instead. */
+/** Explains why some brokers could not be checked. Brokers that are down are reported separately. */
 export const unprobed = ({ brokers }: Facts): string | undefined =>
   brokers.find(({ probe }) => probe.isUnknown)?.probe.failure ??
   (brokers.some(({ probe }) => probe.value) ? undefined : 'no broker responded')

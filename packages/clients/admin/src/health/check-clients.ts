@@ -4,9 +4,9 @@ import { type CheckResult, notChecked, type Observation, partitionSubject } from
 import { thresholdOf } from './conditions.ts'
 import type { Facts, GroupFacts } from './facts.ts'
 
-/** An empty group that lags by more than this is considered abandoned. Otherwise it would be reported forever. */
+/** An empty group whose lag exceeds this is considered abandoned. Otherwise it would be reported forever. */
 const ABANDONED_SECONDS = 86_400
-/** Only this many groups get a finding of their own. */
+/** At most this many groups are reported individually. */
 export const NAMED_GROUPS_MAX = 3
 
 export const isLate = ({ lagSeconds, state }: Pick<GroupFacts, 'lagSeconds' | 'state'>): boolean =>

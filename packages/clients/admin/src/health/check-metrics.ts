@@ -46,7 +46,7 @@ function brokerRules(own: BrokerVitals): Rule[] {
   const { memory, commitMs } = own
   const broker = `broker ${own.id}`
   const events = (name: RateName, minutes: number) => eventsOf(own, name, minutes)
-  // A single burst is over before anyone can react, so only events in the last minute count.
+  // A single burst is over before anyone can react, so only events from the last minute are counted.
   const ongoing = (name: RateName): Measurement => ({ ...events(name, 15), count: events(name, 1).count })
   // Brokers count the samples that exceed the threshold. If more than 1% do, the 99th percentile exceeds it too.
   const p99 = (slow: RateName, all: RateName): Measurement =>

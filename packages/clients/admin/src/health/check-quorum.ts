@@ -55,7 +55,7 @@ export function checkQuorum(facts: Facts): CheckResult {
       subjects
     },
     ...lagging.map(({ id, lag, logEndOffset }): Observation => {
-      // A new leader treats a member's log as empty until the member responds.
+      // A new leader assumes that a member's log is empty until the member responds.
       const behind = `is ${plural(lag, 'metadata entry', 'metadata entries')} behind`
       const title = `node ${id} ${logEndOffset <= 1 ? 'has not acknowledged any metadata to this leader' : behind}`
       const todo = `wait if it is catching up; otherwise check its log to see whether it can reach node ${quorum.leader}`

@@ -32,11 +32,11 @@ export const partitionSubject = ({ topic, partition }: TopicPartition): Subject 
   partition
 })
 
-/** `broker 2`, `brokers 1, 2`. */
+/** Returns text such as `broker 2` or `brokers 1, 2`. */
 export const named = (noun: string, ids: readonly number[]): string =>
   `${noun}${ids.length === 1 ? '' : 's'} ${ids.toSorted((a, b) => a - b).join(', ')}`
 
-/** `broker 2 is`, `brokers 1, 2 are`. */
+/** Returns text such as `broker 2 is` or `brokers 1, 2 are`. */
 export const namedAre = (noun: string, ids: readonly number[]): string =>
   `${named(noun, ids)} ${ids.length === 1 ? 'is' : 'are'}`
 

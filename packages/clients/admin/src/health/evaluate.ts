@@ -39,13 +39,13 @@ const checks: Readonly<Record<string, (facts: Facts) => CheckResult | undefined>
   transactions: checkTransactions
 }
 
-/** These checks fail if they are incomplete, because scripts stop the next broker once `doctor` exits with 0. */
+/** An incomplete run of these checks is a failure, because scripts stop the next broker if `doctor` exits with 0. */
 const requiredChecks = new Set(['brokers', 'quorum', 'partitions'])
 
 const todo = 'check again with the Describe permission on the cluster, from a host that can reach an admin port'
 const notChecked: Observation = { condition: 'not-checked', title: 'not checked', todo, subjects: [] }
 
-/** A polling caller passes `firstSeenMs`. It supplies the start time for findings that have none. */
+/** A caller that polls passes `firstSeenMs`, which supplies the start time for findings that have none. */
 export function evaluate(facts: Facts, firstSeenMs = (_id: string): number => facts.nowMs): Check[] {
   const toFinding = ({ condition, key, title, detail, todo, subjects, sinceMs }: Observation): HealthFinding => {
     const { level, severity, forMinutes } = conditions[condition]

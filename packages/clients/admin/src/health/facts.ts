@@ -9,7 +9,7 @@ import type { TierTrouble } from '../tier/troubles.ts'
 import type { QueueFacts } from '../why/queue-facts.ts'
 import type { RecentHistory } from './history.ts'
 
-/** `isUnknown` means that the failure says nothing about the cluster. A missing permission is an example. */
+/** `isUnknown` means that the failure says nothing about the cluster, for example if a permission is missing. */
 export type Fact<Value> =
   | { readonly value: Value; readonly failure?: undefined; readonly isUnknown?: undefined }
   | { readonly value?: undefined; readonly failure: string; readonly isUnknown?: boolean }
@@ -27,7 +27,7 @@ export interface Facts extends InternalFacts {
   readonly tier: TierFacts | undefined
 }
 
-/** Facts that no Kafka request returns. Other Gregor versions read them over HTTP, so changes must be additive. */
+/** Data that no Kafka request returns. Other Gregor versions read it over HTTP, so changes must be additive. */
 export interface InternalFacts {
   readonly vitals: Fact<readonly BrokerVitals[]>
   readonly groups: Fact<Listing<GroupFacts>>
@@ -44,7 +44,7 @@ export interface Listing<Item> {
 export interface BrokerFacts extends KnownBroker {
   readonly fencedMs?: number | undefined
   readonly probe: Fact<BrokerProbe>
-  /** Comes from the broker's own admin port. If a field is missing, the checks use the vitals instead. */
+  /** Comes from the broker's own admin port. If a field is missing, the checks use the broker's `vitals` instead. */
   readonly status?: Partial<BrokerStatus>
 }
 

@@ -66,7 +66,7 @@ export async function readMoves(session: Session) {
     (await isDraining(session.cluster, broker)) ? [await drainStatus(session, broker.id)] : []
   const moves = await progressOf(session, await movingPartitions(session.cluster), WATCH_MS)
   const { brokers } = await knownBrokers(session.cluster)
-  // A broker that does not respond has its own finding.
+  // A broker that does not respond is reported in a separate finding.
   const drains = await Promise.all(brokers.map((broker) => attempt(drainOf(broker))))
   return { moves, drains: drains.flatMap(({ value }) => value ?? []) }
 }

@@ -24,7 +24,7 @@ import { deadLetterTopicIn, findPartitions, settingsOf } from './queue.ts'
 const redriveGroupOf = (group: string): string => `${group}.redrive`
 export const isRedriveGroup = (group: string): boolean => group.endsWith(redriveGroupOf(''))
 
-/** Reads the dead letters that a group had when the reader was opened. Other groups may share the dead-letter topic. */
+/** Reads a group's dead letters as of the time the reader was opened. Other groups may share the dead-letter topic. */
 export class DeadLetterReader {
   readonly group: string
   readonly topic: string
@@ -73,7 +73,7 @@ export class DeadLetterReader {
       }
   }
 
-  /** Marks dead letters as resent. This covers the given ones and all earlier ones in their partitions. */
+  /** Marks the given dead letters as resent, along with all earlier dead letters in the same partitions. */
   async markRedriven(letters: readonly DeadLetter[]): Promise<void> {
     const next = new Map(letters.map(({ place }) => [place.partition, { ...place, offset: place.offset + 1 }]))
     await this.save([...next.values()])
@@ -85,7 +85,7 @@ export class DeadLetterReader {
   }
 
   async save(positions: readonly FetchPosition[]): Promise<void> {
-    // Dead letters that were resent must be marked, even after Ctrl-C.
+    // Even after Ctrl-C, the dead letters that were already resent must be marked as resent.
     const pause = (delayMs: number) => this.#session.pause(delayMs, neverAborted)
     const session = { ...this.#session, stopping: neverAborted, pause }
     await retry(session, () => setStartOffsets(session, redriveGroupOf(this.group), positions))

@@ -2,7 +2,7 @@ import { duration } from '@gregor/base/format'
 import type { Session } from '../session.ts'
 import { retentionMsOf } from './queue.ts'
 
-/** Skips the check if the topic's configs are unreadable. The leader then dead-letters any job over the limit. */
+/** Skips the check if the topic's configs are unreadable. The leader then dead-letters jobs that exceed the limit. */
 export async function whyDelayIsTooLong(
   { cluster }: Session,
   topic: string,

@@ -49,7 +49,7 @@ export async function settingsOf(cluster: Cluster, resource: Resource): Promise<
 export const offsetResetKey = 'share.auto.offset.reset'
 export const priorityKey = 'share.topic.priority'
 export const deadLetterTopicKey = 'errors.deadletterqueue.topic.name'
-/** The topic config that allows dead letters to be written to the topic. */
+/** The topic config that allows a topic to receive dead letters. */
 export const takesDeadLettersKey = 'errors.deadletterqueue.group.enable'
 
 /** Returns undefined if the group has no dead-letter topic. Such a group drops failed jobs. */

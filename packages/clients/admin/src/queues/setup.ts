@@ -38,7 +38,7 @@ type Step = (dryRun: boolean) => Promise<string>
 /** A dead letter carries the original record's headers plus several of its own. */
 const LETTER_OVERHEAD_BYTES = 16 << 10
 
-/** Validates all steps before running any of them. Running the operation again changes nothing. */
+/** Validates all steps before running any of them. A second run of the operation changes nothing. */
 export const setUpQueue = operation({
   name: 'queue setup',
   summary:
@@ -96,7 +96,7 @@ async function checkNames({ cluster, pause }: Session, { group, topics }: Queue,
     throw new InvalidInputError(`"priority" contains ${unknown}, which is not among the topics ${topics.join()}`)
   const coordinator = await cluster.coordinator(group, pause)
   if (!(await isShareGroup(coordinator, group)) || options.group !== undefined) return
-  // If the user passes only the name of an existing group, do not create a topic with that name.
+  // If the user passes only a name and a group with that name exists, do not create a topic with that name.
   const read = [...new Set((await shareOffsets(coordinator, group)).map(({ topic }) => topic))]
   if (read.length > 0 && !read.includes(group))
     throw new InvalidInputError(
@@ -152,7 +152,7 @@ async function deadLetterStep(session: Session, name: string, options: SetupOpti
   }
 }
 
-/** The largest job must fit into a dead letter. */
+/** Even the largest job must fit into a dead letter. */
 async function sizeLimitForCopies({ cluster }: Session, topics: readonly string[]): Promise<Record<string, string>> {
   const limits: number[] = []
   for (const name of topics) {

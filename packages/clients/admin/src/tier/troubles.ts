@@ -46,7 +46,7 @@ type OfPartition = Omit<TierTrouble, 'places'> & { readonly key: string; readonl
 
 function failureOf({ topic, partition, atMs }: LeaderTier, problem: TierProblem): OfPartition {
   const { activity, cause, message, sinceMs } = problem
-  // These messages refer to a specific object or offset range, so group them by message rather than by cause.
+  // These messages refer to a specific object or offset range, so group them by their text rather than by cause.
   const key = cause === 'missing' || cause === 'other' ? `${activity} ${message}` : `${activity} ${cause}`
   const place = { topic, partition }
   return { key, place, kind: 'fails', what: failures[activity], forMs: atMs - sinceMs, ...causeAndTodo(message) }

@@ -16,7 +16,7 @@ export const leaderReport: Schema<LeaderReport> = {
   description: "The leader's report on the partition, in the form that GET /groups/deliveries returns."
 }
 
-/** A leader has state for a partition only while members fetch from it. */
+/** A leader has state for a partition only while members are fetching from that partition. */
 export type GroupReports = LeaderReports<LeaderReport>
 
 /** The optional fields narrow the query. `partition` requires `topic`, and `offset` requires `partition`. */

@@ -9,7 +9,7 @@ function behind(topic: string, lag: number | null, lagSeconds: number | null = n
   return { topic, partition: 0, committedOffset: 100 - (lag ?? 0), endOffset: 100, stableOffset: 100, lag, lagSeconds }
 }
 
-test('the lag is summed, and the worst partition is the one with the oldest unread record', () => {
+test('the total lag is the sum over all partitions, and the worst partition has the oldest unread record', () => {
   expect(lagSummary([behind('a', 90, 2), behind('b', 1, 60), behind('c', 0, 0)])).toMatchObject({
     lag: 91,
     lagSeconds: 60,
@@ -75,7 +75,7 @@ describe('partitionLags', () => {
     ])
   })
 
-  test('returns null for a leaderless partition, but fails with a retriable error if all partitions are required', async () => {
+  test('returns null for a leaderless partition, or fails with a retriable error if all partitions are required', async () => {
     expect(await partitionLags(cluster, [at(1, 5)])).toMatchObject([{ lag: null }])
     await expect(partitionLags(cluster, [at(0, 5), at(1, 5)], { requireAll: true })).rejects.toMatchObject({
       code: ErrorCode.LEADER_NOT_AVAILABLE,

@@ -41,18 +41,18 @@ test('a healthy cluster has no findings, and the checks for unused features are 
 describe('missing facts', () => {
   const failed = { failure: 'timed out' }
 
-  test('are reported as "not checked" if only the Kafka port is reachable, and the cluster still counts as healthy', () => {
+  test('are reported as "not checked" if only the Kafka port is reachable, which does not make the cluster unhealthy', () => {
     const change = { vitals: failed, groups: failed, transactions: failed }
     const names = ['clocks', 'readiness', 'certificates', 'metrics', 'groups', 'transactions']
     expect(incomplete(change)).toEqual(names.map((name) => `remark: not-checked ${name}`))
     expect(check('clocks', change)?.summary).toBeNull()
   })
 
-  test('count as a problem if the partition state cannot be determined', () => {
+  test('are reported as a problem if the partition state cannot be determined', () => {
     expect(incomplete({ partitions: failed })).toEqual(['problem: not-checked partitions'])
   })
 
-  test('brokers and the quorum are not reported as down just because the user lacks a permission', () => {
+  test('brokers and the quorum are not reported as down if the user only lacks permission to check them', () => {
     const denied = { failure: 'not authorized', isUnknown: true }
     const change = { brokers: [broker(1, { probe: denied })], quorum: denied }
     expect(titles(change)).toEqual([])
@@ -65,7 +65,7 @@ describe('missing facts', () => {
     )
   })
 
-  test('are reported for a running broker that sends no vitals', () => {
+  test('are reported if a running broker sends no health data', () => {
     const status = { clock: { aheadMs: 0, uncertainMs: 500 }, shortages: [], certificateDays: [] }
     const brokers = [1, 2, 3, 4].map((id) => broker(id, { status }))
     expect(reported({ brokers })).toEqual([
@@ -89,7 +89,7 @@ describe('the broker check', () => {
     ])
   })
 
-  test('does not blame advertised.listeners if there is no controller to fence a dead broker', () => {
+  test('does not blame advertised.listeners for a dead broker that was not fenced because there is no controller', () => {
     expect(check('brokers', { ...withBroker(closed), quorum: { failure: 'timed out' } })?.findings).toMatchObject([
       { condition: 'broker-down', todo: 'start broker 1' }
     ])
@@ -115,7 +115,7 @@ describe('the broker check', () => {
     ])
   })
 
-  test('compares Date headers if there are no vitals, and names any broker that sent no Date header', () => {
+  test('uses the Date header for a broker that does not report its clock, and lists brokers that sent no Date header', () => {
     const dated = (id: number, aheadMs: number) => broker(id, { status: { clock: { aheadMs, uncertainMs: 500 } } })
     const change = { brokers: [dated(1, 0), dated(2, 4000), broker(3)], vitals: { failure: 'old version' } }
     expect(check('clocks', change)?.findings).toMatchObject([
@@ -197,7 +197,7 @@ describe('the disk check', () => {
     ])
   })
 
-  test('does not report a directory twice if it rejects records, but still reports other shortages', () => {
+  test('reports a directory that rejects records only once, and still reports other shortages', () => {
     const shortages = ['records wait for /data: free some space', 'too many open files']
     expect(titles(withVitals({ dirs: [{ path: '/data', failure: null, isShort: true }], shortages }))).toEqual([
       'a log directory of broker 1 rejects records',
@@ -279,7 +279,7 @@ describe('the reassignment check', () => {
     ])
   })
 
-  test('reports a stuck drain, and a drained broker that was never removed', () => {
+  test('reports a stuck drain as well as a drained broker that was never removed', () => {
     const stuck = [{ topic: 't', partition: 0, reason: 't-0 fits nowhere' }]
     expect(reported(of([], { ...drain, stuck }))).toEqual([
       'problem: 1 replica cannot be moved off broker 3: t-0 fits nowhere'
@@ -291,7 +291,7 @@ describe('the reassignment check', () => {
 describe('the quorum check', () => {
   const silent = { lastFetchMs: nowMs - 5001 }
 
-  test('reports silent and lagging voters', () => {
+  test('reports voters that are unresponsive or lagging', () => {
     const members = [
       member(1),
       member(2, silent),
@@ -305,7 +305,7 @@ describe('the quorum check', () => {
     ])
   })
 
-  test('treats a silent voter as critical if the quorum cannot tolerate another failure', () => {
+  test('treats an unresponsive voter as critical if the quorum cannot tolerate another failure', () => {
     expect(findings(withQuorum(member(1), member(2), member(3, silent)))).toMatchObject([
       {
         severity: 'critical',
@@ -315,7 +315,7 @@ describe('the quorum check', () => {
     ])
   })
 
-  test('adds a remark if the number of voters is even', () => {
+  test('adds a remark if there is an even number of voters', () => {
     expect(reported(withQuorum(member(1), member(2)))).toEqual([
       expect.stringMatching(/^remark: the quorum has 2 voters/)
     ])
@@ -329,7 +329,7 @@ describe('the quorum check', () => {
   })
 })
 
-describe('the check of broker metrics', () => {
+describe('the broker metrics check', () => {
   test.each<[string, Partial<BrokerVitals>]>([
     ['a log directory of broker 1 will be full in 50 min', past({ 'free:/data': (ago) => (50 + ago) * GIB })],
     ['broker 1 cannot use 2 of its logs', { failedLogs: 2 }],

@@ -79,7 +79,7 @@ export const withBroker = (change: Partial<BrokerFacts>): Pick<Facts, 'brokers'>
   brokers: [broker(1, change), broker(2), broker(3)]
 })
 
-/** Changes the vitals of broker 1. */
+/** Changes the health data that broker 1 reports. */
 export const withVitals = (change: Partial<BrokerVitals>): Pick<Facts, 'vitals'> => ({
   vitals: { value: [vitals(1, change), vitals(2), vitals(3)] }
 })

@@ -69,6 +69,6 @@ test.each([
   [{ 'deliver-at': '8000', 'expires-at': '10' }, ['without its expires-at', 'waits for its deliver-at']],
   [{ 'deliver-at': '8001' }, ['runs immediately: its deliver-at is beyond the retention']],
   [{ 'deliver-at': 'tomorrow' }, ['runs immediately: its deliver-at cannot be parsed']]
-])('redriving a job with the headers %j shows the notes %j', (headers, notes) => {
+])('a redrive of a job that has the headers %j shows the notes %j', (headers, notes) => {
   expect(timeNotes(job('a', headers), 5000, 3000)).toEqual(notes)
 })

@@ -80,7 +80,7 @@ If this attempt fails, the record is delivered again.`)
     expect(explanation({ partitions: [], offsetReset: 'latest' })).toContain('first worker will skip this record')
   })
 
-  test('says that no worker holds the record only if the leader has responded', () => {
+  test('does not claim that no worker holds the record unless the leader has responded', () => {
     expect(explanation({})).toContain('No worker holds it')
     expect(explanation({ reports: { partitions: [], missing: ['no response'] } })).not.toContain('No worker holds it')
   })
@@ -107,7 +107,7 @@ describe('the diagnosis of a queue', () => {
       ...facts
     }).map(({ level, what }) => `${level}: ${what}`)
 
-  test('has no findings if the queue has a lag but also has workers', () => {
+  test('has no findings if the queue is lagging but has workers', () => {
     expect(findings(from(report({ state: 'unread' })))).toEqual([])
   })
 

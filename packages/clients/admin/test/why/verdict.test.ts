@@ -48,7 +48,7 @@ describe('the verdict on a partition', () => {
     expect(verdict.todo).toEqual([expect.stringContaining('docs/runbooks/log-failed.md')])
   })
 
-  test('if no replica is complete, the advice is to mount the volume before trying an unclean election', () => {
+  test('suggests mounting the volume before trying an unclean election if no replica is complete', () => {
     const { replicas, todo } = judge({ leader: -1, isr: [] })
     expect(replicas.map(({ note }) => note)).toEqual(Array.from({ length: 3 }, () => 'it is waiting for a leader'))
     expect(todo).toEqual([expect.stringContaining('mount the volume'), expect.stringContaining('unclean election')])
@@ -95,7 +95,7 @@ describe('the verdict on a partition', () => {
     expect(verdict.todo).toEqual(['start broker 3; it will catch up automatically'])
   })
 
-  test('shows how far a replica is behind, and suggests waiting', () => {
+  test('shows how far behind a replica is and suggests waiting', () => {
     const verdict = judge({ isr: [1, 2], replicas: { 3: { logBytes: 40, offlineDirs: [] } } })
     expect(verdict.replicas[2]!.note).toBe("it is catching up: it has 40 B of the leader's 100 B")
     expect(verdict.todo).toEqual(['wait for broker 3 to catch up; if it makes no progress, see its log'])
@@ -110,7 +110,7 @@ describe('the verdict on a partition', () => {
     )
   })
 
-  test('suggests raising an existing throttle if a replica copies more slowly than producers write', () => {
+  test('suggests raising the throttle, if one is set, when a replica copies more slowly than producers write', () => {
     const growth = { copied: 10, written: 20 }
     const known = facts({ isr: [1, 2], replicas: { 3: { logBytes: 40, offlineDirs: [], growth } } })
     const verdict = judgePartition({ ...known, throttled: true })

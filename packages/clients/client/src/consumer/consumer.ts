@@ -16,7 +16,7 @@ import { Subscription, type SubscriptionOptions } from './subscription.ts'
 /** How long a leader may hold a fetch. This is also the longest that one poll waits. */
 const WAIT_MS_MAX = 1000
 const DEFAULT_FETCH_BYTES_MAX = 4 << 20
-/** Limits the work that one `pollRecords` call spends on skipping records before the current position. */
+/** Limits how many records one `pollRecords` call skips to reach the current position. */
 const STEPS_MAX = 10_000
 /** Each header counts as at least this many bytes. Even an empty header takes about this much space as text. */
 const HEADER_BYTES_MIN = 24
@@ -64,7 +64,7 @@ export class Consumer {
   #leaders: ReadonlyMap<string, number> = new Map()
   #leadersExpireMs = -Infinity
   #failure: unknown
-  /** True if the last poll only skipped records that precede a position. A refetch would restart that work. */
+  /** True if the last poll ran out of steps while skipping to its start offset. A refetch would repeat that work. */
   #isSkipping = false
 
   constructor(context: ClientContext, options: ConsumerOptions = {}) {
@@ -176,8 +176,8 @@ export class Consumer {
   async #awaitRecords({ waitMs = WAIT_MS_MAX, signal = this.#context.stopping }: PollOptions): Promise<void> {
     await this.#refreshLeaders()
     if (this.#failure === undefined && !signal.aborted) {
-      // After dropping stale records, wait the full time. Otherwise a caller that polls rarely with a short timeout
-      // might never get any records.
+      // After stale records are dropped, wait for the full timeout. Otherwise a caller that polls infrequently with a
+      // short timeout might never get any records.
       const delayMs = this.#dropStale() ? WAIT_MS_MAX : Math.min(waitMs, WAIT_MS_MAX)
       this.#startFetches()
       if (this.#filled().length === 0) await this.#sleep(Math.max(delayMs, 1), signal)
@@ -282,8 +282,8 @@ export class Consumer {
     if (code === ErrorCode.NONE) {
       cursor.fill(result, this.#nowMs())
       if (cursor.isFilled) this.#moveToEnd(cursor)
-      // An empty result below the high watermark does not count as a success. The fetch may have timed out while
-      // waiting for a bucket read that later failed.
+      // An empty result below the high watermark does not count as a success. The fetch may have timed out during a
+      // read from the bucket, and that read may have failed later.
       if (cursor.isFilled || cursor.offset >= result.highWatermark) cursor.failingSinceMs = undefined
       return undefined
     }

@@ -34,7 +34,7 @@ export interface MemberOptions {
   readonly subscription:
     | { readonly subscribedTopicNames: readonly string[] }
     | { readonly subscribedTopicRegex: string }
-  /** If true, the member waits indefinitely for an unavailable coordinator once it has joined. */
+  /** If true, a member that has joined the group waits indefinitely for an unavailable coordinator. */
   readonly outlastsCoordinator?: boolean
   readonly onAssignment?: () => void
 }

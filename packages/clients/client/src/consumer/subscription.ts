@@ -95,7 +95,7 @@ export class Subscription {
     const done = await this.#member.request(request, async (connection, { memberId, memberEpoch }) => {
       const identity = { memberId, generationIdOrMemberEpoch: memberEpoch }
       const rejected = await sendCommit(connection, group, { offsets, identity })
-      // A deleted topic needs no offsets.
+      // Offsets do not need to be committed for a deleted topic.
       const failed = rejected.find(({ errorCode }) => errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
       return { errorCode: failed?.errorCode ?? ErrorCode.NONE, value: true }
     })
@@ -121,7 +121,7 @@ export class Subscription {
     const knownIds = new Set(this.#applied?.topics.map(({ topicId }) => topicId))
     const newNames = new Set(topics.filter(({ topicId }) => !knownIds.has(topicId)).map(({ name }) => name))
     this.#consumer.unassign(this.#consumer.positions.filter(({ topic }) => newNames.has(topic)))
-    // Other members may have advanced the offsets while this one was out of the group.
+    // Other members may have advanced the offsets while this member was not in the group.
     const kept = incarnation === this.#applied?.incarnation ? partitionsIn(topics) : []
     const revoked = without(this.#consumer.positions, kept)
     if (revoked.length > 0) await this.#options.onRevoke?.(revoked)

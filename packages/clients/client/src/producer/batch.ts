@@ -25,7 +25,7 @@ export interface Batch {
   readonly codecs: readonly CompressionCodec[]
   /** False once the batch has been sent. From then on, the batch must not change. */
   isOpen: boolean
-  /** The pipelined attempt. Resolves with undefined if it failed. */
+  /** The pipelined attempt to send this batch. Resolves with undefined if the attempt fails. */
   pipelined?: Promise<Acknowledgement | undefined> | undefined
 }
 
@@ -38,7 +38,7 @@ export function trackedBatch(tracked: readonly TrackedRecord[], codecs: Batch['c
 /**
  * Returns the batches that replace a rejected batch. The error is stored in the tracked records that caused the
  * rejection. A leader rejects a batch as a whole, so the remaining records are resent in two halves. Throws the error
- * if it was caused by a record from `append`.
+ * if a record from `append` caused it.
  */
 export function splitRejected(batch: Batch, error: RecordRejectedError): Batch[] {
   const { builder, tracked, codecs } = batch

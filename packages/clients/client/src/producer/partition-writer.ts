@@ -11,7 +11,7 @@ import { advance, type BatchIdentity, type IdentitySource } from './producer-ids
 const IN_FLIGHT_MAX = 5
 /** The approximate encoded size of a record, excluding its key, value and headers. */
 const RECORD_OVERHEAD_BYTES = 16
-/** Larger records go straight to a fallback codec, because a broker disconnects if a request is far above its limit. */
+/** A record above this size skips the first codec, because brokers close the connection on very large requests. */
 const UNCOMPRESSED_BYTES_MAX = 8_000_000
 
 /** The log has lost the producer's state, for example after an unclean election. The batch was not written. */

@@ -46,7 +46,7 @@ export class ProducerIdPool extends LruMap<BatchIdentity[]> {
 export class IdempotentIds implements IdentitySource {
   readonly #cluster: Cluster
   readonly #pool: ProducerIdPool
-  /** A new id can be used for all partitions, but it can start at sequence 0 only once in each. */
+  /** A new id can be used for all partitions, but it can start at sequence 0 only once per partition. */
   #fresh: { readonly id: Promise<ProducerId>; readonly usedIn: Set<string> } | undefined
 
   constructor(cluster: Cluster, pool = new ProducerIdPool()) {

@@ -12,7 +12,7 @@ import { TransactionManager, type TransactionOptions } from './transaction-manag
 
 /** This is below the default of max.message.bytes. */
 export const DEFAULT_BATCH_BYTES_MAX = 1_000_000
-/** `ready` waits while at least this many bytes are unacknowledged. */
+/** `ready` blocks as long as at least this many bytes are unacknowledged. */
 const BUFFERED_BYTES_MAX = 32 << 20
 /** Limits the number of in-flight requests when `send` writes to a topic with many partitions. */
 const CONCURRENT_PARTITIONS_MAX = 32
@@ -25,7 +25,7 @@ export interface ProducerOptions {
   readonly fallbackCompression?: readonly CompressionCodec[]
   /** A batch that is still too large for the topic is split. */
   readonly batchBytesMax?: number
-  /** Stops the retries. By default, they outlast `stopping`, so that queued records are still written. */
+  /** Stops the retries. By default, they continue after `stopping` aborts, so that queued records are still written. */
   readonly signal?: AbortSignal
   readonly idPool?: ProducerIdPool
   readonly transaction?: TransactionOptions
@@ -130,7 +130,7 @@ export class Producer {
 
   async abortTransaction(): Promise<void> {
     const manager = this.#manager
-    // A failure makes the writers drop the batches that they have not sent yet.
+    // After a failure, the writers drop the batches that they have not sent yet.
     this.#owner.failure ??= { error: new KafkaError('the transaction was aborted', { retriable: false }) }
     await this.flush().catch(() => {})
     this.#owner.failure = undefined

@@ -41,7 +41,7 @@ const lostCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.INVALID_SHARE_SESSION_EPOCH
 ])
 
-/** After these errors, the lock may still be valid. A new leader may honor it, or this one may after a short delay. */
+/** After these errors, the lock may still be valid. A retry may succeed on a new leader, or later on the same one. */
 const movedCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -157,7 +157,7 @@ export class LeaderLink {
     return { deliveries, faults, skipped, hasGaps: skipped.some(({ type }) => type === 'gap') }
   }
 
-  /** Sends at most one acknowledgement per lock. A second one goes in the next request, which is already scheduled. */
+  /** Sends at most one acknowledgement per lock. A second one waits for the next request, which is scheduled. */
   async #sendWaiting(): Promise<void> {
     const ofLocks = [...groupBy(this.#waiting, ({ lock }) => lock).values()]
     this.#waiting = ofLocks.flatMap((all) => all.slice(1))

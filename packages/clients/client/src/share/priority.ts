@@ -2,10 +2,10 @@ import type { ShareConsumer } from './share-consumer.ts'
 
 type Take = ShareConsumer['take']
 
-/** Like the leaders, the client starts every Nth `take` with a lower-priority topic, so that no topic starves. */
+/** Like the leaders, the client starts every Nth `take` with a lower-priority topic, so that no topic is starved. */
 const TAKES_PER_REVERSAL = 10
 
-/** A leader applies share.topic.priority only to its own partitions, so poll all leaders one rank at a time. */
+/** A leader applies share.topic.priority only to its own partitions, so poll all leaders for each rank in turn. */
 export function takeByPriority(
   consumer: { readonly take: Take },
   topics: readonly string[],
@@ -27,7 +27,7 @@ function ranksOf(topics: readonly string[], priority: readonly string[]): string
   return [...named, topics.filter((topic) => !priority.includes(topic))].filter(({ length }) => length > 0)
 }
 
-/** The lower ranks take turns going first. Otherwise a middle rank could starve between two busy ranks. */
+/** The lower ranks take turns going first. Otherwise a middle rank could be starved by two busy ranks. */
 function rotated(ranks: string[][], take: number): string[][] {
   if (take % TAKES_PER_REVERSAL !== 0 || ranks.length < 2) return ranks
   const lower = ranks.slice(1).toReversed()

@@ -48,7 +48,7 @@ export interface TakeOptions {
 }
 
 /**
- * A share group consumer. It acquires only as many records as the caller requests, because each acquisition uses a
+ * A share group consumer. It acquires only as many records as the caller requests, because each acquisition counts as a
  * delivery attempt. It therefore fetches from one leader at a time, and never prefetches between calls to `take`.
  */
 export class ShareConsumer {
@@ -60,10 +60,10 @@ export class ShareConsumer {
   readonly #alarm: Alarm
   #routes: Routes | undefined
   #routesEndMs = 0
-  /** Incremented each round, so that the leaders take turns being polled first. */
+  /** Incremented each round, so that a different leader is polled first each time. */
   #round = 0
   #faults: KafkaError[] = []
-  /** True if the last poll reached offsets that were removed by compaction. */
+  /** True if the last poll reached offsets that compaction has removed. */
   #isInGaps = false
   #outage: { readonly sinceMs: number; isReported: boolean } | undefined
   #taking: Promise<unknown> | undefined
@@ -210,7 +210,7 @@ export class ShareConsumer {
     return []
   }
 
-  /** Only the last leader in a round may hold the fetch to wait for records, and only until `endMs`. */
+  /** Only the last leader in a round may delay its response to wait for records. It may wait until `endMs`. */
   async #pollLeaders(options: TakeOptions, endMs: number): Promise<Delivery[]> {
     const { topics, bytesMax = DEFAULT_BYTES_MAX } = options
     const routes = Array.from(await this.#currentRoutes(), ([leader, all]) => ({
@@ -223,7 +223,7 @@ export class ShareConsumer {
     for (const [index, { leader, partitions }] of rotated.entries()) {
       const recordsMax = options.recordsMax - deliveries.length
       if (recordsMax === 0) break
-      // Responses on a connection are ordered, so a waiting fetch would delay acknowledgements.
+      // Responses on a connection are ordered, so a fetch that waits for records would delay acknowledgements.
       const mayWait = index === rotated.length - 1 && !this.#isInGaps && !this.#alarm.hasRung && this.locksHeld === 0
       const waitMs = mayWait ? Math.max(0, Math.floor(endMs - this.#session.clock.monotonicMs())) : 0
       const fetched = await this.#recordingFailure(

@@ -80,7 +80,7 @@ function scripted(script: readonly Answer[], { served = [ConsumerGroupHeartbeatA
 const settled = () => new Promise((resolve) => setImmediate(resolve))
 
 describe('GroupMember', () => {
-  test('sends all fields when it joins and only the changed fields afterward, until it leaves', async () => {
+  test('sends all fields when it joins, and then only the changed fields until it leaves', async () => {
     const { member, beats, remarks } = scripted([{ epoch: 3, partitions: [1, 0] }, { epoch: 3 }])
     await member.join()
     expect(member.assignment).toEqual({ incarnation: 0, topics: [{ topicId: topic.id, partitions: [0, 1] }] })

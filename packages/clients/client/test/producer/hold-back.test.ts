@@ -33,7 +33,7 @@ test('a short input is read completely first, so nothing is yielded if reading f
   expect(failing).toEqual(['read a', 'read b'])
 })
 
-test('a long input starts to be yielded once the limit is reached', async () => {
+test('yielding starts once a long input reaches the limit', async () => {
   const log: string[] = []
   await taken(holdBack(pieces(['12345', '67890', 'a', 'b'], log), size, limits), log)
   expect(log).toEqual(['read 12345', 'read 67890', 'read a', 'take 12345', 'take 67890', 'take a', 'read b', 'take b'])

@@ -14,7 +14,7 @@ async function all(source: AsyncIterable<Buffer>, bytesMax?: number): Promise<st
 
 const bytewise = (content: Buffer): Buffer[] => Array.from(content, (byte) => Buffer.from([byte]))
 
-test('yields the lines of a chunk together, and accepts a last line without a line break', async () => {
+test('yields all lines of a chunk at once, and accepts a last line that has no line break', async () => {
   expect(await all(chunks('a\nb\r\n', 'c', 'd\n\ne'))).toEqual([['a', 'b'], ['cd', ''], ['e']])
   expect(await all(chunks())).toEqual([])
 })

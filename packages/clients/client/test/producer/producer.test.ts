@@ -109,7 +109,7 @@ function withHeldResponses() {
 }
 
 describe('getting a producer id', () => {
-  test('is retried while the broker has no ids', async () => {
+  test('is retried while the broker has no producer ids available', async () => {
     const { write, written, pauses } = setUp({}, undefined, [ErrorCode.COORDINATOR_LOAD_IN_PROGRESS])
     await write('a')
     expect(written).toEqual([[1, 0]])
@@ -149,7 +149,7 @@ describe('Producer.append', () => {
     await Promise.all([respond(1), respond(2), flushed])
   })
 
-  test('pipelines up to five full batches after the first batch, and holds back the last batch', async () => {
+  test('after the first batch, pipelines up to five full batches and holds back the last one', async () => {
     const { write, sent, respond, logs } = withHeldResponses()
     const flushed = write('ABCDEFGH')
     await nextTick()
@@ -222,7 +222,7 @@ describe('Producer.append', () => {
 })
 
 describe('Producer.send', () => {
-  test('fails only the rejected record, and writes the others in order', async () => {
+  test('fails only the rejected record and writes the others in order', async () => {
     const { send, logs } = setUp({}, ({ values }) => (values.includes('x') ? ErrorCode.INVALID_RECORD : undefined))
     expect(await send('AxBC')).toMatchObject([
       { offset: 0 },

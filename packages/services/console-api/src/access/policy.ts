@@ -59,8 +59,8 @@ interface Use {
 }
 
 /**
- * Returns a predicate that tests whether the change would revoke an access. Even a new ACL can revoke access: it may be
- * a Deny, or it may be the first ACL on a resource that was open to everyone.
+ * Returns a predicate that tests whether the change would revoke a given permission. Even a new ACL can revoke access:
+ * it may be a Deny, or it may be the first ACL on a resource that was open to everyone.
  */
 export function lostBy(policy: Policy, { add, remove, removedUser }: PolicyChange): (use: Use) => boolean {
   const removed = new Set(remove.map(aclText))

@@ -22,14 +22,14 @@ export interface AccessVerdict {
   /** For example `User:alice has the permission Write on topic orders.` */
   readonly sentence: string
   readonly reason: string
-  /** The client addresses for which the verdict is the opposite. */
+  /** The client addresses that get the opposite verdict. */
   readonly exceptFrom: readonly string[]
 }
 
 export interface AccessLoss {
   readonly principal: string
   readonly host: string
-  /** As in `Write on topic orders`. */
+  /** For example `Write on topic orders`. */
   readonly permission: string
   readonly usedAtMs: number
 }

@@ -11,7 +11,7 @@ const ofNewUsers = [
   { name: 'SCRAM-SHA-512', iterations: 4096 }
 ]
 
-/** With `replace`, resets the password for all of the user's mechanisms. Only the response contains the password. */
+/** With `replace`, resets the password for all of the user's mechanisms. The password appears only in the response. */
 export async function givePassword(request: HttpRequest): Promise<PasswordResponse> {
   const { session, caller } = request
   caller.require(permissions.cluster.alter)

@@ -47,7 +47,7 @@ function fromMetadata(image: MetadataImage, { id, rack, endpoints }: BrokerRegis
 function stateOf(broker: BrokerRegistration, heard: ReportedVitals | undefined, quorum: QuorumView): BrokerState {
   if (broker.fenced) return 'fenced'
   if (broker.inControlledShutdown) return 'stopping'
-  // A broker on an older version sends no vitals, but the quorum leader still knows whether it is alive.
+  // An older broker sends no status report, but the quorum leader still knows whether that broker is alive.
   const inQuorum = quorum.members.find(({ id }) => id === broker.id)?.state
   return heard !== undefined || inQuorum === 'leading' || inQuorum === 'following' ? 'up' : 'silent'
 }

@@ -62,7 +62,7 @@ async function listGroups(request: HttpRequest): Promise<GroupListResponse> {
   return { groups: groups.sort(lateFirst).map(groupRow), missing, isFiltered }
 }
 
-/** The id is in the query, because a browser cannot put `..` or an empty name into a path. */
+/** The group id is a query parameter, because a browser cannot put `..` or an empty name into a path. */
 function groupOf({ query }: HttpRequest): string {
   const id = query.get('id')
   if (id === null) throw new HttpError(400, 'Specify the group, as in ?id=billing.')

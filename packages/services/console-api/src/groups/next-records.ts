@@ -11,7 +11,7 @@ const EXCERPT_BYTES = 80
 
 type TopicRecord = KafkaRecord & { readonly topic: string }
 
-/** The result is keyed by `partitionText`. Reads at most PARTITIONS_MAX positions, and only with permission. */
+/** The result is keyed by `partitionText`. Reads at most PARTITIONS_MAX positions. Skips unauthorized reads. */
 export async function nextRecords(
   request: HttpRequest,
   positions: readonly FetchPosition[]

@@ -83,7 +83,7 @@ export interface GroupEventRow {
   readonly detail: string
   readonly clientId: string | null
   readonly host: string | null
-  /** The partitions that a member had when it left, for example `orders-0 at 17`. */
+  /** The partitions that were assigned to a member when it left the group, for example `orders-0 at 17`. */
   readonly had: readonly string[]
 }
 

@@ -14,11 +14,11 @@ export interface Queue {
 }
 
 interface ShareLag extends GroupPartitionLag {
-  /** The lag, counted from the first record that is waiting only for a worker. */
+  /** The lag, counted from the first record that is ready for delivery. */
   readonly ready: PartitionLag
 }
 
-/** Adds what the leaders report: the number of scheduled records, and the first record that is ready for delivery. */
+/** Adds the number of scheduled records and the first deliverable record. Both come from the leaders' reports. */
 export function withReadyLags({ partitions, reports }: Omit<Queue, 'group'>): ShareLag[] {
   const byPartition = new Map(reports.partitions.map((report) => [partitionText(report), report]))
   return partitions.map((atStart) => {

@@ -6,7 +6,7 @@ import { compressionOf, type KafkaRecord } from '@gregor/protocol'
 import { asBroker } from '../as-broker.ts'
 import { MOVES_BYTES_MAX } from './moves.ts'
 
-/** Offsets are saved in this topic so that any broker can undo a change, even after a restart. Created on first use. */
+/** This topic stores saved offsets, so that any broker can undo a change after a restart. Created on first use. */
 const place = { topic: '__gregor_undo', partition: 0 }
 const KEPT_MS = 24 * 3_600_000
 const REPLICAS_MAX = 3

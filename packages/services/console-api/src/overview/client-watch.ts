@@ -17,7 +17,7 @@ const WATCHES_MAX = 50
 /** Longer than the usual interval between two offset commits. */
 const TREND_MS = 120_000
 
-/** Tracks the lag of late groups over time, to tell whether they are falling behind or catching up. */
+/** Tracks the lag of delayed groups over time, to tell whether they are falling behind or catching up. */
 export class LagTrend {
   #samples: { readonly atMs: number; readonly lags: ReadonlyMap<string, number | null> }[] = []
 
@@ -35,7 +35,7 @@ async function readGroups(node: HttpNode, caller: Caller, session: Session, tren
   const { groups, missing } = await groupLags({ node, caller, session })
   const nowMs = node.clock.wallMs()
   const current = groups
-    // A redrive group has no workers. It only tracks which dead letters were resent.
+    // A redrive group has no workers. Its only purpose is to track which dead letters were resent.
     .filter(({ id, type }) => type !== 'share' || !isRedriveGroup(id))
     .map(({ id, state, lag, lagSeconds, worst, partitions }) => {
       // Scheduled records are not a backlog.
@@ -45,7 +45,7 @@ async function readGroups(node: HttpNode, caller: Caller, session: Session, tren
   const items = trend.add(current, nowMs)
   const explain = async (group: (typeof items)[number]): Promise<void> => {
     const loss = (await historyOf(session, group.id))?.events.findLast(({ what }) => what === 'left')
-    // A member that left long before the group fell behind cannot be the cause of the lag.
+    // If a member left long before the group fell behind, its departure cannot be the cause of the lag.
     if (loss === undefined || nowMs - loss.atMs > (group.lagSeconds! + 60) * 1000) return
     const cause = loss.detail.startsWith('left') ? '' : ` (${loss.detail})`
     Object.assign(group, { lastLoss: `a member left ${roughly(Math.max(0, nowMs - loss.atMs))} ago${cause}` })

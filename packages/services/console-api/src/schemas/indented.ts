@@ -5,7 +5,7 @@ const LINE_LENGTH_MAX = 80
 const LENGTH_MAX = 128 << 10
 const DEPTH_MAX = 64
 
-/** Formats JSON with one line per record field. Schemas are usually written that way, and it keeps diffs short. */
+/** Formats JSON with one line per record field. Schemas are usually written that way, which also keeps diffs short. */
 export function indented(text: string): string {
   const parsed = text.length > LENGTH_MAX ? undefined : parseJson(text, DEPTH_MAX)
   return parsed?.ok === true ? layOut(parsed.value, '', true) : text

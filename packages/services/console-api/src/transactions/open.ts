@@ -5,7 +5,7 @@ import { allPartitions } from '../topics/topic-of.ts'
 
 /** Returns the open transactions that the caller may see, oldest first. `missing` says why some may be absent. */
 export async function openTransactions({ node, caller }: Pick<HttpRequest, 'node' | 'caller'>) {
-  // Most clusters never use transactions, and the overview calls this often.
+  // Most clusters never use transactions, and the overview page calls this function often.
   if (node.metadata.image.topicByName('__transaction_state') === undefined) return { transactions: [], missing: [] }
   const { transactions, orphans, missing } = await asBroker(node, (session) =>
     surveyTransactions(session, () =>

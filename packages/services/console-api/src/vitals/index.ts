@@ -26,7 +26,7 @@ export const vitalsRoutes = (local: LocalNode): readonly Route[] => [
   }
 ]
 
-/** Vitals are read with the broker's own permissions, so show them only to callers who may describe the cluster. */
+/** Health data is read with the broker's own permissions, so show it only to callers who may describe the cluster. */
 class ClusterVitals {
   /** Includes brokers that have died, so that the cluster's history does not change when a broker fails. */
   readonly histories = new Map<number, History>()

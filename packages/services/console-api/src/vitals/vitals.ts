@@ -16,7 +16,7 @@ export interface Vitals extends Omit<BrokerVitals, 'clock'> {
   readonly startedMs: number
   readonly dirs: readonly BrokerDir[]
   readonly memory: BrokerMemoryUse
-  /** The topics for which this broker delivers no new records to a share group. Only older brokers read this. */
+  /** The topics for which this broker delivers no new records to a share group. Only older brokers read this field. */
   readonly stalls?: readonly QueueStall[]
   /**
    * For each share group that this broker coordinates, the age of the oldest unfinished record as a fraction of

@@ -35,7 +35,7 @@ test('a permission is lost only when its last ACL is removed', () => {
   expect(aliceLoses(policy(acl(), acl({ principal: '*' })), { remove: [acl()] })).toBe(false)
 })
 
-test('a user can lose a permission through a new Deny, through being removed, or through the first ACL on an open topic', () => {
+test('a user can lose a permission if a Deny is added, the user is removed, or an open topic gets its first ACL', () => {
   expect(aliceLoses(policy(acl()), { add: [acl({ name: '*', deny: true })] })).toBe(true)
   expect(aliceLoses(policy(acl()), { removedUser: 'User:alice' })).toBe(true)
   expect(aliceLoses({ ...policy(), allowsWithoutAcl: true }, { add: [acl({ principal: 'bob' })] })).toBe(true)

@@ -15,7 +15,7 @@ test('an unknown lag is never reported as up to date', () => {
   expect(groupRow({ id: 'g', state: 'Empty', type: 'classic', ...total })).toMatchObject({ lag: '0', isPartial: true })
 })
 
-test("the list of a topic's consumer groups counts only their lag in that topic", () => {
+test("the list of a topic's consumer groups shows each group's lag in that topic only", () => {
   const readers = readersByTopic([
     { id: 'billing', partitions: [behind('orders', 1, 1), behind('refunds', 50, 900)] },
     { id: 'search', partitions: [behind('orders', 7, 30)] }

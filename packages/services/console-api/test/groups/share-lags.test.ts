@@ -14,7 +14,7 @@ const at = (partition: number, startOffset: number | null, lag: number | null) =
 const report = (partition: number, readyOffset: number) =>
   ({ topic: 'jobs', partition, readyOffset, endOffset: 10, counts: { scheduled: 3 } }) as LeaderReport
 
-test("a share group's time lag is measured from its first ready record, or from its start offset if no leader reports such a record", () => {
+test("a share group's time lag is measured from its first ready record, or from its start offset if no leader reports one", () => {
   const offsets = [at(0, 2, 5), at(1, 2, 3), at(2, 2, 8), at(3, 2, 8), at(4, null, null)]
   const reports = { partitions: [report(0, 8), report(1, 10), report(2, -1)], missing: [] }
   expect(withReadyLags({ partitions: shareLags(offsets), reports })).toMatchObject([

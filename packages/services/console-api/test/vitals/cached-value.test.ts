@@ -9,7 +9,7 @@ function setUp() {
   return { time, readings, cached: new CachedValue({ clock: time, scheduler: time }, 1000, read) }
 }
 
-test('viewers share a fresh value, but get an error once a refresh fails', async () => {
+test('viewers share a value while it is fresh, but get an error if a refresh fails', async () => {
   const { time, readings, cached } = setUp()
   const both = Promise.all([cached.get(), cached.get()])
   readings[0]!.resolve('a')
@@ -21,7 +21,7 @@ test('viewers share a fresh value, but get an error once a refresh fails', async
   expect(await next).toEqual({ failure: 'gone' })
 })
 
-test('a refresh that hangs is not repeated, and callers get the previous value for a limited time', async () => {
+test('a refresh that hangs is not started again, and callers get the previous value for a limited time', async () => {
   const { time, readings, cached } = setUp()
   const first = cached.get()
   readings[0]!.resolve('a')

@@ -15,13 +15,13 @@ interface Session {
 /** The page must report an unresponsive broker within 2 s. This interval plus the timeout must be less than that. */
 const PAUSE_MS = 500
 const TIMEOUT_MS = 1200
-/** Longer than the timeout that triggers the notice, so that a slow response still clears the notice. */
+/** Longer than the timeout that triggers the notice, so that a slow response can still clear the notice. */
 const GIVE_UP_MS = 5000
 
 /** The logged-in user and the broker that serves the page. Undefined until the first response. */
 export const session = signal<Session | undefined>(undefined)
 
-/** When the broker that serves this page stopped responding. */
+/** The time when the broker that serves this page stopped responding. */
 export const lostSinceMs = signal<number | undefined>(undefined)
 
 export const isConnected = computed(() => lostSinceMs.value === undefined)

@@ -7,7 +7,7 @@ addEventListener('hashchange', () => (hash.value = location.hash))
 /** The part of the URL between `#` and `?`, still escaped. */
 export const currentPath = computed(() => hash.value.slice(1).split('?')[0] || '/')
 
-/** The query parameters, used as in `query.value.get('search')`. */
+/** The query parameters. Usage: `query.value.get('search')`. */
 export const query = computed(() => new URLSearchParams(/\?.*/.exec(hash.value)?.[0]))
 
 /** Navigates to an address such as `#/topics`. With `replace`, the Back button skips the current address. */

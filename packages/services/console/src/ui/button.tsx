@@ -10,7 +10,7 @@ import { Text } from './text.tsx'
 
 export interface ButtonProps {
   readonly kind?: 'plain' | 'primary' | 'danger' | 'quiet'
-  /** For table rows. A small button shows why it is disabled only on hover or when pressed. */
+  /** For table rows. A small button that is disabled shows the reason only on hover or when pressed. */
   readonly small?: boolean
   readonly icon?: IconName
   /** The label for screen readers, if the visible text does not distinguish this button from others. */

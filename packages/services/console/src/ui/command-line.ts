@@ -1,11 +1,11 @@
 type Word = string | number | false | undefined
 
-/** Quotes names, so that a malicious name cannot run code in the user's shell. Omits false and undefined words. */
+/** Quotes names, so that a malicious name cannot run code in the shell. Omits words that are false or undefined. */
 export function commandLine(...words: readonly Word[]): string {
   return words.flatMap((word) => (word === false || word === undefined ? [] : quoted(String(word)))).join(' ')
 }
 
-/** Builds a command line for the `gregor` command. */
+/** Builds a `gregor` command line. */
 export const gregor = (...words: readonly Word[]): string => commandLine('gregor', ...words)
 
 function quoted(word: string): string {

@@ -23,13 +23,13 @@ export interface Resource<Body> extends Reading<Body> {
 }
 
 interface ResourceOptions {
-  /** The polling interval. If it is 0, the resource is read only initially and after each change. */
+  /** The polling interval. If it is 0, the resource is read once at the start and again after each change. */
   readonly everyMs?: number
   /** If set, the request is a POST. Used for previews. */
   readonly body?: unknown
 }
 
-/** How late a response may be before the displayed data is marked as stale. */
+/** The displayed data is marked as stale if a response is later than this. */
 const GRACE_MS = 7000
 
 /** Data from components that were just unmounted. The next tab reuses it, so that the heading does not flicker. */

@@ -2,7 +2,7 @@ import { isAnyHost } from '@gregor/base'
 import type { SaslSettings } from '@gregor/config'
 import { HttpError } from '../http-error.ts'
 
-/** A Kafka client listener. HTTP has no access rules of its own. It admits any client that such a listener admits. */
+/** A Kafka client listener. HTTP has no access rules of its own, so it accepts the same clients as these listeners. */
 export interface KafkaListener {
   readonly name: string
   /** The IP address that the listener binds to. It may be a wildcard address. */
@@ -53,7 +53,7 @@ function tlsObstacle(listener: KafkaListener, arrival: Arrival): string | undefi
   return `Clients of the listener ${name} use TLS. Use https:// on this port.`
 }
 
-/** The admin port is often open for Prometheus. It must not bypass a listener's bind address or firewall. */
+/** The admin port is often open for Prometheus. It must not be a way around a listener's bind address or firewall. */
 function networkObstacle(listener: KafkaListener, arrival: Arrival): string | undefined {
   if (isFromThisHost(arrival)) return undefined
   const { name, address, sasl } = listener

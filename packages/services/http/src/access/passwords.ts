@@ -29,7 +29,7 @@ export class Passwords {
   readonly #thread = new Semaphore(1)
   /** The client addresses of the attempts that are waiting for the thread. */
   readonly #waiting: string[] = []
-  /** Every basic-auth request needs a check, so checks are cached by a digest of user, password and credential. */
+  /** Every basic-auth request is checked, so results are cached under a digest of user, password and credential. */
   readonly #checks = new Map<string, Promise<boolean>>()
 
   constructor(users: Users | undefined, random: Random) {
@@ -52,7 +52,7 @@ export class Passwords {
       const id = this.#digest([listener.name, user, password, this.versionOf(listener, user)]).toString('base64')
       return { listener, id }
     })
-    // Cached checks come first, so that a known password does not wait behind other clients' guesses.
+    // Cached checks run first, so that a known password is not queued behind other clients' password guesses.
     checks.sort((left, right) => Number(this.#checks.has(right.id)) - Number(this.#checks.has(left.id)))
     for (const { listener, id } of checks) {
       if (await (this.#checks.get(id) ?? this.#begin(id, listener, attempt))) return listener

@@ -14,7 +14,7 @@ export interface LocalLinkPorts {
   readonly pauses: Map<string, number>
 }
 
-/** Smaller requests do not wait for memory, so the console still responds when producers have used up all memory. */
+/** Smaller requests do not wait for memory, so that the console still responds if producers have used all of it. */
 const SMALL_BYTES_MAX = 16 * 1024
 
 /** Passes a client's requests to this broker's dispatcher, just as a connection to the Kafka port does. */

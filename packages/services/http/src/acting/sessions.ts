@@ -19,7 +19,7 @@ export interface SessionPorts {
 export const RETRY_TIMEOUT_MS = 15_000
 /** A placeholder address for this broker, which works even before the broker is registered. */
 const here: HostPort = { host: 'this broker', port: 0 }
-/** This exceeds the 3 s that a broker waits when it collects reports from the leaders. */
+/** Longer than the 3 s that a broker waits for reports from the leaders. */
 const ADMIN_TIMEOUT_MS = 4000
 
 /** Opens sessions for the operations and Kafka clients that run inside the broker. */
@@ -76,7 +76,7 @@ export class Sessions {
     }
   }
 
-  /** Prefers unfenced brokers, because a new broker may have reused the address of a stopped one. */
+  /** Prefers unfenced brokers, because a new broker may have reused the address of a stopped broker. */
   #brokerAt(address: HostPort): BrokerId {
     const there = [...this.#ports.node.metadata.image.brokers.values()].filter(({ endpoints }) =>
       endpoints.some(({ host, port }) => host === address.host && port === address.port)

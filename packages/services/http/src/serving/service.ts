@@ -34,7 +34,7 @@ export interface HttpServiceOptions {
   readonly streamsMax: number
 }
 
-/** At shutdown, requests get this long to finish. The parts then get the same time to close. */
+/** At shutdown, requests have this long to finish. Each `Part` then has the same time to close. */
 const GRACE_MS = 1000
 /** The interval at which a running request checks whether its login has expired. */
 const LOGIN_CHECK_MS = 1000
@@ -95,7 +95,7 @@ export class HttpService {
     this.#relay.accept(stream)
   }
 
-  /** Ends streams, gives other requests a grace period, and closes the parts that routes have opened. */
+  /** Ends streams, gives other requests a grace period, and then closes every `Part` that a route has opened. */
   async close(): Promise<void> {
     const { scheduler } = this.node
     this.#stop.abort()

@@ -59,7 +59,7 @@ test('SCRAM and PLAIN users log in with Basic authentication, and other clients 
 })
 
 test.each(['alice:b', 'bob:', 'carol:a', ':'])(
-  '%s is audited and delayed, and reveals nothing about users',
+  '%s is audited, gets a delayed response, and reveals nothing about users',
   async (user) => {
     const { ask, harness } = await start(100)
     const timers = harness.time.timerCount
@@ -91,7 +91,7 @@ test('logging out removes the cookie', async () => {
   })
 })
 
-test('changing a password invalidates the old password along with its cookies and streams', async () => {
+test("changing a password invalidates the old password and the user's cookies and streams", async () => {
   const { url, status, statusWith, cookie, setPassword, harness } = await start()
   const stream = await openHttp(`${url}/tail`, { user: 'alice:a' })
   await setPassword('new')
@@ -100,7 +100,7 @@ test('changing a password invalidates the old password along with its cookies an
   expect(await text(stream)).toBe('')
 })
 
-test('a flood of wrong passwords is throttled without affecting known passwords or other addresses', async () => {
+test('a flood of wrong passwords is throttled, but known passwords and other addresses are not affected', async () => {
   const { harness } = await start()
   const passwords = new Passwords(harness.listen().inside().scramUsers, harness.ports.random)
   const listener = { name: 'A', address: '', clientAuth: undefined, sasl }

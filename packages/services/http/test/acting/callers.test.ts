@@ -11,7 +11,7 @@ async function describeDirs({ cluster }: HttpRequest['session']): Promise<number
   return (await (await cluster.any()).request(DescribeLogDirsApi, { topics: [] })).errorCode
 }
 
-test("authorizes Kafka requests against the caller's current permissions but always allows the broker itself", async () => {
+test("authorizes Kafka requests with the caller's current permissions, but always allows the broker's own requests", async () => {
   const dirs = route('GET /dirs', async ({ session }) => json(await describeDirs(session)))
   const { ask, harness, service } = await serve([dirs], { config })
   expect((await ask('/dirs')).json).toBe(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
@@ -20,7 +20,7 @@ test("authorizes Kafka requests against the caller's current permissions but alw
   expect((await ask('/dirs')).json).toBe(ErrorCode.NONE)
 })
 
-test('reports every missing permission but audits only the required ones', async () => {
+test('reports every missing permission, but writes only the required ones to the audit log', async () => {
   const lacks = route('GET /lacks', ({ caller }) => json(caller.lacks(permissions.topic.delete, 'orders')))
   const requires = route('GET /requires', ({ caller }) => {
     caller.require(permissions.topic.delete, 'orders')

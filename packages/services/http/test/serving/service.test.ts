@@ -30,7 +30,7 @@ test('hides inter-broker routes from clients', async () => {
   expect((await service.node.self.askBroker(1, { method: 'GET', url: '/inner' })).status).toBe(200)
 })
 
-test('a broker that is not ready refuses every route except the console, which it also refuses if the cluster has users or ACLs', async () => {
+test('a broker that is not ready serves only the console, and refuses even that if the cluster has users or ACLs', async () => {
   const routes = [route('GET /who'), route('GET /console/api/who')]
   const whyNotServing = () => 'no quorum'
   const open = await serve(routes, { whyNotServing })
@@ -76,7 +76,7 @@ describe('a request body', () => {
 })
 
 describe('a stream', () => {
-  test("sends comments while it is idle and a bye event before the node's components close", async () => {
+  test("sends comments while it is idle, and sends a `bye` event before the node's components close", async () => {
     const { url, service, harness, status } = await serve([tail])
     const part: Part<string[]> = { open: () => [], close: (state) => void state.push('closed') }
     const state = service.node.part(part)

@@ -8,7 +8,7 @@ import { Harness, type HarnessOptions } from '../../../../broker/kafka-api/test/
 import { json, type Route } from '../../src/index.ts'
 import { HttpService, type HttpServiceOptions, serveRequest, sessionRoutes } from '../../src/server.ts'
 
-/** `line` is for example 'GET /topics'. By default, the route responds with the caller's principal. */
+/** An example of `line` is 'GET /topics'. By default, the route responds with the caller's principal. */
 export function route(line: string, handle: Route['handle'] = ({ caller }) => json(caller.principal)): Route {
   const [method, path] = line.split(' ') as [Route['method'], string]
   return { method, path, doc: '', permission: '', handle }

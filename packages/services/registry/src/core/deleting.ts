@@ -67,7 +67,7 @@ export function purge(state: RegistryState, versions: readonly Version[]): Entry
   return [...highestIdEntries(state, contexts), ...removals]
 }
 
-/** If another registry has deleted the highest ids, this writes them down. Otherwise compaction would erase them. */
+/** If another registry has deleted the highest ids, this stores them again. Otherwise compaction would erase them. */
 export function idsToKeep(state: RegistryState): Entry[] {
   const isAtRisk = (context: string, id: number): boolean =>
     state.notedIds.get(context) !== id && state.withId(context, id).length === 0

@@ -96,7 +96,7 @@ export class BrokerLog implements SchemasLog {
     })
     const topicData = [{ topicId: term.topicId, partitionData: [{ index: 0, records: batch }] }]
     const request = { transactionalId: null, acks: -1, timeoutMs: APPEND_MS, topicData }
-    // A local request reaches the partition in the same event-loop iteration, so the term cannot end after this check.
+    // A local request reaches the partition in the same event-loop iteration, so the term cannot end in between.
     if (!isSameTerm(this.#knownTerm(), term)) throw new Unavailable('its leader has changed')
     const { responses } = await this.#request(term, ProduceApi, {
       version: TOPIC_IDS_VERSION,

@@ -21,7 +21,7 @@ const emptyCopy = (topicId?: string): Copy => ({ topicId, state: new RegistrySta
 
 const TAIL_WAIT_MS = 2000
 const TAIL_BACKOFF_MS = 250
-/** A copy is reloaded once it has been stale this long. Compaction may have removed tombstones that it missed. */
+/** The local copy is reloaded after it has been stale this long, because it may have missed compacted tombstones. */
 const STALE_AFTER_MS = 600_000
 const RECORDS_PER_YIELD = 100
 const WARNINGS_MAX = 20
@@ -48,7 +48,7 @@ export class StoreReader {
     return this.#copy.next
   }
 
-  /** Reads all records acknowledged before this call. Callers share a read only if it has not started yet. */
+  /** Reads all records that were acknowledged before this call. Callers share a read only if it has not started yet. */
   catchUp(): Promise<Term | undefined> {
     this.#waiting ??= this.#oneAtATime.run(() => {
       this.#waiting = undefined
@@ -57,7 +57,7 @@ export class StoreReader {
     return this.#waiting
   }
 
-  /** Keeps the copy current for callers that cannot wait, namely record validation and requests during an election. */
+  /** Keeps the copy up to date for callers that cannot wait: record validation, and requests during an election. */
   async #tail(): Promise<void> {
     this.#isTailing = true
     const { log, logger, scheduler, stopping } = this.#ports

@@ -84,7 +84,7 @@ export class Store {
     const term = await this.reader.catchUp()
     if (term?.leader === this.#ports.nodeId) return this.lead(caller, change)
     if (term !== undefined) return forward(caller, term.leader, change)
-    // Create the topic only if the change has something to write.
+    // Create the topic only if there are records to write.
     const { entries, result } = await this.#decide(this.reader.state, caller, change)
     if (entries.length === 0) return result
     await this.#ports.log.create()

@@ -26,13 +26,13 @@ const busy = (): Error =>
  * every record that could precede it in the log:
  * - A change is appended only in the term in which the topic was read, so a deposed leader writes nothing.
  * - A failed write may still be committed. The writer therefore appends a no-op record after a failure and at the
- *   start of each term. Once the no-op is committed, so is everything before it.
+ *   start of each term. Once the no-op is committed, all earlier records are committed too.
  */
 export class StoreWriter {
   readonly #ports: Ports
   readonly #reader: StoreReader
   readonly #oneAtATime = new Semaphore(1)
-  /** The last write, unless its outcome is unknown. */
+  /** The last write, if its outcome is known. */
   #settled: { readonly term: Term; readonly end: number } | undefined
 
   constructor(ports: Ports, reader: StoreReader) {
@@ -51,7 +51,7 @@ export class StoreWriter {
         const term = await this.#lead()
         const { state, position } = this.#reader
         const decision = await decide(state)
-        // A request that changes nothing must not claim another registry's topic.
+        // A request that changes nothing must not take over another registry's topic.
         if (decision.entries.length === 0) return decision
         await log.claim()
         if (!isSameTerm(this.#settled?.term, term)) await this.#append(term, [noopRecord])

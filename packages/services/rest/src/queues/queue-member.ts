@@ -7,11 +7,11 @@ import { type Taker, Takers, type TakeRequest } from './takers.ts'
 export const RECORDS_PER_TAKE_MAX = 500
 /** The size limit of a fetch from one leader. A larger batch is still returned in full. */
 const FETCH_BYTES_MAX = 1 << 20
-/** A fetch round serves the requests that were pending when it began. It is short because clients may disconnect. */
+/** A fetch round serves the requests that were pending when it began. Rounds are short, as clients may disconnect. */
 const ROUND_MS_MAX = 250
-/** A member leaves once it has had no requests or locks for this long. The group can then be reset or deleted. */
+/** A member leaves after this long with no requests and no locks. The group can then be reset or deleted. */
 const IDLE_MS_MAX = 5000
-/** An empty take request fails if a partition stays unavailable this long. New groups need time to initialize. */
+/** A `take` request without records fails if a partition stays unavailable this long. New groups need time to start. */
 const UNAVAILABLE_MS_MAX = 5000
 const IDLE_CHECK_MS = 1000
 
@@ -48,7 +48,7 @@ export class QueueMember {
   #busyAtMs: number
   #obstacle: { readonly why: string; readonly sinceMs: number } | undefined
   #timer: Timer
-  /** The number of locks at the last fetch round or idle check. */
+  /** The number of locks that were held during the last fetch round or idle check. */
   locksHeld = 0
 
   constructor(options: MemberOptions) {
@@ -58,7 +58,7 @@ export class QueueMember {
     this.#timer = options.node.scheduler.after(IDLE_CHECK_MS, this.#checkIdle)
   }
 
-  /** A failed member serves no more take requests, but its receipts remain valid. */
+  /** A failed member no longer serves `take` requests, but its receipts remain valid. */
   get hasFailed(): boolean {
     return this.#hasFailed
   }
@@ -103,7 +103,7 @@ export class QueueMember {
     this.#busyAtMs = this.#nowMs
   }
 
-  /** Requests never time out during a round. Otherwise the records acquired for them would lose a delivery attempt. */
+  /** Requests never time out during a round. Otherwise their acquired records would waste a delivery attempt. */
   async #round(takers: readonly Taker[]): Promise<void> {
     const wanted = takers.reduce((sum, { recordsMax }) => sum + recordsMax, 0)
     const leftMs = this.#obstacle === undefined ? Math.min(...takers.map(({ endMs }) => endMs)) - this.#nowMs : Infinity

@@ -13,7 +13,7 @@ import { receiptText } from './receipts.ts'
 
 const WAIT_MS_DEFAULT = 20_000
 const WAIT_MS_MAX = 60_000
-/** Limits pending take requests, so that connections remain available for acknowledgements, streams and Prometheus. */
+/** Limits pending `take` requests, so that connections remain free for acknowledgements, streams and Prometheus. */
 const countTake = concurrencyLimit(({ connectionsMax }) => Math.floor(0.4 * connectionsMax), 'takes')
 
 /** Responds with one JSON line per record, or with an empty body if there are none. */

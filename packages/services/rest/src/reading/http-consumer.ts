@@ -21,7 +21,7 @@ export const unpackLimits = { bytesMax: 16 << 20, headersMax: 10_000 }
 const slice = { records: 500, bytes: 256 << 10 }
 const settings = { fetchBytesMax: 512 << 10, bufferedMsMax: 1000, leadersAgeMsMax: 1000, waitsForLeaders: true }
 
-/** A consumer for an HTTP client. It limits its use of the broker's event loop and memory to a fair share. */
+/** A consumer for an HTTP client. It uses no more than a fair share of the broker's event loop and memory. */
 export class HttpConsumer extends Consumer {
   readonly #node: HttpRequest['node']
 

@@ -21,7 +21,7 @@ const SCHEMAS_MAX = 100
 /** One line of JSON, or the reason why decoding failed. */
 export type Decoded = Result<string, string>
 
-/** Schema details that accompany the JSON. A producer needs them to encode the JSON back to the same bytes. */
+/** Schema details that accompany the JSON. A producer needs them to reproduce the original bytes from the JSON. */
 interface SchemaNote {
   readonly id: number
   /** The Protobuf message type, unless it is the first one in the schema. */

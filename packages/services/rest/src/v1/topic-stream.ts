@@ -18,13 +18,13 @@ import { recordsAsJson } from './record-json.ts'
 
 /** How often a stream checks whether its topic has gained partitions or has been deleted. */
 const TOPIC_AGE_MS_MAX = 1000
-/** Each event id lists all partitions, so topics with more partitions get fewer records per event-loop iteration. */
+/** Each event id lists all partitions. The more partitions, the fewer records are sent per event-loop iteration. */
 const ID_OFFSETS_PER_TURN = 20_000
 
 export interface StreamPlan extends ReadOptions {
   readonly topic: Topic
   readonly start: readonly FetchPosition[]
-  /** Undefined if the stream tails the topic. */
+  /** Undefined if the stream keeps following the topic. */
   readonly ends: Offsets | undefined
 }
 
@@ -103,7 +103,7 @@ export class TopicStream {
     const { group, topic, start } = this.#plan
     if (group === undefined) {
       this.#consumer.assign(start)
-      // Send the position now. Otherwise a client that reconnects before its first record would resume too far ahead.
+      // Send the position now. Otherwise a client that reconnects before it receives a record would skip records.
       return send({ event: 'start', id: this.#id(offsetsOf(start)), data: '{}' })
     }
     this.#subscription = await this.#consumer.subscribe({

@@ -151,7 +151,7 @@ export class ConsumerInstance {
     this.#syncWhileIdle()
   }
 
-  /** Commits only if the client asked to close. A client that vanished may not have processed its last records. */
+  /** Commits only if the client requested the close. A client that vanished may not have processed its last records. */
   async close({ confirmed }: { readonly confirmed: boolean }): Promise<void> {
     this.#isClosed = true
     this.#endRead()
@@ -189,7 +189,7 @@ export class ConsumerInstance {
     for (const position of positions) this.#committed.delete(partitionText(position))
   }
 
-  /** Handles a rebalance between reads, so that new members need not wait. On failure, the next read retries. */
+  /** Handles a rebalance between reads, so that new members do not have to wait. If it fails, the next read retries. */
   #syncWhileIdle(): void {
     this.exclusively(async () => (this.#isProcessing ? undefined : this.#subscription?.sync())).catch(this.#logFailure)
   }

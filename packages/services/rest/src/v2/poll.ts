@@ -8,7 +8,7 @@ import { Page } from './page.ts'
 
 export const TIMEOUT_MS_DEFAULT = 1000
 export const TIMEOUT_MS_MAX = 60_000
-/** After the first records arrive, the response waits this long for more. Other leaders may still be responding. */
+/** After the first records arrive, the request waits this long for more, because other leaders may be slower. */
 const LINGER_MS = 100
 
 export interface PollOptions {

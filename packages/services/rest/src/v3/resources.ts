@@ -66,7 +66,7 @@ export const getRoute = (row: Row, find: Handler<object>): Route =>
 interface Collection<Item> {
   readonly kind: string
   readonly path: string
-  /** For the reference page: 'the partitions of a topic'. */
+  /** The description on the reference page, for example 'the partitions of a topic'. */
   readonly what: string
   readonly permission: string
   /** Gives an item's path relative to the list, and maps each path parameter to a field of the item. */

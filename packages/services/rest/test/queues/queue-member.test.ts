@@ -109,7 +109,7 @@ test('returns an error instead of an empty response while a partition is unavail
   expect(waiting.got).toMatchObject({ status: 503, message: expect.stringContaining('jobs-1: no state') })
 })
 
-test('stays in the group until 5 s after the last worker has stopped waiting or holding a record', async () => {
+test('stays in the group for 5 s after the last worker stops waiting for or holding a record', async () => {
   const { time, consumer, member, worker, deliver } = story()
   await worker(1, 60_000)
   time.advance(30_000)
@@ -133,7 +133,7 @@ test('reports a fatal error to all waiting workers', async () => {
   expect([...workers.map(({ got }) => got), member.hasFailed]).toEqual([refusal, refusal, true])
 })
 
-test('does not starve a medium-priority topic when the topics above and below it are busy', async () => {
+test('does not starve a medium-priority topic when higher-priority and lower-priority topics are busy', async () => {
   const topics = ['urgent', 'normal', 'bulk']
   const { consumer, worker, deliver } = story({ topics, priority: topics })
   const firsts = []

@@ -10,9 +10,9 @@ const line = (receipt: string) => JSON.stringify({ receipt, value: { receipt: 'o
 
 test.each([
   ['lines', `${first}\r\n${second}\n`],
-  ['lines joined by curl', first + second],
+  ['lines that curl has concatenated', first + second],
   ['complete records', `${line(first)}\n${line(second)}\n`],
-  ['complete records joined by curl', line(first) + line(second)],
+  ['complete records that curl has concatenated', line(first) + line(second)],
   ['repetitions', `${first} ${second} ${first}`]
 ])('finds the receipts in %s', async (_, body) => {
   expect(await receiptsIn(Buffer.from(body))).toEqual(receipts)

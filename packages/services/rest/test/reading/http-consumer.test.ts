@@ -82,7 +82,7 @@ test('returns each record once and in order despite failed fetches, leader chang
   )
 })
 
-test('an unresponsive leader does not delay the consumer, which fetches again only after its buffer is empty', async () => {
+test('an unresponsive leader does not delay the consumer, and the next fetch waits until the buffer is empty', async () => {
   const { fetches, take } = reading()
   await take(1)
   fetches.find(({ broker }) => broker === 2)!.answer()
@@ -140,7 +140,7 @@ function withStorageErrors(fails: (elapsedMs: number, offset: number) => boolean
   return { consumer, read, elapsedMs }
 }
 
-test('fails after 15 s of storage errors even if the timeout is shorter, but recovers after a seek', async () => {
+test('fails after 15 s of storage errors, even if the timeout is shorter, and recovers after a seek', async () => {
   const { consumer, read, elapsedMs } = withStorageErrors((_, offset) => offset === 0)
   const failure = { status: 500, code: 50002, message: expect.stringMatching(/offset 0 .*`gregor why t-0`/) }
   await expect(read()).rejects.toMatchObject(failure)

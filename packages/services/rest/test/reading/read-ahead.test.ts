@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { ReadAhead } from '../../src/reading/read-ahead.ts'
 
-test('evicts the holders that have been idle longest but never the current holder', () => {
+test('evicts the holders that have been idle the longest, but never evicts the current holder', () => {
   const forgotten: string[] = []
   const holder = (name: string) => ({ dropBuffered: () => forgotten.push(name) })
   const [a, b, c] = [holder('a'), holder('b'), holder('c')]

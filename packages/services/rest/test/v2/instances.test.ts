@@ -31,7 +31,7 @@ test("a deleted instance's timer cannot close a new instance that has the same n
   expect(time.timerCount).toBe(0)
 })
 
-test('limits the number of instances, and closes all of them on shutdown', async () => {
+test('limits the number of instances and closes them all on shutdown', async () => {
   const { instances, closed, add } = table()
   for (let count = 0; count < INSTANCES_MAX; count++) add(String(count))
   expect(() => add('more')).toThrow('Delete unused ones')

@@ -53,7 +53,7 @@ test('does not duplicate a batch whose response was lost', async () => {
   expect(state.log).toEqual(['a', 'b'])
 })
 
-test('does not mistake the batch after a timed-out batch for a duplicate', async () => {
+test('does not treat the next batch as a duplicate after a batch has timed out', async () => {
   const { state, write } = leader()
   state.responsesToLose = Infinity
   expect(await write('a')).toEqual([

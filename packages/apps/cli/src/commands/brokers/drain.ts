@@ -22,7 +22,7 @@ export interface DrainOptions {
 
 const POLL_INTERVAL_MS = 2000
 const SAMPLES_MAX = 30
-/** The reasons for stuck replicas are polled less often, because each request makes the controller compute a plan. */
+/** Asks less often why replicas are stuck, because each request makes the controller compute a plan. */
 const REASONS_INTERVAL_MS = 30_000
 /** If all remaining replicas are stuck for this long, an operator has to intervene. */
 const STUCK_TIMEOUT_MS = 30_000
@@ -36,7 +36,7 @@ export async function drain(session: TerminalSession, id: number, options: Drain
   const watch = new DrainWatch(session, id)
   if (options.wait && options.json !== true) return follow(session, id, watch)
   const first = await watch.poll()
-  // Computing a rate needs two samples.
+  // Two samples are needed to compute a rate.
   if (options.json === true && first.moving > 0) await session.pause(POLL_INTERVAL_MS)
   return report(options.json === true && first.moving > 0 ? await watch.poll() : first, watch)
 }

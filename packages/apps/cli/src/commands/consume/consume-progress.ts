@@ -1,6 +1,6 @@
 import { type FetchPosition, partitionText } from '@gregor/client'
 
-/** Counts offsets if the range is known, so that compacted records count as done. Otherwise counts printed records. */
+/** Counts offsets if the range is known, so that compacted records are included. Otherwise counts printed records. */
 export class ConsumeProgress {
   readonly total: number | undefined
   readonly #positions: Map<string, number> | undefined

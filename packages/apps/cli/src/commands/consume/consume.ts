@@ -15,7 +15,7 @@ import { startOffsets } from './start-offsets.ts'
 import { ConsumeProgress } from './consume-progress.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
 
-/** If no records arrive, a commit that is due is delayed by at most this long. */
+/** If no records arrive, this is the longest that a pending commit is delayed. */
 const POLL_MS = 200
 
 export interface ConsumeOptions extends Omit<PrintOptions, 'terminal'> {

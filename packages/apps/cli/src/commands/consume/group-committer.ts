@@ -56,7 +56,7 @@ export class GroupCommitter {
     })
   }
 
-  /** Handles rebalances and commits when due. Returns false if the member has partitions and is at the end of them. */
+  /** Handles rebalances and commits if necessary. Returns false if it has partitions and has read them to the end. */
   async sync(): Promise<boolean> {
     await this.#subscription!.sync()
     if (this.#context.clock.monotonicMs() - this.#committedAtMs >= COMMIT_INTERVAL_MS) await this.#commit()
@@ -96,7 +96,7 @@ export class GroupCommitter {
     this.#uncommitted.clear()
   }
 
-  /** Reports rebalances, so that the user knows why records stop arriving or come from other partitions. */
+  /** Reports rebalances, so that the user knows why records stop arriving or start to come from other partitions. */
   #checkAndReport(topicIds: readonly string[]): void {
     const { group, topic } = this.#options
     if (topicIds.some((id) => id !== topic.id)) {

@@ -22,7 +22,7 @@ const neverCopied = [
   'unclean.leader.election.enable'
 ]
 
-/** The result includes any config that Gregor would reject. Otherwise MirrorMaker could not create the topic. */
+/** Includes any config that Gregor would reject, because MirrorMaker could not create a topic with it. */
 export function excludedConfigs(topics: readonly KafkaTopic[]): string[] {
   const rejected = topics
     .flatMap(({ configs }) => configs)

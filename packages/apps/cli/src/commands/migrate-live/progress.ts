@@ -9,7 +9,7 @@ export interface TopicProgress {
   readonly name: string
   readonly partitions: number
   readonly missingPartitions: number
-  /** The number of Kafka offsets that may still need copying, including markers, aborted records and gaps. */
+  /** The number of Kafka offsets that may still have to be copied, including markers, aborted records and gaps. */
   readonly behind: number
 }
 
@@ -90,7 +90,7 @@ async function groupsProgress(
     const missing = inKafka.filter(
       (at) => at.offset > starts.get(partitionText(at))! && !translated.has(partitionText(copyOf(at)))
     )
-    // A group without an offset starts at the first record.
+    // A group that has no offset starts at the first record.
     const resumed = inKafka.map(copyOf).map((at) => ({ ...at, offset: translated.get(partitionText(at)) ?? 0 }))
     found.push({
       id,

@@ -102,7 +102,7 @@ function explained(error: LongLineError, topic: string, { lines, compression }: 
 async function* queued(session: TerminalSession, writing: Writing): AsyncGenerator<Block> {
   const { topic, partitions, producer, options } = writing
   const parser = new LineParser(options)
-  // Records without a key go to the same partition for one block of input. The next block uses the next partition.
+  // Within one block of input, all keyless records go to the same partition. The next block uses the next partition.
   let sticky = session.clock.wallMs() % partitions
   for await (const lines of session.lines(lineBytesMax(writing))) {
     const records = parser.recordsOf(lines, session.clock.wallMs())

@@ -20,10 +20,10 @@ import { OffsetForLeaderEpochApi } from '@gregor/protocol/messages/offset-for-le
 const NO_OFFSET = -1
 
 /**
- * Makes redrive resumable. Sending jobs and marking their dead letters are separate steps, and a transaction cannot
- * make them atomic, because share groups read aborted records by default. Instead, a run saves a partition's end offset
- * as a checkpoint before it first writes to that partition, and removes the checkpoint when it finishes. A run that
- * finds a checkpoint reads from there to learn which jobs were already sent.
+ * Makes a redrive resumable. Sending jobs and marking their dead letters are separate steps. A transaction cannot make
+ * them atomic, because share groups read aborted records by default. Instead, a run saves a partition's end offset as a
+ * checkpoint before it first writes to that partition, and removes the checkpoint when it finishes. If a run finds a
+ * checkpoint, it reads from that offset to learn which jobs were already sent.
  */
 export class RedriveProgress {
   readonly sentBefore = new Set<string>()

@@ -33,7 +33,7 @@ export interface RedriveOptions {
   readonly execute?: boolean
 }
 
-/** A dead letter, with a reason if it is skipped. `sentBefore` means that an interrupted run already sent it. */
+/** A dead letter and, if it is skipped, the reason. `sentBefore` means that an interrupted run already sent it. */
 interface Planned {
   readonly letter: DeadLetter
   /** Undefined if the dead letter contains no copy of the job and the original record has been deleted. */
@@ -110,8 +110,8 @@ class Redrive {
       if (this.totals.shown.length === 0) await this.#deadLetters.checkMarking()
       await this.#send(chunk)
       add(this.totals, chunk)
-      // If the dead letter of a rejected job cannot be requeued, stop marking dead letters, or that one would be
-      // skipped. From then on, only the checkpoints show what was sent.
+      // If the dead letter of a rejected job cannot be requeued, stop marking dead letters. Otherwise that dead letter
+      // would be skipped. From then on, only the checkpoints show what was sent.
       isMarking &&= await this.#requeueRejected(chunk)
       if (isMarking) await this.#deadLetters.markRedriven(chunk.map(({ letter }) => letter))
     }

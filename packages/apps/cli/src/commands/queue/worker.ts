@@ -33,7 +33,7 @@ export interface WorkerParts {
   readonly isEmpty: () => Promise<boolean>
 }
 
-/** The number of attempts per result. `unconfirmed` means that the acknowledgement was rejected or got no response. */
+/** The number of attempts with each result. `unconfirmed` means that the acknowledgement was rejected or unanswered. */
 export type Tally = Record<'accepted' | 'released' | 'rejected' | 'unconfirmed', number>
 
 type WorkerSession = Pick<Session, 'clock' | 'pause' | 'remark' | 'stopping'>
@@ -134,7 +134,7 @@ export class Worker {
     this.#report(delivery, { ending, tookMs }, await consumer.acknowledge(delivery.lock, verdictOf(ending)))
   }
 
-  /** After a lock is lost, the broker can deliver more jobs with the same key. They wait for the running command. */
+  /** If a lock is lost, the broker can deliver more jobs with the same key. Those jobs wait for the running command. */
   async #runInOrder(delivery: Delivery): Promise<Ending> {
     const { group, program, ordersByKey } = this.#parts
     const run = (): Promise<Ending> =>

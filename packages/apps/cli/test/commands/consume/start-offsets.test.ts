@@ -23,7 +23,7 @@ async function startIn(start: number, end: number, from: string): Promise<number
 }
 
 test.each([1e9, 5e9, 5e10, 5e11, 5e12, 5e13, 5e14, 5e15])(
-  'treats numbers near %d as offsets if the log has reached such offsets',
+  'treats numbers near %d as offsets if the log has offsets that high',
   async (start) => {
     for (const offset of [start - 5, start, start + 90, start + 500])
       expect(await startIn(start, start + 100, String(offset))).toBe(offset)

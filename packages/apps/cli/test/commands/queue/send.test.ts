@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { timeHeaders } from '../../../src/commands/queue/send.ts'
 import { timeSpan } from '../../../src/program/shared.ts'
 
-test('starts a delay when each job is read, but does not shift an absolute time', () => {
+test('counts a relative delay from when each job is read, but leaves an absolute time unchanged', () => {
   const headersAt = timeHeaders({ delay: 500, expiresAt: '1970-01-01T00:01:00Z' }, 1000)
   expect(headersAt(7000)).toEqual([
     ['deliver-at', '7500'],

@@ -6,7 +6,7 @@ import type { LocalBrokerLayout } from '../layout.ts'
 
 /** Each request needs a timeout, because a frozen broker accepts connections but does not respond. */
 const RESPONSE_TIMEOUT_MS = 2_000
-/** Polling more often would take CPU time that the brokers need to start. */
+/** More frequent polling would take CPU time away from the brokers while they start. */
 const POLL_INTERVAL_MS = 100
 
 /** Polls a broker until it is ready. Rejects if the process exits. On timeout, rejects with the last response. */

@@ -48,7 +48,7 @@ export function startProcess(
     ask: async (url: string) => (child.connected ? requests.ask(url) : undefined),
     handOver: (socket: Socket, first: Buffer) => {
       if (!isReady || !child.connected) return false
-      // Destroying the socket here closes only this process's descriptor.
+      // Destroying the socket here only closes this process's descriptor.
       child.send({ type: 'connection', first } satisfies ToProcess, socket, { keepOpen: true }, () => socket.destroy())
       return true
     }

@@ -6,7 +6,7 @@ const directory = new URL(
   import.meta.url
 )
 
-/** Returns a gzip-compressed file of the console, or undefined if there is no file with this name. */
+/** Returns one of the console's files, gzip-compressed, or undefined if no file has this name. */
 export async function readConsoleFile(name: string): Promise<Buffer | undefined> {
   if (!/^\w[\w.-]{0,100}$/.test(name)) return undefined
   return readFile(new URL(`${name}.gz`, directory)).catch((error: NodeJS.ErrnoException) => {

@@ -8,13 +8,13 @@ interface ThrottlePolicy {
   readonly sliceBytes: number
 }
 
-/** The burst is large enough to load one page without throttling. */
+/** The burst allowance is large enough to load one page without throttling. */
 const alone: ThrottlePolicy = { share: 1 / 5, burstMs: 150, sliceBytes: SLICE_BYTES }
-/** While producers are active, slices must be rare enough not to affect the p99 latency of their requests. */
+/** While producers are active, slices must be read rarely enough that the p99 produce latency is not affected. */
 const withProducers: ThrottlePolicy = { ...alone, share: 1 / 30 }
-/** A search runs for a long time, so it gets no burst. Its slices are also too small to affect latency noticeably. */
+/** A search runs for a long time, so it may not burst. It uses small slices, which barely affect latency. */
 const searchWithProducers: ThrottlePolicy = { ...withProducers, burstMs: 0, sliceBytes: SLICE_BYTES / 4 }
-/** A slice that takes longer than this is assumed to have been waiting rather than working. */
+/** If reading a slice takes longer than this, the time is assumed to be spent on waiting rather than on work. */
 const SLICE_MS_MAX = 50
 
 export interface Worked {
@@ -30,14 +30,14 @@ export interface Pacing {
   readonly sliceBytes: number
 }
 
-/** Throttles readers in proportion to how long their slices take. A busy broker therefore throttles them more. */
+/** Throttles readers in proportion to how long each slice takes to read, so a busy broker throttles them more. */
 export class Throttle {
   /** How much more work is allowed before the next delay. Negative if readers have exceeded their share. */
   #creditMs = alone.burstMs
   #countedMs = -Infinity
   #recordsIn = 0
 
-  /** Accounts for a finished slice, and returns the throttle for the next one. */
+  /** Records the cost of a finished slice, and returns the throttle for the next one. */
   after({ startMs, endMs, recordsIn, isSearch }: Worked): Pacing {
     const beside = isSearch ? searchWithProducers : withProducers
     const policy = recordsIn > this.#recordsIn ? beside : alone

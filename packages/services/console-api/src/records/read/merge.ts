@@ -32,7 +32,7 @@ interface Lane {
 export class Merge {
   readonly #lanes: ReadonlyMap<number, Lane>
   readonly #order: ScanOrder
-  /** The row limit for one read: twice a partition's even share, so that few rows are held back. */
+  /** The row limit for one read. It is twice the average per partition, so that few rows are held back. */
   readonly #share: number
   #rowsLeft: number
   #reachedMs: number | undefined

@@ -5,12 +5,12 @@ import { Scan, type Sift } from './scan.ts'
 const ROWS_MAX = 50
 const BYTES_MAX = 4 << 20
 
-/** Tails partitions. During a burst, returns only the newest records and the range that was skipped. */
+/** Follows the end of partitions. During a burst, returns only the newest records and the range that was skipped. */
 export class Tail {
   readonly #positions: Map<number, number>
   readonly #sift: Sift
 
-  /** A partition without a position starts at the first end offset observed for it. */
+  /** A partition that has no position starts at the first end offset that is observed for it. */
   constructor(positions: ReadonlyMap<number, number>, sift: Sift) {
     this.#positions = new Map(positions)
     this.#sift = sift

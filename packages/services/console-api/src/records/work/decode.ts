@@ -50,7 +50,7 @@ function whyNotText(data: Buffer): string | undefined {
   return data.includes(0) ? 'has zero bytes' : undefined
 }
 
-/** Formats bytes as in `00 1f a0`. */
+/** Formats bytes in hex, for example `00 1f a0`. */
 export const hexText = (data: Buffer): string => data.toString('hex').replaceAll(/..(?!$)/g, '$& ')
 
 /** Renders the decoded data, truncated to `lengthMax` characters. */

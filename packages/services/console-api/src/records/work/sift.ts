@@ -9,9 +9,9 @@ import type { Matches } from './filter.ts'
 /** A row shows at most ROW_LENGTH characters of its key and value combined. */
 const KEY_LENGTH = 80
 const ROW_LENGTH = 300
-/** Once a slice has decompressed to more than this many bytes, processing stops after the current batch. */
+/** Processing stops after the current batch once the decompressed size of a slice exceeds this many bytes. */
 const openedBytesMax = 8 * SLICE_BYTES
-/** Records are buffered to reverse their order. This is the most that are buffered from one batch. */
+/** Records are buffered so that their order can be reversed. This limits the number buffered from one batch. */
 const HELD_MAX = 50_000
 /** The header limit for one record. A header takes two bytes in the log, but about a hundred in memory. */
 const HEADERS_MAX = 10_000
@@ -24,7 +24,7 @@ export interface SiftOptions {
   readonly matches: Matches
 }
 
-/** Filters the records of a slice, starting from one end. */
+/** Filters the records of a slice, in forward or reverse order. */
 export function sift(slice: Slice, { order, rowsMax, batchBytesMax, decode, matches }: SiftOptions): Sifted {
   const { span } = slice
   const isForward = order === 'oldest'

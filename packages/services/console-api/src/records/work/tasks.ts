@@ -34,7 +34,7 @@ export interface Task {
 
 export interface Done {
   readonly result: Result<JobResults[Job['kind']], string>
-  /** Schemas that the worker does not have yet and that would improve the result. */
+  /** Schemas that the worker lacks. With them, it could produce a better result. */
   readonly wanted: readonly SchemaTag[]
 }
 

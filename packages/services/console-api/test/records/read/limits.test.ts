@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { Throttle, ScanSlots } from '../../../src/records/read/limits.ts'
 
-/** A reader whose slices take 2 ms, while producers write `recordsPerMs` records per millisecond. */
+/** A reader that takes 2 ms per slice while producers write `recordsPerMs` records per millisecond. */
 function readerOf(recordsPerMs: number, isSearch: boolean) {
   const throttle = new Throttle()
   const reader = {
@@ -20,9 +20,9 @@ function readerOf(recordsPerMs: number, isSearch: boolean) {
 }
 
 test.each([
-  ['a page read on an idle broker', 0, false, 1 / 5],
-  ['a search on an idle broker', 0, true, 1 / 5],
-  ['a page read on a busy broker', 10, false, 1 / 30]
+  ['reading a page on an idle broker', 0, false, 1 / 5],
+  ['searching on an idle broker', 0, true, 1 / 5],
+  ['reading a page on a busy broker', 10, false, 1 / 30]
 ])('%s starts at full speed but is throttled if it keeps running', (_, recordsPerMs, isSearch, share) => {
   const reader = readerOf(recordsPerMs, isSearch)
   reader.work(50)

@@ -52,14 +52,14 @@ describe('opening a record', () => {
     expect(result).toMatchObject(ok({ value: { text: '"a"' }, headerCount: 1, draft: { headers: [] } }))
   })
 
-  test('fills in the form without data loss, even if the record is displayed as text', async () => {
+  test('fills in the form without losing data, even if the record is displayed as text', async () => {
     const { result } = await run([hex('61 ff')], { readAs: { key: 'text', value: 'text' } })
     expect(result).toMatchObject(
       ok({ value: { text: 'a\ufffd' }, draft: { key: { isNull: true }, value: { text: '61 ff' } } })
     )
   })
 
-  test('limits the text to 256 KiB, and the row to 300 characters', async () => {
+  test('truncates the text to 256 KiB and the row to 300 characters', async () => {
     const values = [Buffer.alloc(300_000, 'x')]
     expect((await run(values)).result).toMatchObject(
       ok({ value: { isCut: true, text: 'x'.repeat(256 << 10) }, draft: null })
@@ -71,12 +71,12 @@ describe('opening a record', () => {
 })
 
 describe('filtering a slice', () => {
-  test('asks for the unknown schemas in order of frequency', async () => {
+  test('requests the most frequent unknown schemas first', async () => {
     const { wanted } = await run(['0000000007', '0000000008', '0000000008', '0000000000'].map(hex), { job: sifting })
     expect(wanted).toEqual([{ id: 8 }, { id: 7 }])
   })
 
-  test('skips a batch that is too large, and reports it', async () => {
+  test('skips and reports a batch that is too large', async () => {
     const { result } = await run([Buffer.alloc(2000), hex('61')], { job: sifting, batchBytesMax: 1000 })
     expect(result).toMatchObject(
       ok({ notes: [expect.stringContaining('Offsets 0 to 0 of partition 0 were skipped')], edge: 1 })

@@ -113,7 +113,7 @@ function DeleteUser({ name, acls }: DeletedUser) {
   )
 }
 
-/** Deletes the user before the ACLs. An undo restores the ACLs first. The user's Deny rules thus always apply. */
+/** Deletes the user before the ACLs, and an undo restores the ACLs first. This way, Deny rules always apply. */
 async function deleteUser({ name, acls }: DeletedUser): Promise<void> {
   async function undo(): Promise<void> {
     await addAcls(acls)

@@ -45,7 +45,7 @@ export function Configs({ keys = /^/, ...owner }: ConfigOwner & { readonly keys?
 }
 
 function ConfigTable({ owner, list }: { readonly owner: ConfigOwner; readonly list: ConfigList }) {
-  // A snapshot of the row from when the dialog opened. It is used to detect concurrent changes.
+  // A snapshot of the row, taken when the dialog opened. It is used to detect concurrent changes.
   const edited = useSignal<ConfigRow | undefined>(undefined)
   const search = query.value.get('search') ?? ''
   const onlySet = query.value.has('set')

@@ -30,7 +30,7 @@ function Lag({ lag, scheduled }: BehindProps) {
   )
 }
 
-/** Shows the age of the oldest unread record. For a share group, that is the oldest record that awaits a worker. */
+/** Shows the age of the oldest unread record. In a share group, that is the oldest record waiting for a worker. */
 export function Behind({ lag, lagSeconds, isPartial = false, scheduled }: BehindProps) {
   if (lag === null) return <Dash />
   if (lagSeconds === null || (lagSeconds === 0 && isPartial)) return <span class="muted">Unknown</span>

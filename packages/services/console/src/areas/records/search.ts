@@ -14,7 +14,7 @@ export interface SearchState extends Pick<ScanProgress, 'rows' | 'notes' | 'rest
 
 const NOTES_MAX = 5
 
-/** Runs the scans that fill one page. When a scan stops, its rows are kept and the next scan continues its range. */
+/** Runs the scans that fill one page. When a scan stops, its rows are kept and the next scan resumes from there. */
 export class Search {
   readonly state: Signal<SearchState>
   readonly #topic: string

@@ -10,7 +10,7 @@ export interface ChangedLine {
 type Compared = Pick<SchemaText, 'schema' | 'references'>
 
 const CONTEXT_LINES = 8
-/** The cost of a diff grows with the square of this limit. Beyond it, the whole schema is shown as replaced. */
+/** The cost of a diff grows with the square of this limit. Above the limit, the whole schema is shown as replaced. */
 const MAX_EDIT_LENGTH = 1000
 
 export function changedLines(before: Compared, after: Compared): ChangedLine[] {

@@ -9,7 +9,7 @@ const healths: Readonly<Record<PartitionHealth, readonly [Tone, string]>> = {
   offline: ['bad', 'No leader']
 }
 
-/** Sorts the worst first. */
+/** Sorts the least healthy partitions first. */
 export const healthRank = (health: PartitionHealth): number => -Object.keys(healths).indexOf(health)
 
 export function Health({ health }: { readonly health: PartitionHealth }) {

@@ -21,7 +21,7 @@ test('no ACL is created while a required name is missing', () => {
   expect(aclsFor(needs.transactional, form({ topic: 'orders', transactionalId: 'pay' }))).toHaveLength(2)
 })
 
-test('a name is ignored if the selected purpose does not use it', () => {
+test('a name is ignored if the selected use case does not need it', () => {
   expect(aclsFor(needs.writes, form({ topic: 'orders', group: 'billing' }))).toMatchObject([
     { operation: 'Write', name: 'orders' }
   ])

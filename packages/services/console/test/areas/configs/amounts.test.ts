@@ -12,7 +12,7 @@ test.each([
   expect(withoutUnit(key, typed)).toBe(value)
 })
 
-test('an amount is shown with a unit only if that is easier to read', () => {
+test('an amount is shown with a unit only if the unit makes it easier to read', () => {
   const texts = ['604800000', '-1', '9223372036854775807', '0'].map((value) => amountText('retention.ms', value))
   expect(texts).toEqual(['7 d', 'no limit', 'no limit', undefined])
 })
