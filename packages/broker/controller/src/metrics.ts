@@ -1,6 +1,6 @@
 import { defineMetrics } from '@gregor/base'
 
-/** Controller metrics. If a metric also exists in Kafka, it has the name that the common exporter rules give it. */
+/** Controller metrics. A metric that also exists in Kafka is named according to the common exporter rules. */
 export const controllerMetrics = defineMetrics({
   active: {
     name: 'kafka_controller_kafkacontroller_activecontrollercount',

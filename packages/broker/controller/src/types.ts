@@ -27,12 +27,12 @@ export interface IsrChange {
   readonly isr: readonly IsrMember[]
   /**
    * Set if the broker's own replica is damaged, whether or not it is the leader. Until the replica has caught up with
-   * another leader, it must not be the leader, in the ISR or eligible. `isr` is empty in such a request.
+   * another leader, it must not lead, be in the ISR or be eligible to lead. `isr` is empty in such a request.
    */
   readonly withdraw?: boolean
-  /** Set if the broker is the leader and is low on disk space. A replica in `isr` that has space should take over. */
+  /** Set if the broker is the leader and is low on disk space. A replica in `isr` with free space should take over. */
   readonly handOver?: boolean
-  /** Set if the broker is the leader and needs at least this leader epoch. Nothing else changes. */
+  /** Set if the broker is the leader and needs the leader epoch to be at least this high. Nothing else changes. */
   readonly leaderEpochMin?: LeaderEpoch
 }
 
@@ -58,7 +58,7 @@ export type TierChange = { readonly topicId: TopicId } & (
       readonly kind: 'empty' | 'swept' | 'forget'
     }
   | {
-      /** Adopts a topic that a lost cluster had deleted. The topic is treated as if it had just been deleted. */
+      /** Adopts a topic that was deleted in a cluster that has since been lost. It is treated as newly deleted. */
       readonly kind: 'keep'
       readonly manifest: TopicManifest
     }
@@ -83,11 +83,11 @@ export interface ForwardedFrom {
 export interface ForwardOptions {
   readonly timeoutMs: number
   readonly from: ForwardedFrom
-  /** Called on a retry. An earlier attempt may have taken effect, and the response describes only the last one. */
+  /** Called on a retry. An earlier attempt may have taken effect, but the response describes only the last attempt. */
   readonly onResent?: (() => void) | undefined
 }
 
-/** No active controller responded in time. The change may still have taken effect. */
+/** No active controller responded in time. The change may have taken effect anyway. */
 export class ControllerUnavailableError extends Error {
   override readonly name = 'ControllerUnavailableError'
 }
@@ -98,7 +98,7 @@ export class ControllerUnavailableError extends Error {
  * controller rejects the request.
  */
 export interface ControllerClient {
-  /** Forwards a client's admin request. Topics created by an earlier attempt are reported as created. */
+  /** Forwards a client's admin request. If an earlier attempt created a topic, it is still reported as created. */
   forward<Request, RequestInput, Response, ResponseInput>(
     api: Api<Request, RequestInput, Response, ResponseInput>,
     version: number,
@@ -150,13 +150,13 @@ export interface ControllerNode {
   readonly image: MetadataImage
   /** Listeners are called in the order in which they were added. Returns a function that unsubscribes. */
   onDelta(listener: DeltaListener): () => void
-  /** Whether this node is the active controller, which leads the quorum and has applied all earlier terms' entries. */
+  /** Whether this node is the active controller: it leads the quorum and has applied all entries of earlier terms. */
   readonly isActive: boolean
   /** The leader of the quorum as known to this node, or NO_BROKER if unknown. */
   readonly leaderId: BrokerId
   /** The state of this member of the quorum; undefined until it has loaded its log. */
   readonly quorumStatus: RaftStatus | undefined
-  /** Explains why the quorum needs an operator to elect a leader, and what to do. Undefined if no reason is known. */
+  /** Explains why the quorum cannot elect a leader without an operator, and what to do. Undefined if not known. */
   readonly whyQuorumIsLost: string | undefined
   /** Reports the balancer's state and next moves. Returns undefined unless this node is the active controller. */
   balance(): Promise<BalanceReport> | undefined

@@ -2,18 +2,18 @@ import type { ConfigurationsImage } from '@gregor/config'
 import { type ConfigRecord, configRecord } from './records.ts'
 import type { MetadataImage } from './types.ts'
 
-/** A feature of the cluster (KIP-584) with the levels that this version supports. */
+/** A feature of the cluster (KIP-584), together with the levels that this version supports. */
 export interface Feature {
   readonly name: string
   readonly minLevel: number
   readonly maxLevel: number
   /**
    * The feature's level in the first release. This value never changes. It applies until another level is set, so a
-   * newer version never enables anything that older nodes do not support. It is also the maximum level of nodes that do
-   * not report their features.
+   * newer version never enables anything that older nodes do not support. Nodes that do not report their features
+   * support at most this level.
    */
   readonly firstLevel: number
-  /** The initial level in a new cluster, if it is higher than `firstLevel` and the initial voters support it. */
+  /** The initial level in a new cluster. It applies if it exceeds `firstLevel` and the initial voters support it. */
   readonly foundingLevel?: number
   /** The level cannot be changed, because other state would have to change with it. */
   readonly fixed?: true
@@ -40,7 +40,7 @@ export const features: readonly Feature[] = [
     foundingLevel: 1,
     adds: { 1: 'assign groups and transactions to coordinators as Kafka does' }
   },
-  /** Address ranges as ACL hosts, KIP-1276. An earlier version would store a Deny for a range but not enforce it. */
+  /** Address ranges as ACL hosts (KIP-1276). An earlier version would store a Deny for a range but not enforce it. */
   {
     name: 'gregor.acl.version',
     minLevel: 0,
@@ -122,7 +122,7 @@ export function finalizedLevel(image: Pick<MetadataImage, 'configOverrides'>, { 
   return Number(image.configOverrides(RESOURCE_TYPE, name).get(key) ?? firstLevel)
 }
 
-/** If this version does not support the finalized level of some feature, returns `name level` for that feature. */
+/** Returns `name level` for a feature whose finalized level this version does not support, if there is one. */
 export function unsupportedFeature(image: ConfigurationsImage): string | undefined {
   for (const feature of features) {
     const level = finalizedLevel(image, feature)

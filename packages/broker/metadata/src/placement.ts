@@ -10,7 +10,7 @@ export interface PlacementRequest {
   /** The brokers that may get replicas; not empty. */
   readonly brokers: readonly PlacementBroker[]
   readonly partitionCount: number
-  /** At most the number of brokers. */
+  /** Must not exceed the number of brokers. */
   readonly replicationFactor: number
   /** A random start position, so that single-partition topics do not all land on the same broker. */
   readonly start: number

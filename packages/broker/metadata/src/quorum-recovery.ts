@@ -51,7 +51,7 @@ export function stateSinceRecoveryRecord(broker: BrokerId, state: BrokerState): 
 }
 
 /**
- * Whether a broker has not been in service since the last recovery. Its logs may be missing from the recovered
+ * Whether a broker has been out of service ever since the last recovery. Its logs may be missing from the recovered
  * metadata, so it must not delete a log just because the metadata does not list it.
  */
 export function isUncheckedSinceRecovery(image: Image, broker: BrokerId): boolean {

@@ -2,7 +2,7 @@ import { BrokerId, PartitionIndex, TopicId } from '@gregor/base'
 import type { ConfigRecordInput } from '@gregor/rpc'
 
 /**
- * A partition reassignment (KIP-455). While it runs, the partition's `replicas` are the target replicas in order,
+ * A partition reassignment (KIP-455). While it runs, the partition's `replicas` lists the target replicas in order,
  * followed by the replicas being removed.
  */
 export interface Reassignment {
@@ -11,7 +11,7 @@ export interface Reassignment {
   readonly target: readonly BrokerId[]
 }
 
-/** Starts, changes or (if `reassignment` is undefined) ends a reassignment. Accompanies the partition's record. */
+/** Starts, changes or (if `reassignment` is undefined) ends a reassignment. Written with the partition's record. */
 export interface ReassignmentRecord {
   readonly type: 'reassignment'
   readonly topicId: TopicId

@@ -8,7 +8,7 @@ import { type ConfigRecord, configRecord } from './records.ts'
  */
 export const SCRAM_RESOURCE_TYPE = 1_002
 
-/** A name that no user can have. Its config holds the cluster's secret. */
+/** A name that no user can have. The config with this name holds the cluster's secret. */
 const nobody = ''
 const secretKey = 'secret'
 

@@ -53,7 +53,7 @@ describe('a reassignment in the metadata image', () => {
     expect(image.reassignments.size).toBe(0)
   })
 
-  test('is dropped when the topic is deleted, even if the version that deletes the topic does not remove it', () => {
+  test('is dropped when the topic is deleted, even if the deleting version does not remove reassignments', () => {
     const image = new MetadataStore()
     image.replay(1, [...created, move(reassignment)])
     image.replay(2, [{ type: 'removeTopic', topicId }])

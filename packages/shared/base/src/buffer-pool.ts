@@ -17,8 +17,8 @@ interface Block {
 
 /**
  * Permission to use a pooled buffer. The buffer is reused once all of its leases have been released. Releasing is
- * optional: a buffer with an unreleased lease is never reused, and is garbage-collected like any other. Code that does
- * not know when its last view of the buffer goes away must therefore keep the lease.
+ * optional: a buffer with an unreleased lease is never reused and is garbage-collected like any other. If code cannot
+ * tell when its last view of the buffer goes away, it must keep the lease.
  */
 export class Lease {
   readonly #block: Block
@@ -49,13 +49,13 @@ export class Lease {
 }
 
 /**
- * Reuses the buffers that hold record data. V8 marks the entire heap after every 64 MB of buffers that outlive the young
- * generation, which would take a quarter of a busy broker's CPU time (ADR 0023).
+ * Reuses the buffers that hold record data. V8 marks the entire heap after every 64 MB of buffers that outlive the
+ * young generation. Without a pool, that would take a quarter of a busy broker's CPU time (ADR 0023).
  */
 export class BufferPool {
-  /** The limit for unused buffers. */
+  /** The maximum total size of unused buffers. */
   idleBytesMax = 16 * 1024 * 1024
-  /** If true, each released buffer is overwritten, so that tests notice any use after release. */
+  /** If true, each released buffer is overwritten, so that tests detect any use-after-release. */
   poisons = false
   /** Called with the size of each buffer that is taken, which is a measure of the record traffic. */
   onTake: ((bytes: number) => void) | undefined
@@ -79,7 +79,7 @@ export class BufferPool {
     return new Lease({ bytes: reused ?? Buffer.allocUnsafeSlow(size), pool: this, leases: 0 })
   }
 
-  /** Called by the last lease of a buffer. */
+  /** Called when the last lease of a buffer is released. */
   recycle(bytes: Buffer): void {
     if (this.poisons) bytes.fill(POISON)
     if (bytes.length > POOLED_BYTES_MAX) return
@@ -90,7 +90,7 @@ export class BufferPool {
     while (this.#idleBytes > this.idleBytesMax) this.#dropOne()
   }
 
-  /** Call this regularly. Drops as much memory as has stayed unused for some seconds, and returns that amount. */
+  /** Call this regularly. Frees the memory that has been unused for several seconds and returns the amount. */
   trim(nowMs: number): number {
     if (nowMs - this.#trimmedMs < TRIM_MS) return 0
     const before = this.#idleBytes
@@ -100,7 +100,7 @@ export class BufferPool {
     return before - this.#idleBytes
   }
 
-  /** Drops from the size that uses the most memory, so that sizes from an earlier workload cannot fill the pool. */
+  /** Drops a buffer of the size that uses the most memory, so that an earlier workload cannot fill the pool. */
   #dropOne(): void {
     let largest = 0
     let largestBytes = 0

@@ -1,7 +1,7 @@
 /** Kafka's Long.MAX_VALUE, rounded to the nearest double. */
 export const NO_LIMIT = 2 ** 63
 
-/** The burst allowed after an idle period. Without it, timers that fire slightly late would lower the rate. */
+/** The burst that is allowed after an idle period. Without it, slightly late timers would lower the rate. */
 const BURST_MS = 50
 
 /**

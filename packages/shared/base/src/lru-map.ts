@@ -1,4 +1,4 @@
-/** A bounded map. When it is full, it evicts the entry that was set longest ago. */
+/** A bounded map. When it is full, it evicts the least recently set entry. */
 export class LruMap<Value> {
   readonly #sizeMax: number
   readonly #entries = new Map<string, Value>()

@@ -7,7 +7,7 @@
 export interface Clock {
   /** Fractional milliseconds since an arbitrary origin. Never decreases. Use it for durations and deadlines. */
   monotonicMs(): number
-  /** Milliseconds since 1970. May jump, so use it only for record timestamps, display and `untilNextTick`. */
+  /** Milliseconds since 1970. It can jump, so use it only for record timestamps, display and `untilNextTick`. */
   wallMs(): number
 }
 
@@ -17,7 +17,7 @@ export interface Random {
   bytes(count: number): Uint8Array
 }
 
-/** A timer that has been set; `cancel` is idempotent. */
+/** A pending timer. `cancel` is idempotent. */
 export interface Timer {
   cancel(): void
 }

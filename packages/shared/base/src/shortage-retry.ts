@@ -41,7 +41,7 @@ export class ShortageRetry {
     this.#options = options
   }
 
-  /** Sets a deadline `ms` from now. Work that is still waiting at the deadline fails with its original error. */
+  /** Sets a deadline `ms` from now. Any work that is still waiting then fails with its original error. */
   waitUpTo(ms: number): void {
     this.#untilMs = this.#options.clock.monotonicMs() + ms
   }
@@ -51,7 +51,7 @@ export class ShortageRetry {
     return [...this.#waiting.values()].map(({ code, where, advice }) => ({ code, where, advice }))
   }
 
-  /** Whether work at `where` is waiting because of one of `codes`. This lookup is cheap. */
+  /** Whether work at `where` is blocked by an error with one of `codes`. This lookup is cheap. */
   isWaiting(where: string, codes: readonly TransientErrorCode[]): boolean {
     return this.#waiting.size > 0 && codes.some((code) => this.#waiting.has(keyOf({ code, where })))
   }

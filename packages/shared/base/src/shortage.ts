@@ -47,7 +47,7 @@ export function transientErrorCode(error: unknown): TransientErrorCode | undefin
   return transientErrorCode(cause) ?? codes.find((passes) => isNamedIn(String(message), passes))
 }
 
-/** LevelDB reports the error text, but Node workers report the code: "Worker initialization failure: EMFILE". */
+/** LevelDB reports the error's text, but Node workers report its code: "Worker initialization failure: EMFILE". */
 function isNamedIn(message: string, code: TransientErrorCode): boolean {
   return message.includes(transientErrors[code].text) || message.endsWith(`: ${code}`)
 }

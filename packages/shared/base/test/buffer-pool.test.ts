@@ -18,7 +18,7 @@ describe('BufferPool', () => {
     expect(lease.bytes.includes(1)).toBe(false)
   })
 
-  test('rounds a size up by at most half', () => {
+  test('rounds a size up by at most 50 percent', () => {
     fc.assert(
       fc.property(fc.integer({ min: 4096, max: POOLED_BYTES_MAX }), (bytes) => {
         const { length } = new BufferPool().take(bytes).bytes
@@ -62,13 +62,13 @@ describe('BufferPool', () => {
     )
   })
 
-  test('does not keep a buffer above the maximum size', () => {
+  test('does not keep a buffer that exceeds the maximum size', () => {
     const pool = new BufferPool()
     pool.take(POOLED_BYTES_MAX + 1).release()
     expect(pool.idleBytes).toBe(0)
   })
 
-  test('makes space for a new size when it is full of another size', () => {
+  test('makes space for a buffer of a new size when it is full of buffers of another size', () => {
     const pool = new BufferPool()
     pool.idleBytesMax = 256 * KIBIBYTE
     for (const lease of Array.from({ length: 4 }, () => pool.take(64 * KIBIBYTE))) lease.release()
@@ -77,7 +77,7 @@ describe('BufferPool', () => {
     expect(pool.take(4 * KIBIBYTE).bytes).toBe(small.bytes)
   })
 
-  test('drops the memory that was not needed for ten seconds', () => {
+  test('frees memory that has been unused for ten seconds', () => {
     const pool = new BufferPool()
     for (const lease of Array.from({ length: 4 }, () => pool.take(64 * KIBIBYTE))) lease.release()
     expect(pool.trim(10_000)).toBe(0)

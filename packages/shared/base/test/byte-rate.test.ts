@@ -17,7 +17,7 @@ describe('ByteRate', () => {
     }
   )
 
-  test('allows more bytes after the delay that it returned', () => {
+  test('allows more bytes once the returned delay has passed', () => {
     const rate = new ByteRate(1000, 0)
     rate.spend(5000, 0)
     const waitMs = rate.waitMs(0)

@@ -4,7 +4,7 @@ import { untilNextTick } from '../src/index.ts'
 const at = (wallMs: number) => ({ monotonicMs: () => 7.25, wallMs: () => wallMs })
 
 describe('the next tick', () => {
-  test('is aligned to a multiple of the period in wall-clock time for every caller', () => {
+  test('falls on a multiple of the period in wall-clock time, so it is the same for every caller', () => {
     expect([1_000_000, 1_000_037, 1_000_100].map((ms) => ms + untilNextTick(at(ms), 200))).toEqual([
       1_000_200, 1_000_200, 1_000_200
     ])

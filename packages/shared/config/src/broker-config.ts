@@ -23,13 +23,13 @@ export interface UnknownKey {
 }
 
 export interface ParsedBrokerConfig {
-  /** Invalid values are left at their defaults, so the node must not start if there are `problems`. */
+  /** A key with an invalid value gets its default, so the node must not start if there are `problems`. */
   readonly config: BrokerConfig
   readonly problems: readonly ConfigProblem[]
   readonly unknown: readonly UnknownKey[]
 }
 
-/** Parses and validates `server.properties`. Required keys and cross-key rules are checked by the server. */
+/** Parses and validates `server.properties`. The server checks the required keys and the rules that span keys. */
 export function parseBrokerConfig(entries: ReadonlyMap<string, string>): ParsedBrokerConfig {
   const values: Record<string, unknown> = { ...defaultBrokerConfig }
   const problems: ConfigProblem[] = []

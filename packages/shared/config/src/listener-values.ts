@@ -45,12 +45,12 @@ export function ownListenerValues(
   return own
 }
 
-/** Returns the name that sets this scope's key in the file, for messages. Undefined if the key is unset or empty. */
+/** Returns the name under which the file sets this key, for use in messages. Undefined if it is unset or empty. */
 export function nameInForce({ explicit }: BrokerConfig, scope: ListenerScope, key: string): string | undefined {
   return inheritedNames(scopedName(scope, key)).find((name) => (explicit.get(name) ?? '').trim() !== '')
 }
 
-/** Returns the names that set a key for this scope only, in order of precedence. */
+/** Returns the names that set a key only within this scope, in order of precedence. */
 function scopedNames({ name, scope }: ConfigKey, { listener, mechanism }: ListenerScope): string[] {
   const ofListener = scopedName({ listener }, name)
   if (scope !== 'mechanism' || mechanism === undefined) return [ofListener]

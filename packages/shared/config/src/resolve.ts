@@ -22,7 +22,7 @@ export interface ConfigSynonym {
   readonly source: ConfigSource
 }
 
-/** A key's effective value, and the sources that set the key, in order of precedence. */
+/** A key's effective value, and the sources that set the key. The sources are in order of precedence. */
 export interface ConfigEntry {
   readonly key: ConfigKey
   readonly name: string
@@ -101,7 +101,7 @@ function entry(key: ConfigKey, synonyms: readonly ConfigSynonym[]): ConfigEntry 
   return { key, name: key.name, value, source, synonyms }
 }
 
-/** Returns the broker's value for a topic key, in the topic key's unit. The first synonym that is set wins. */
+/** Returns the broker's value for a topic key, in that key's unit. Uses the first synonym that is set. */
 function brokerSetting(
   key: ConfigKey,
   sources: BrokerConfigSources
@@ -116,7 +116,7 @@ function brokerSetting(
   return undefined
 }
 
-/** Returns the override that the topic, group or subscription itself has. */
+/** Returns the override that is set on the topic, group or subscription itself. */
 function ownSetting(key: ConfigKey, overrides: ReadonlyMap<string, string>, source: ConfigSource): ConfigSynonym[] {
   const text = overrides.get(key.name)
   return text === undefined ? [] : [{ name: key.name, value: shown(key, text), source }]

@@ -22,7 +22,7 @@ test('metrics, interval.ms: a subscription specifies which metrics are sent and 
   ])
 })
 
-test('match: a client is selected if every expression matches the entire value', () => {
+test('match: a client is selected if each expression matches its entire value', () => {
   const isMeant = (match: string): boolean => subscriptions({ s: { match } })[0]!.matches(client)
   expect(isMeant('client_id=flights-.*,client_software_version=4\\..*')).toBe(true)
   expect(isMeant('client_id=flights-.*,client_software_name=librdkafka')).toBe(false)

@@ -32,7 +32,7 @@ function config(entries: Readonly<Record<string, string>> = {}): BrokerConfig {
   return parseBrokerConfig(new Map(Object.entries(entries))).config
 }
 
-/** The config sources of broker 1 with this file and these dynamic settings. */
+/** Returns the config sources of broker 1, given a config file and dynamic settings. */
 function sources(
   file: Readonly<Record<string, string>> = {},
   dynamic: Readonly<Record<string, Readonly<Record<string, string>>>> = {}
@@ -91,7 +91,7 @@ describe('a config file', () => {
     ])
   })
 
-  test('the errors list the allowed values for each invalid value and suggest a fix for a misspelled key', () => {
+  test('the errors list the allowed values for an invalid value, and they suggest a fix for a misspelled key', () => {
     const text = { 'num.partitions': 'many', 'min.insync.replicas': '0', 'num.patitions': '3', zzz: '1' }
     const { problems, unknown } = parseBrokerConfig(new Map(Object.entries(text)))
     expect(problems).toEqual([
@@ -132,7 +132,7 @@ describe('a per-listener key', () => {
   const valueOf = (key: string, scope: ListenerScope): unknown =>
     (listenerValues(config(file), scope) as unknown as Record<string, unknown>)[key]
 
-  test('overrides the broker-wide key but is overridden by a per-mechanism key', () => {
+  test('takes precedence over the broker-wide key, but not over a per-mechanism key', () => {
     expect(valueOf('ssl.client.auth', { listener: 'EXTERNAL' })).toBe('required')
     expect(valueOf('ssl.client.auth', { listener: 'two.parts' })).toBe('requested')
     expect(valueOf('ssl.client.auth', { listener: 'INTERNAL' })).toBe('none')
@@ -157,7 +157,7 @@ describe('a per-listener key', () => {
     expect(reported('listener.name.external.num.partitions', '3')).toEqual([[], ['num.partitions']])
   })
 
-  test('is described with its fallback names, as in Kafka', () => {
+  test('is described together with its fallback names, as in Kafka', () => {
     const from = sources(file, { '1': { 'listener.name.external.ssl.client.auth': 'requested' } })
     expect(listenerKeysIn(from)).toEqual(Object.keys(file).filter((name) => name.startsWith('listener')))
     const { value, source, synonyms } = resolveBrokerEntry('listener.name.external.ssl.client.auth', from)!
@@ -199,7 +199,7 @@ describe('a topic config', () => {
     expect(retention(undefined, sources())).toEqual(['604800000', 5])
   })
 
-  test('its description lists every source that sets it, starting with the effective one', () => {
+  test('is described with every source that sets it, starting with the effective one', () => {
     const { synonyms } = resolveTopicEntry(
       topicKeys['retention.ms'],
       new Map([['retention.ms', '1']]),
@@ -243,7 +243,7 @@ describe('a broker config', () => {
     expect(check('log.retention.ms', 'x')).toMatchObject({ ok: false })
   })
 
-  test('is dynamic if it is dynamic in Apache Kafka', () => {
+  test('is dynamic whenever Apache Kafka treats it as dynamic', () => {
     // In Gregor, changing these keys requires a restart, because a broker opens its listeners only once.
     const fixed = ['listener.security.protocol.map', 'listeners']
     const dynamic = [...allBrokerKeys.values()].filter((key) => key.dynamic === true && key.own !== true)
@@ -251,7 +251,7 @@ describe('a broker config', () => {
     expect(names.toSorted()).toEqual(kafkaDynamicKeys.filter((name) => !fixed.includes(name)))
   })
 
-  test('its description includes its source, but no value if the key is unset', () => {
+  test('is described with its source, and without a value if the key is unset', () => {
     expect(resolveBrokerEntry('num.partitions', sources({ 'num.partitions': '4' }))).toMatchObject({
       value: '4',
       source: 4

@@ -3,7 +3,7 @@ import { crc32c as nativeCrc32c } from '@node-rs/crc32'
 /** The polynomial in reflected bit order, so the highest bit represents x^0. */
 const POLYNOMIAL = 0x82f6_3b78
 
-/** Below this size, such as for a header or a single small record, JavaScript is faster than a call to native code. */
+/** Below this size, JavaScript is faster than a native call. Examples are a header or a single small record. */
 const NATIVE_BYTES_MIN = 192
 
 /**
@@ -53,7 +53,7 @@ export function combineCrc32c(first: number, second: number, secondBytes: number
 function multiply(left: number, right: number): number {
   let product = 0
   let shifted = right | 0
-  // Use masks instead of branches, because the processor would mispredict half of them.
+  // Use masks instead of branches, because the CPU would mispredict half of the branches.
   for (let rest = left | 0; rest !== 0; rest <<= 1) {
     product ^= shifted & (rest >> 31)
     shifted = (shifted >>> 1) ^ (POLYNOMIAL & -(shifted & 1))

@@ -12,7 +12,7 @@ describe('error table', () => {
     for (const { name, message } of ERRORS) expect(message === '').toBe(name === 'NONE')
   })
 
-  test('finds an error by its code, and treats an unknown code as UNKNOWN_SERVER_ERROR', () => {
+  test('looks up errors by code and treats an unknown code as UNKNOWN_SERVER_ERROR', () => {
     expect(errorInfo(6)).toMatchObject({ name: 'NOT_LEADER_OR_FOLLOWER', retriable: true })
     expect(errorInfo(10)).toMatchObject({ name: 'MESSAGE_TOO_LARGE', retriable: false })
     expect([-2, 137, 1.5].map((code) => errorInfo(code).name)).toEqual(Array(3).fill('UNKNOWN_SERVER_ERROR'))

@@ -50,7 +50,7 @@ export function changedConf(conf: ConfState, change: ConfChange): ConfState | st
   return { ...target, votersOutgoing: conf.voters, autoLeave: change.transition !== 'jointExplicit' }
 }
 
-/** Computes the incoming configuration. A demoted voter stays in learnersNext as long as it is still a voter. */
+/** Computes the incoming configuration. A demoted member stays in learnersNext until it stops being a voter. */
 function steppedConf(conf: ConfState, change: ConfChange): ConfState {
   const voters = new Set(conf.voters)
   const learners = new Set(conf.learners)

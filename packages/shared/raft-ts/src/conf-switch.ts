@@ -9,7 +9,7 @@ import { becomeFollower } from './roles.ts'
 import { askToCampaign, endTransfer } from './transfer.ts'
 import { type ConfState, type Entry, type NodeId, noNode, type SnapshotMeta } from './types.ts'
 
-/** Returns the membership after a committed change. An invalid change means that the log belongs to another group. */
+/** Returns the membership after a committed change. If the change is invalid, the log belongs to another group. */
 export function confAfter(conf: ConfState, { index, data }: Pick<Entry, 'index' | 'data'>): ConfState {
   return applied(conf, { index, change: decodeConfChange(data) })
 }
@@ -80,7 +80,7 @@ function stepDownAfterRemoval(core: Core, leader: LeaderState): void {
     if ((leader.progress.get(id)?.match ?? -1) > (leader.progress.get(best)?.match ?? -1)) best = id
   }
   if (best !== noNode) {
-    // That voter may not know yet that the change is committed, and must apply it before it campaigns.
+    // That voter must apply the change before it campaigns, but it may not know yet that the change is committed.
     broadcastAppend(core, leader)
     askToCampaign(core, best)
   }

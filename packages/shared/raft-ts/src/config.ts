@@ -38,7 +38,7 @@ export interface RaftConfig {
   readonly inflightMessagesMax?: number
   /** Maximum bytes in flight to one member. Default 16 MiB. */
   readonly inflightBytesMax?: number
-  /** Maximum bytes that a leader has accepted but not yet committed. Default 64 MiB. */
+  /** The maximum number of bytes that a leader may have accepted but not yet committed. Default 64 MiB. */
   readonly uncommittedBytesMax?: number
   /** Maximum size of one proposed entry. Default 8 MiB. */
   readonly entryBytesMax?: number

@@ -41,7 +41,7 @@ type WithoutSender<Message> = Message extends RaftMessage
   ? Omit<Message, 'from' | 'term'> & { readonly term?: number }
   : never
 
-/** A message that the core has created. `send` adds the sender, and also the term if it is missing. */
+/** A message that the core has created. `send` fills in the sender and, if it is missing, the term. */
 export type Outgoing = WithoutSender<RaftMessage>
 
 /** The state of one member. It is plain data, which the other modules in this directory operate on. */
@@ -61,14 +61,14 @@ export interface Core {
   conf: ConfState
   /** The membership as of the applied index. */
   appliedConf: ConfState
-  /** The membership changes that the driver has been given to apply, in order. */
+  /** The membership changes that have been handed to the driver to be applied, in order. */
   readonly confChanges: { readonly index: number; readonly change: ConfChange }[]
-  /** The term of the leader's request to campaign. It is set while the campaign waits for membership changes. */
+  /** The term in which the leader asked this member to campaign. Set while the campaign awaits membership changes. */
   askedToCampaignIn: number
   /** Ticks since the last leader contact or campaign start. A leader counts ticks since its last quorum check. */
   electionElapsed: number
   heartbeatElapsed: number
-  /** Randomized on each role change, from electionTicks to 2 * electionTicks - 1 (Raft §5.2). */
+  /** A random value from electionTicks to 2 * electionTicks - 1, redrawn on each role change (Raft §5.2). */
   electionTimeout: number
   /** Multiplies the timeouts for detecting an unresponsive leader or quorum (`RaftNode.setPatience`). */
   patience: number

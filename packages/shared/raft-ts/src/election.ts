@@ -31,7 +31,7 @@ function startPreVote(core: Core): void {
   concludePreVote(core)
 }
 
-/** Starts a new term and requests votes. With `transfer`, voters may say yes even if the leader is active. */
+/** Starts a new term and requests votes. With `transfer`, voters may grant them even if the leader is active. */
 function startElection(core: Core, { transfer }: { readonly transfer: boolean }): void {
   becomeCandidate(core)
   const { lastIndex, lastTerm } = ownEnd(core)

@@ -8,7 +8,7 @@ export function handleAppend(core: Core, message: AppendMessage): void {
   const { from, prevIndex, prevTerm, entries } = message
   // A correct leader never sends non-contiguous entries, so ignore this message as malformed.
   if (entries.some(({ index }, position) => index !== prevIndex + 1 + position)) return
-  // Committed entries are known to match, and need not be compared again.
+  // Committed entries are known to match, so they need not be compared again.
   if (prevIndex < log.committed) return accept(core, from, log.committed)
   const previous = { index: prevIndex, term: prevTerm }
   if (!log.matches(previous)) return refuse(core, from, previous)

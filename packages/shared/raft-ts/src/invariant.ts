@@ -1,4 +1,4 @@
-/** Indicates a bug in the core or its driver. Let it terminate the process, because continuing could damage the log. */
+/** Indicates a bug in the core or its driver. Do not catch this error, because continuing could damage the log. */
 export class RaftInvariantError extends Error {
   override readonly name = 'RaftInvariantError'
 }

@@ -61,8 +61,8 @@ function handleRejection(core: Core, { message, progress }: AppendResponse): voi
   const { hintIndex, hintTerm } = message
   const hint = hintTerm > 0 ? core.log.lastOfTerm({ index: hintIndex, term: hintTerm }).index : hintIndex
   const isNews = progress.rejected(message.index, hint)
-  // This is most likely a stale response. But the member may instead have lost its log, and now reject entries that it
-  // once acknowledged. Another append will show which is the case.
+  // This is most likely a stale response. But it is also possible that the member has lost its log and now rejects
+  // entries that it once acknowledged. Another append will show which is the case.
   if (isNews || progress.state === 'replicate') sendAppend(core, message.from, progress)
 }
 
@@ -76,7 +76,7 @@ function handleAcceptance(core: Core, leader: LeaderState, { message, progress }
   continueTransfer(core, leader, from)
 }
 
-/** Resumes replication. The member's log is correct up to its match index, whichever snapshot it installed. */
+/** Resumes replication. The member's log is correct up to its match index, no matter which snapshot it installed. */
 function settle(core: Core, progress: Progress): void {
   if (progress.state === 'replicate') progress.freeInflight()
   else if (progress.state === 'probe' || progress.match + 1 >= core.log.firstIndex()) progress.becomeReplicate()

@@ -10,7 +10,7 @@ export interface InitialState {
 }
 
 /**
- * The core's synchronous view of the durable log, maintained by the driver. It contains at least everything that
+ * The core's synchronous view of the durable log. The driver maintains it. It contains at least everything that
  * `persisted` has acknowledged, and may also contain the writes of later Readies. Invariant: firstIndex() <=
  * lastIndex() + 1.
  */

@@ -57,7 +57,7 @@ export interface AppendMessage extends Envelope {
 }
 
 /**
- * If the append was accepted, the sender's log durably matches the leader's up to `index`. If it was rejected, `index`
+ * If the append was accepted, the sender's durable log matches the leader's up to `index`. If it was rejected, `index`
  * is the rejected prevIndex, and the leader may skip to `hintIndex`. That is the largest index in the sender's log
  * whose term (`hintTerm`) is at most the rejected prevTerm.
  */

@@ -16,7 +16,7 @@ export interface FlowLimits {
  */
 export class Progress {
   state: ProgressState = 'probe'
-  /** The member's log durably matches the leader's up to this index. */
+  /** The member's durable log matches the leader's log up to this index. */
   match = 0
   next: number
   /** Index of the snapshot in flight, or 0 if there is none. */
@@ -115,7 +115,7 @@ export class Progress {
   }
 
   /**
-   * Records that the member rejected an append after index `refused`, and that its log may match up to `hint`. Returns
+   * Records that the member rejected an append that followed index `refused`. Its log may match up to `hint`. Returns
    * false for a stale response to an older append.
    */
   rejected(refused: number, hint: number): boolean {
@@ -135,7 +135,7 @@ export class Progress {
 
   /**
    * If a member rejects entries that it once acknowledged, it has lost part or all of its log. Committed entries stay
-   * committed, but the member does not count towards a quorum until it acknowledges them again (see KAFKA-12181).
+   * committed, but the member does not count toward a quorum until it acknowledges them again (see KAFKA-12181).
    */
   private lostItsLog(hint: number): boolean {
     this.match = 0

@@ -21,7 +21,7 @@ export interface Position {
 export class RaftLog {
   readonly unstable: Unstable
   committed: number
-  /** The last index given to the driver to apply. */
+  /** The last index that was handed to the driver to be applied. */
   handedOut: number
   applied: number
   private readonly storage: LogStorage

@@ -48,7 +48,7 @@ export class RaftNode {
     else tickFollower(this.core)
   }
 
-  /** Handles a message from another member. Stale messages and messages for another member are ignored. */
+  /** Handles a message from another member. Ignores stale messages and messages addressed to someone else. */
   step(message: RaftMessage): void {
     step(this.core, message)
   }
@@ -93,8 +93,8 @@ export class RaftNode {
 
   /**
    * Multiplies two timeouts by `factor` (at least 1): how long a follower tolerates a silent leader, and how long a
-   * leader tolerates a silent quorum. Use this if the driver sees heartbeats arrive late because the machine or network
-   * is slow. The factor may change at any time.
+   * leader tolerates a silent quorum. Use this if heartbeats arrive late because the machine or network is slow. The
+   * factor may change at any time.
    */
   setPatience(factor: number): void {
     invariant(factor >= 1, 'the election timeout factor must be at least 1', { factor })

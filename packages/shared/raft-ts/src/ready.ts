@@ -33,7 +33,7 @@ export interface Ready {
   readonly messages: readonly RaftMessage[]
   /** Messages that depend on a vote, entry or term in this Ready or an earlier one. They wait until it is durable. */
   readonly messagesAfterPersist: readonly RaftMessage[]
-  /** Entries that are committed, and durable on this member. */
+  /** The entries that are both committed and durable on this member. */
   readonly committedEntries: readonly Entry[]
   readonly readStates: readonly ReadState[]
   /** Contexts of reads that were aborted, for example by a loss of leadership. The caller should retry them. */

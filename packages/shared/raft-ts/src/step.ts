@@ -30,7 +30,7 @@ function enterNewerTerm(core: Core, message: RaftMessage): boolean {
       return true
     }
     case 'preVoteResponse':
-      // A grant carries the proposed term, which no member has entered yet.
+      // A granted pre-vote carries the proposed term, which no member has entered yet.
       if (!message.granted) becomeFollower(core, message.term, noNode)
       return true
     case 'append':
@@ -97,7 +97,7 @@ function stepFollower(core: Core, message: RaftMessage): void {
   }
 }
 
-/** The term has a leader, so any campaign in it has failed. */
+/** This term has a leader, so any campaign in this term has failed. */
 function hearLeader(core: Core, { term, from }: RaftMessage): void {
   if (core.state.role !== 'follower' || core.leaderId !== from) becomeFollower(core, term, from)
   else core.electionElapsed = 0

@@ -97,7 +97,7 @@ export interface ReadState {
   readonly index: number
 }
 
-/** Acknowledges the writes of the Ready numbered `ready`. Writes are ordered, so this covers earlier Readies too. */
+/** Acknowledges the writes of Ready number `ready`. Writes are ordered, so this also covers earlier Readies. */
 export interface Persisted {
   readonly ready: number
 }
@@ -155,7 +155,7 @@ export type ProgressState = 'probe' | 'replicate' | 'snapshot'
 export interface MemberStatus {
   readonly id: NodeId
   readonly learner: boolean
-  /** The member's log durably matches the leader's up to this index. */
+  /** The member's durable log matches the leader's log up to this index. */
   readonly matchIndex: number
   readonly nextIndex: number
   readonly state: ProgressState

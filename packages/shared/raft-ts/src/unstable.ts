@@ -13,7 +13,7 @@ export class Unstable {
   offset: number
   entries: Entry[] = []
   snapshot: Snapshot | undefined = undefined
-  /** The last log index that acknowledged writes cover. */
+  /** The last log index that is covered by an acknowledged write. */
   durable: number
   private snapshotTaken = false
   private takenTo: number
@@ -54,7 +54,7 @@ export class Unstable {
     this.writes.overwrittenFrom(index)
   }
 
-  /** Replaces the entire log with a snapshot, which covers the log's entries up to `committed`. */
+  /** Replaces the entire log with a snapshot. The snapshot covers the log's entries up to `committed`. */
   restore(snapshot: Snapshot, committed: number): void {
     this.snapshot = snapshot
     this.snapshotTaken = false

@@ -22,7 +22,7 @@ function leader(options: ConstructorParameters<typeof LoneMember>[0] = {}): Lone
 }
 
 describe('a leadership transfer', () => {
-  test('does not postpone the quorum check if it is requested repeatedly for different targets', () => {
+  test('does not postpone the quorum check even if transfers to different targets are requested repeatedly', () => {
     const member = leader()
     for (let tick = 0; tick < 25; tick += 1) {
       member.node.transferLeadership(2 + (tick % 2))
@@ -168,7 +168,7 @@ describe('a Ready', () => {
 })
 
 describe('a snapshot that a member needs', () => {
-  test('is not sent to a member that has been silent for an election timeout until that member responds', () => {
+  test('is held back if the member has been silent for an election timeout, and sent once it responds', () => {
     const member = leader()
     member.node.propose([new Uint8Array(1)])
     member.sync()
@@ -206,7 +206,7 @@ describe('a snapshot that a member needs', () => {
 describe('a joint configuration', () => {
   const joint = { ...votersOnly([1, 2, 3]), votersOutgoing: [1, 4, 5], autoLeave: true }
 
-  test('a leader steps down if it hears from a majority of only one half', () => {
+  test('a leader steps down if only one half of the configuration has a responding majority', () => {
     const member = new LoneMember({ confState: joint })
     member.lead([2, 3, 4, 5])
     for (let tick = 0; tick < 20; tick += 1) {
@@ -232,7 +232,7 @@ describe('a joint configuration', () => {
     expect(member.take().readStates).toMatchObject([{ context: 7 }])
   })
 
-  test('a new leader exits it once the first entry of the new term is applied', () => {
+  test('a new leader exits the joint configuration once the first entry of its term is applied', () => {
     const member = new LoneMember({ confState: joint })
     member.lead([2, 3, 4, 5])
     for (const id of [2, 4]) member.accept(id, 2)
@@ -243,7 +243,7 @@ describe('a joint configuration', () => {
     expect(member.node.confState()).toEqual(votersOnly([1, 2, 3]))
   })
 
-  test('the leader does not exit it during a leadership transfer', () => {
+  test('the leader does not exit the joint configuration during a leadership transfer', () => {
     const member = new LoneMember({ confState: joint })
     member.lead([2, 3, 4, 5])
     member.node.transferLeadership(2)
@@ -325,7 +325,7 @@ describe('a dropped request', () => {
 })
 
 describe('size limits', () => {
-  test('B11 one oversized entry fails the entire proposal, while many small entries are accepted and sent in batches', () => {
+  test('B11 one oversized entry fails the entire proposal, but many small entries are accepted and sent in batches', () => {
     const member = leader({ config: { entryBytesMax: 50, uncommittedBytesMax: 100, appendBytesMax: 70 } })
     expect(member.node.propose([new Uint8Array(5), new Uint8Array(51)])).toMatchObject({ reason: 'entryTooLarge' })
     expect(member.node.status().lastIndex).toBe(2)

@@ -50,7 +50,7 @@ describe('a membership change', () => {
     )
   })
 
-  test('makes each member exactly one of a voter, a learner, or an outgoing voter that will become a learner', () => {
+  test('gives each member exactly one role: voter, learner, or outgoing voter that will become a learner', () => {
     fc.assert(
       fc.property(changes, (series) => {
         for (const conf of confsThrough(series)) {

@@ -17,7 +17,7 @@ describe('a MemoryLog', () => {
     expect([log.firstIndex(), log.lastIndex(), log.term(0), log.snapshot().index]).toEqual([1, 0, 0, 0])
   })
 
-  test('overwrites entries starting at the first appended index', () => {
+  test('overwrites entries from the first appended index onward', () => {
     const log = new MemoryLog({ confState, entries: entriesOf([1, 1, 1]) })
     log.append(entriesOf([2], 2))
     expect([log.lastIndex(), log.term(2), log.term(3), log.term(4)]).toEqual([3, 1, 2, undefined])
@@ -48,7 +48,7 @@ describe('a MemoryLog', () => {
     expect(() => log.compact({ snapshot: snapshotAt(5, 3) })).toThrow('does not match this log')
   })
 
-  test('can be restored whether its entries start before, at or after the snapshot index', () => {
+  test('can be restored regardless of whether its entries start before, at or after the snapshot index', () => {
     const entries = entriesOf([1, 1, 2, 2])
     for (const first of [0, 1, 2, 3]) {
       const log = new MemoryLog({ snapshot: snapshotAt(4, 2), entries: entries.slice(first) })

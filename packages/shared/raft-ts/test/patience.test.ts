@@ -5,7 +5,7 @@ import { LoneMember } from './support/lone-member.ts'
 const heartbeat: RaftMessage = { type: 'heartbeat', from: 2, to: 1, term: 2, commit: 0, context: 0 }
 
 describe('with a timeout factor of 3 for late heartbeats', () => {
-  test('a follower waits three times as long for a silent leader and ignores candidates in the meantime', () => {
+  test('a follower waits three times as long for a silent leader, and it ignores candidates while it waits', () => {
     const member = new LoneMember({ config: { electionTicks: 10 } })
     member.node.step(heartbeat)
     member.node.setPatience(3)

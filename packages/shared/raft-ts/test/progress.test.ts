@@ -13,7 +13,7 @@ function replicating({ match, sent = match }: { readonly match: number; readonly
 }
 
 describe('Progress', () => {
-  test('while it is probing, it waits for a response after each append', () => {
+  test('waits for a response after each append while it is probing', () => {
     const progress = new Progress(5, limits)
     progress.sent({ count: 2, bytes: 10, commit: 0 })
     expect([progress.isPaused(), progress.next]).toEqual([true, 5])
@@ -21,7 +21,7 @@ describe('Progress', () => {
     expect([progress.isPaused(), progress.next]).toEqual([false, 3])
   })
 
-  test('while it is replicating, it pipelines appends up to the message and byte limits', () => {
+  test('pipelines appends up to the message and byte limits while it is replicating', () => {
     const byMessages = replicating({ match: 4 })
     for (const next of [6, 7, 8]) {
       expect(byMessages.isPaused()).toBe(false)
@@ -38,7 +38,7 @@ describe('Progress', () => {
     expect(byBytes.isFull()).toBe(true)
   })
 
-  test('sends nothing while a snapshot is in flight and resumes afterwards', () => {
+  test('stops sending while a snapshot is in flight and resumes afterwards', () => {
     const progress = replicating({ match: 4 })
     progress.becomeSnapshot(20)
     progress.paused = false

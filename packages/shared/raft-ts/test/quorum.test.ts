@@ -23,7 +23,7 @@ describe('a quorum', () => {
     )
   })
 
-  test('wins a vote with a majority in each half, and loses as soon as either majority is out of reach', () => {
+  test('a vote is won with a majority in each half, and lost as soon as either majority becomes impossible', () => {
     const votes = fc.array(fc.option(fc.boolean()), { minLength: 9, maxLength: 9 })
     fc.assert(
       fc.property(conf, votes, (members, answers) => {

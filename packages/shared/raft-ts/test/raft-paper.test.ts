@@ -103,7 +103,7 @@ describe('§5.2 leader election', () => {
     expect(member.node.status().role).toBe('leader')
   })
 
-  test('a member votes only for the first candidate in a term, and repeats the vote if that candidate asks again', () => {
+  test('a member votes only for the first candidate in a term, and it repeats the vote if that candidate asks again', () => {
     const member = new LoneMember()
     const ask = (from: number): readonly RaftMessage[] => {
       member.node.step({ type: 'vote', from, to: 1, term: 2, lastIndex: 1, lastTerm: 1, transfer: false })
@@ -256,7 +256,7 @@ describe('§5.4 safety', () => {
     { terms: [2, 2], lastIndex: 2, lastTerm: 2, granted: false },
     { terms: [3], lastIndex: 9, lastTerm: 2, granted: false }
   ])(
-    '§5.4.1 a member with log $terms votes for a candidate whose log ends at $lastIndex/$lastTerm: $granted',
+    '§5.4.1 whether a member with log $terms votes for a candidate whose log ends at $lastIndex/$lastTerm: $granted',
     (row) => {
       const member = new LoneMember({ term: 3, terms: row.terms })
       const { lastIndex, lastTerm } = row
@@ -320,7 +320,7 @@ describe('§6 membership', () => {
 describe('§7 snapshots', () => {
   const snapshot = { index: 9, term: 3, confState: votersOnly([1, 2, 4]), data: encode('state') }
 
-  test('a follower replaces its log with a snapshot that is ahead of it', () => {
+  test('a follower replaces its log with a snapshot if the snapshot is ahead of the log', () => {
     const member = new LoneMember({ term: 3, terms: [2, 3] })
     member.node.step({ type: 'snapshot', from: 2, to: 1, term: 4, snapshot })
     const ready = member.take()
@@ -331,7 +331,7 @@ describe('§7 snapshots', () => {
     expect(member.node.confState().voters).toEqual([1, 2, 4])
   })
 
-  test('a follower immediately accepts the entries that follow a snapshot but applies them only once the snapshot is durable', () => {
+  test('a follower accepts the entries after a snapshot immediately, but does not apply them until the snapshot is durable', () => {
     const member = new LoneMember()
     member.node.step({ type: 'snapshot', from: 2, to: 1, term: 4, snapshot })
     member.take()
@@ -353,7 +353,7 @@ describe('§7 snapshots', () => {
 })
 
 describe('thesis §9.6 and §4.2.3, non-disruptive elections', () => {
-  test('a pre-vote is granted to a candidate with an up-to-date log without changing the term or the vote', () => {
+  test('granting a pre-vote to an up-to-date candidate changes neither the term nor the vote', () => {
     const member = new LoneMember()
     member.node.step({ type: 'preVote', from: 2, to: 1, term: 2, lastIndex: 1, lastTerm: 1 })
     expect(member.sync()).toMatchObject([{ type: 'preVoteResponse', term: 2, granted: true }])

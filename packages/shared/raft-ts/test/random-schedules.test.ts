@@ -6,7 +6,7 @@ import { SimCluster, type SimClusterOptions } from './support/sim-cluster.ts'
 import type { SimNode } from './support/sim-node.ts'
 
 /**
- * One event in a schedule. A number selects a member or message, modulo the count. `leader` selects only among the
+ * One event in a schedule. A number selects a member or message, modulo the count. `leader` restricts the choice to the
  * current leaders, if there are any. `side` is a bit set of the members on one side of a network partition.
  */
 type Event =
@@ -42,7 +42,7 @@ const faults: fc.WeightedArbitrary<Event>[] = [
   { weight: 3, arbitrary: fc.record({ type: is('restart'), who, keepState: fc.boolean() }) }
 ]
 
-/** Without these events, schedules would rarely get beyond elections. */
+/** Without these events, a schedule would rarely get past the first elections. */
 const works: fc.WeightedArbitrary<Event>[] = [
   { weight: 6, arbitrary: fc.record({ type: is('work', 'workUnwritten'), side, amount: fc.nat(60) }) },
   { weight: 4, arbitrary: fc.record({ type: is('elect'), side, who, amount: fc.nat(40) }) },

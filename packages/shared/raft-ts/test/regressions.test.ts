@@ -60,7 +60,7 @@ describe('bugs found in other implementations', () => {
     expect(member.node.status()).toMatchObject({ durableIndex: 4, appliedIndex: 3 })
   })
 
-  test('B5 a single-member group commits only durable entries, and keeps them after a crash', () => {
+  test('B5 a single-member group commits only durable entries, so they survive a crash', () => {
     const member = new LoneMember({ voters: [1] })
     member.lead([])
     member.node.propose([new Uint8Array(1)])
@@ -159,7 +159,7 @@ describe('a member that restarts', () => {
     expect(node.takeReady().committedEntries).toEqual(entriesOf([2, 2], 2))
   })
 
-  test('starts with the applied membership, and picks up later changes as they are reapplied', () => {
+  test('starts with the applied membership and picks up later changes as they are reapplied', () => {
     const log = new MemoryLog({
       confState: votersOnly([1, 2]),
       hardState: { term: 2, vote: -1, commit: 3 },

@@ -9,7 +9,7 @@ import { Scenario } from './support/scenario.ts'
 const directory = new URL('scenarios/', import.meta.url)
 const separator = '----'
 
-/** Runs a scenario, and returns its text with the actual output of each command. */
+/** Runs a scenario and returns its text, with the actual output of each command filled in. */
 function replay(text: string): string {
   const scenario = new Scenario()
   return text

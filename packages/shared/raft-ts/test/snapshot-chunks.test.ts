@@ -40,7 +40,7 @@ describe('a snapshot in chunks', () => {
     ])
   })
 
-  test('is discarded if a chunk is missing, has the wrong size or belongs to another snapshot, but can be sent again', () => {
+  test('is discarded if a chunk is missing, has the wrong size or belongs to another snapshot (it can then be resent)', () => {
     const chunks = [...snapshotChunks(messageOf(Uint8Array.of(1, 2, 3)), 1)]
     const [start, middle, end] = chunks as [SnapshotChunk, SnapshotChunk, SnapshotChunk]
     const assembler = new SnapshotAssembler({ snapshotBytesMax: 10 })

@@ -1,6 +1,6 @@
 import type { Finding } from './language.ts'
 
-/** The maximum number of findings. More would not be useful, and each pair of types stores its own list. */
+/** The maximum number of findings. More findings would not help, and each pair of types stores its own list. */
 export const FINDINGS_MAX = 20
 
 /** Compares each pair of types once. To end recursion, a pair is assumed compatible while it is being compared. */

@@ -15,7 +15,7 @@ export function shortestFloat(value: number): number {
   return value
 }
 
-/** JSON has no NaN or infinities, so they become strings. Some parsers read `-0` as 0, but preserve `-0.0`. */
+/** JSON has no NaN or infinities, so they become strings. Some parsers read `-0` as 0 but preserve `-0.0`. */
 export function printFloat(kind: FloatKind, value: number): string {
   if (Object.is(value, -0)) return '-0.0'
   return Number.isFinite(value) ? String(kind === 'float' ? shortestFloat(value) : value) : `"${value}"`
@@ -38,7 +38,7 @@ export function exactFloat(kind: FloatKind, text: string): number | undefined {
   return isShortest || isRounded(typed, stored) ? stored : undefined
 }
 
-/** Languages round ties differently, so both neighbours are accepted. */
+/** Programming languages round ties differently, so both neighboring values are accepted. */
 function isRounded(typed: DecimalNumber, value: number): boolean {
   const exact = parseDecimal(value.toExponential(DIGITS_MAX))!
   const scale = -Math.min(typed.exponent, exact.exponent)

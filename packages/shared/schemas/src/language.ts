@@ -27,7 +27,7 @@ interface Description {
 }
 
 export interface Comparison {
-  /** The names by which messages refer to the two schemas, such as "the new schema" and "version 3". */
+  /** The names that error messages use for the two schemas, such as "the new schema" and "version 3". */
   readonly readerName: string
   readonly writerName: string
   readonly readerIsNew: boolean

@@ -99,7 +99,7 @@ export interface DecodedPayload {
   readonly text: string
   /** Protobuf only: the full name of the message, or undefined for the first message in the schema. */
   readonly message: string | undefined
-  /** Whether the text encodes back to the original bytes. It may not, for example if map entries are reordered. */
+  /** Whether encoding the text gives the original bytes. It might not, for example if map entries are reordered. */
   readonly isReversible: boolean
 }
 
@@ -117,7 +117,7 @@ export interface SchemaService {
   /** Returns the text unchanged if the schema type does not support the format. */
   format(source: SchemaSource, format: SchemaFormat): Promise<Outcome<string>>
   decode(source: SchemaSource, payloads: readonly Payload[], options?: DecodeOptions): Promise<Outcome<string>[]>
-  /** Decodes with unwrapped unions and `exact`, and checks whether the result encodes back to the same bytes. */
+  /** Decodes with unwrapped unions and `exact`, then checks whether encoding the result gives the same bytes. */
   decodeAndCheck(source: SchemaSource, payloads: readonly Payload[]): Promise<Outcome<DecodedPayload>[]>
   /** Returns a payload for each JSON text. Avro unions may be wrapped or unwrapped. */
   encode(source: SchemaSource, texts: readonly string[], options?: EncodeOptions): Promise<Outcome<Payload>[]>

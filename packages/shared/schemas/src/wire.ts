@@ -36,7 +36,7 @@ export function readPayload(type: SchemaType, data: Uint8Array, header?: Uint8Ar
   return payload && header ? { ...payload, bytes: data } : payload
 }
 
-/** Frames a key or value in the same way as serializers. A Protobuf payload must have indexes. */
+/** Frames a key or value the same way that serializers do. A Protobuf payload must have message indexes. */
 export function framePayload(id: number, { bytes, indexes }: Payload): Buffer {
   const prefix = Buffer.alloc(ID_END, ID_MAGIC)
   prefix.writeInt32BE(id, 1)

@@ -17,7 +17,7 @@ describe('the wire format', () => {
     expect(readPayload(type, hex(framed))).toEqual({ bytes, indexes })
   })
 
-  test('if there is a schema header, the data is not treated as having a prefix', () => {
+  test('if there is a schema header, the data is assumed to have no prefix', () => {
     const guid = '00112233-4455-6677-8899-aabbccddeeff'
     const [data, header] = [hex('00 00000001'), hex(`01 ${guid} 02 04`)]
     expect(readSchemaTag(data, header)).toEqual({ guid })

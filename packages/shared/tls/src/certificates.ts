@@ -6,7 +6,7 @@ import { readPemStore } from './pem-store.ts'
 import type { Identity, StoreContent, StorePasswords } from './store-content.ts'
 import { StoreError } from './store-error.ts'
 
-/** Kafka's config keys for the location of private keys and certificates. Clients use the same config keys. */
+/** Kafka's config keys for the locations of private keys and certificates. Clients use the same config keys. */
 export const storeKeys = [
   'ssl.key.password',
   'ssl.keystore.certificate.chain',

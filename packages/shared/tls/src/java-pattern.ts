@@ -18,7 +18,7 @@ interface Part {
   readonly canBeEmpty: boolean
 }
 
-/** Java's predefined character classes, without brackets. All are ASCII, except horizontal and vertical whitespace. */
+/** Java's predefined character classes, without brackets. Only horizontal and vertical whitespace go beyond ASCII. */
 const namedClasses: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     'Lower Upper ASCII Alpha Digit Alnum Punct Graph Print Blank Cntrl XDigit Space'.split(' ').flatMap((name) => [

@@ -57,7 +57,7 @@ export class ListenerTls {
   readonly #onReplaced: ((parameters: TlsParameters) => void)[] = []
   #loaded: Loaded
   #refusal: string | undefined
-  /** Files that failed to load. Decryption can take a second, so unchanged files are retried only after a delay. */
+  /** The files that failed to load. Decryption can take a second, so unchanged files are retried only after a delay. */
   #unusable: { readonly state: string; readonly retryAtMs: number } | undefined
 
   /** Rejects with a StoreError that explains what to fix. */
@@ -147,7 +147,7 @@ export class ListenerTls {
   }
 }
 
-/** `state` is taken before the files are read, so that a concurrent change is detected on the next refresh. */
+/** `state` is captured before the files are read, so that the next refresh detects a concurrent change. */
 async function load(options: ListenerTlsOptions, state: string): Promise<Loaded> {
   const { values, fileSystem, tryParameters } = options
   const certificates = await loadCertificates(values, (path) => fileSystem.readFile(path))

@@ -9,9 +9,9 @@ const Oid = {
   keyBag: '1.2.840.113549.1.12.10.1.1',
   encryptedKeyBag: '1.2.840.113549.1.12.10.1.2',
   certificateBag: '1.2.840.113549.1.12.10.1.3',
-  /** Links a key and its certificate. */
+  /** Links a key to its certificate. */
   localKeyId: '1.2.840.113549.1.9.21',
-  /** Java's attribute that marks a certificate as trusted, as opposed to just being part of a chain. */
+  /** The attribute with which Java marks a certificate as trusted, rather than merely part of a chain. */
   trusted: '2.16.840.1.113894.746875.1.1'
 } as const
 
@@ -42,7 +42,7 @@ export function readPkcs12Store(bytes: Buffer, passwords: StorePasswords): Store
   const having = (attribute: string): X509Certificate[] =>
     entries.filter(({ attributes }) => attributes.has(attribute)).map(({ certificate }) => certificate)
   const marked = having(Oid.trusted)
-  // Only Java marks certificates as trusted. If a store has no marks and no key, all its certificates are trusted.
+  // Only Java marks certificates as trusted. If a store has no key and marks none, all its certificates are trusted.
   if (keyBags.length === 0) return { identities, trusted: marked.length > 0 ? marked : certificates }
   // As in Java, a key entry's own certificate is trusted, but its issuers are not.
   const linked = having(Oid.localKeyId)
@@ -58,7 +58,7 @@ function openBags(bytes: Buffer, password: string | undefined): Bag[] {
     return fieldsOf(derValues(content)[0]!).flatMap((part) => bagsOf(part, password ?? ''))
   } catch (cause) {
     if (cause instanceof StoreError) throw cause
-    // Verifying the MAC takes as long as decrypting, so it is done only to explain a failure.
+    // Verifying the MAC takes as long as decrypting, so it is verified only to explain a failure.
     if (macData !== undefined && macMatches(macData, content, password ?? '') === true) {
       throw new StoreError('cannot be read, although its password is correct: convert it to PEM', { cause })
     }

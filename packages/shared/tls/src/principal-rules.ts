@@ -31,7 +31,7 @@ export function compileMappingRules(text: string): NameMapping {
   }
   return (subject) => {
     for (const rule of rules) {
-      // RE2 and Java differ in how `.` and `$` treat line breaks, so Gregor and Kafka might pick different rules.
+      // RE2 and Java treat line breaks differently in `.` and `$`, so Gregor and Kafka might pick different rules.
       if (rule !== wholeName && lineBreak.test(subject)) return undefined
       const name = rule(subject)
       if (name !== undefined) return name

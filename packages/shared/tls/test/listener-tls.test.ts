@@ -131,7 +131,7 @@ describe('listener certificates', () => {
     expect(world.reads).toBe(2)
   })
 
-  test('an expired certificate is rejected as a replacement, but one that expires while in use is kept and shows up in the metric', async () => {
+  test('an expired certificate is not accepted as a replacement, but a certificate that expires in use is kept and reported in the metric', async () => {
     const world = new World()
     world.write('/own.pem', read(authority.issue('/CN=long', { days: 300 })))
     const tls = await world.open({ 'ssl.keystore.location': '/own.pem' })

@@ -42,12 +42,12 @@ const REPORT_INTERVAL_MS = 300_000
 /** The maximum age of a report that is used for planning. */
 const REPORT_AGE_MAX_MS = 60_000
 const ROUND_INTERVAL_MS = 10_000
-/** The delay after a move ends. Moves that end at about the same time then trigger only one new round. */
+/** The delay after a move ends. It ensures that moves that end close together trigger only one new round. */
 const FOLLOW_UP_DELAY_MS = 200
 const MOVES_PER_PLAN = 100
-/** Kept small, because each leader change makes clients look up the new leader. */
+/** This number is small, because each leader change makes clients look up the new leader. */
 const LEADERS_PER_PLAN = 5
-/** The leader changes per request when a broker is leaving. As in a shutdown, all its leaderships move at once. */
+/** The number of leader changes per request when a broker is leaving. As in a shutdown, they all happen at once. */
 const LEADERS_AWAY_PER_PLAN = 1_000
 /** The length of one time slice when the balancer plans for many partitions. */
 const SLICE_MS = 3

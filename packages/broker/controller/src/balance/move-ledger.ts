@@ -18,7 +18,7 @@ export const keyOf = ({ topicId, partition }: Pick<PartitionImage, 'topicId' | '
 export class MoveLedger {
   readonly #own = new Map<PartitionKey, Copy>()
 
-  /** Adopts earlier balancers' moves. Manually placed replicas are only moved if their broker is draining or dead. */
+  /** Adopts the moves of earlier balancers. A manually placed replica moves only if its broker is draining or dead. */
   constructor(image: MetadataImage, wallMs: number) {
     const mayLeave = (id: BrokerId): boolean => isDraining(image, id) || image.brokers.get(id)?.fenced !== false
     for (const [topicId, moving] of image.reassignments) {
@@ -47,7 +47,7 @@ export class MoveLedger {
     return this.#own.has(key)
   }
 
-  /** Whether a reassignment that the balancer did not start is in progress. */
+  /** Whether any reassignment in progress was started by someone other than the balancer. */
   hasForeign(image: MetadataImage): boolean {
     for (const [topicId, moving] of image.reassignments) {
       for (const partition of moving.keys()) if (!this.#own.has(keyOf({ topicId, partition }))) return true
@@ -55,7 +55,7 @@ export class MoveLedger {
     return false
   }
 
-  /** Returns whether any move has ended, and whether partitions were changed by anything but the balancer. */
+  /** Returns whether any move has ended, and whether anything other than the balancer changed partitions. */
   note(delta: MetadataDelta, image: MetadataImage): { readonly ended: boolean; readonly foreign: boolean } {
     let [ended, foreign] = [false, false]
     for (const { before, after } of delta.partitions) {

@@ -24,7 +24,7 @@ import type { LeaderTracker } from './leader-tracker.ts'
 
 export interface BrokerLifecycleOptions {
   readonly nodeId: BrokerId
-  /** Returns the broker's registration data. Called at each registration. */
+  /** Returns the broker's registration data. Called each time the broker registers. */
   readonly describe: () => RegisterInput
   /** Metadata index up to which this broker has applied changes. */
   readonly appliedIndex: () => number

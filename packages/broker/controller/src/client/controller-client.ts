@@ -180,7 +180,7 @@ export class RetryingControllerClient implements ControllerClient {
 
 interface RequestOptions extends Pick<ForwardOptions, 'onResent'> {
   readonly what: string
-  /** Returns a reason if waiting for a controller is pointless. */
+  /** If there is no point in waiting for a controller, returns the reason. */
   readonly abortReason?: (() => string | undefined) | undefined
   readonly timeoutMs: number
 }

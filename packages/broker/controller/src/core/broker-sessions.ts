@@ -13,7 +13,7 @@ export interface BrokerSession {
   readonly openedMs: number
   heardMs: number
   appliedIndex: number
-  /** A fenced broker is unfenced once it has applied this index, which covers all decisions made while it was down. */
+  /** A fenced broker is unfenced once it has applied this index. By then it knows all decisions that it missed. */
   catchUpIndex: number
   /** True if the broker is too low on disk space to accept produced records. */
   lacksRoom: boolean

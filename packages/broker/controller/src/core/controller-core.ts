@@ -35,7 +35,7 @@ export class ControllerCore {
   /** Reassignments may be able to complete after a config change, an election or a controller failover. */
   #movesDue = true
 
-  /** Takes ownership of `image`, which must be current up to this term's first entry. `memberFeatures` is live. */
+  /** Takes ownership of `image`, which must be current up to this term's first entry. `memberFeatures` may change. */
   constructor(
     image: MetadataStore,
     config: BrokerConfig,
@@ -73,7 +73,7 @@ export class ControllerCore {
 
   /**
    * The first operation of a new active controller. In a new cluster, it records the cluster id and the initial
-   * features, users and voters. It also completes any changes that the previous controller left unfinished.
+   * features, users and voters. It also completes any changes that the previous controller did not finish.
    */
   activate(
     clusterId: string,

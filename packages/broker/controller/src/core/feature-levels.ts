@@ -15,7 +15,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { refusal, type Refusal } from './outcome.ts'
 import type { ControllerState } from './state.ts'
 
-/** A node that blocks a change of a feature's level. */
+/** A node that prevents a feature's level from being changed. */
 export interface Blocker {
   /** The node's name in messages, such as 'Broker 2'. */
   readonly node: string
@@ -25,8 +25,8 @@ export interface Blocker {
 }
 
 /**
- * Returns the initial feature levels of a new cluster, which never needs to be downgraded to an earlier version. During
- * discovery, the initial voters learn which features the others support.
+ * Returns the initial feature levels of a new cluster. Such a cluster never needs to be downgraded to an earlier
+ * version. During discovery, the initial voters learn which features the others support.
  */
 export function foundingLevels(
   { memberFeatures }: ControllerState,
@@ -90,7 +90,7 @@ export function findBlocker(
   return undefined
 }
 
-/** If a feature's level can no longer change in this cluster, returns the reason. */
+/** Returns the reason why a feature's level can no longer change in this cluster, if there is one. */
 export function whyLevelIsFinal(image: Pick<MetadataImage, 'topicByName'>, feature: Feature): string | undefined {
   if (feature !== coordinatorVersion) return undefined
   const { consumerOffsets, transactionState, shareGroupState } = internalTopics

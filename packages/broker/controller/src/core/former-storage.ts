@@ -2,17 +2,17 @@ import { type BrokerEpoch, type BrokerId, NO_BROKER, type TopicId } from '@grego
 import type { BrokerRegistration, ConfigRecord, MetadataStore, PartitionImage } from '@gregor/metadata'
 
 /**
- * A broker that registers with a different storage id has either lost its disk or was started without its volume. The
- * volume may return, so the metadata records which leaderless partitions were waiting for it. This is stored as configs
- * of a resource type that earlier versions preserve but ignore. There is one resource per broker, storage and topic.
+ * If a broker registers with a different storage id, it has lost its disk or was started without its volume. The volume
+ * may return, so the metadata records which leaderless partitions were waiting for it. This is stored as configs of a
+ * resource type that earlier versions preserve but ignore, one resource per broker, storage and topic.
  */
 const RESOURCE_TYPE = 1_021
 const key = 'partitions'
 
-/** A replica on the former storage. It is valid until the leader epoch changes, that is, until another broker leads. */
+/** A replica on the former storage. It stays valid until another broker takes over and the leader epoch changes. */
 interface FormerReplica {
   readonly leaderEpoch: number
-  /** True if the replica was an eligible leader (KIP-966), and false if it was the last known leader. */
+  /** True if this was an eligible leader replica (KIP-966). False if it was the last known leader. */
   readonly eligible: boolean
   /** The last incarnation that used the storage. */
   readonly brokerEpoch: BrokerEpoch
@@ -27,7 +27,7 @@ function record(resourceName: string, replicas: FormerReplicas | undefined): Con
   return { type: 'config', resourceType: RESOURCE_TYPE, resourceName, key, value: replicas && JSON.stringify(replicas) }
 }
 
-/** Records the partitions that are waiting for the storage of `former`, which is about to be replaced. */
+/** Records which partitions are waiting for the storage of `former`. That registration is about to be replaced. */
 export function rememberStorage(image: MetadataStore, former: BrokerRegistration): ConfigRecord[] {
   const topics = new Map<TopicId, FormerReplicas>()
   for (const { topicId, partition, leader, leaderEpoch, elr, lastKnownElr } of image.partitionsOf(former.id)) {

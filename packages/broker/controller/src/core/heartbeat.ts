@@ -61,7 +61,7 @@ export function heartbeat(
 }
 
 function live(state: ControllerState, broker: BrokerRegistration, session: BrokerSession): Outcome<HeartbeatResponse> {
-  // A broker that kept running during a quorum recovery keeps its epoch, which is an index in the old metadata log.
+  // If a broker kept running during a quorum recovery, its epoch is still an index in the old metadata log.
   const back =
     broker.fenced && session.appliedIndex >= session.catchUpIndex && session.appliedIndex >= recoveryIndex(state.image)
   const records = back ? unfence(state, broker) : []

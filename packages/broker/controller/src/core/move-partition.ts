@@ -54,8 +54,8 @@ function isSameMove(left: Reassignment | undefined, right: Reassignment | undefi
 }
 
 /**
- * A reassignment completes once all new replicas are in sync, and enough target replicas are in sync to accept writes
- * (Kafka requires only one). When the replication factor is lowered, all target replicas must be in sync.
+ * A reassignment completes once all new replicas are in sync and enough target replicas are in sync to accept writes.
+ * (Kafka requires only one.) When the replication factor is lowered, all target replicas must be in sync.
  */
 function mayComplete({ reassignment, isr, rules }: Move): boolean {
   const { original, target } = reassignment

@@ -10,7 +10,7 @@ import {
 } from '@gregor/metadata'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
 
-/** Maps each API that the quota covers to the first version in which a topic can be rejected. */
+/** Maps each API that the quota covers to the first API version in which a topic can be rejected. */
 const strictVersions: ReadonlyMap<number, number> = new Map([
   [ApiKey.CreateTopics, 6],
   [ApiKey.DeleteTopics, 5],
@@ -62,7 +62,7 @@ export class MutationQuotas {
     return new MutationAllowance(isStrict, (change) => this.#take(quota, { ...change, isStrict }))
   }
 
-  /** Charges partitions to the quota, unless the client must wait first. Returns the throttle time in ms. */
+  /** Charges partitions to the quota, unless the client is already throttled. Returns the throttle time in ms. */
   #take(
     { limit, sharedBy }: ClientQuota,
     { partitions, nowMs, isStrict }: Change & { readonly isStrict: boolean }
@@ -76,7 +76,7 @@ export class MutationQuotas {
     return isStrict ? 0 : Math.max(waitMs + costMs, 0)
   }
 
-  /** Removes the entries of full token buckets, since clients may use any number of client ids. */
+  /** Removes the entries for token buckets that are full, since clients may use any number of client ids. */
   #forgetPaid(nowMs: number): void {
     for (const [sharedBy, paidMs] of this.#paidMs) if (paidMs <= nowMs) this.#paidMs.delete(sharedBy)
   }

@@ -15,13 +15,13 @@ export interface PartitionChange {
   readonly replicas?: readonly BrokerId[]
   /** Defaults to the current ISR. */
   readonly isr?: readonly BrokerId[]
-  /** A broker that may be missing acknowledged records. It may lead only after catching up, or as a last resort. */
+  /** A broker that may be missing acknowledged records. It can lead only after catching up, or as a last resort. */
   readonly untrusted?: BrokerId | undefined
   /** A broker whose log is lost. It may lead only after it has caught up. */
   readonly wiped?: BrokerId | undefined
   /** Prefer the first replica to the current leader. */
   readonly preferred?: boolean
-  /** Start a new leader epoch even if the leader is unchanged, because its follower state is no longer valid. */
+  /** Start a new leader epoch even if the leader is unchanged, because its view of the followers is outdated. */
   readonly newEpoch?: boolean
   /** Start a new partition epoch even if nothing else changes, so that the leader notices a related change. */
   readonly newVersion?: boolean
@@ -30,9 +30,9 @@ export interface PartitionChange {
 type Membership = Pick<PartitionImage, 'isr' | 'elr' | 'lastKnownElr'>
 
 /**
- * Returns the record that changes a partition and elects a leader if possible, or undefined if nothing changes. The
- * leader candidates are, in order: the ISR, the eligible leader replicas (KIP-966), the last known leader, and any
- * replica if unclean elections are allowed.
+ * Returns the record that changes a partition, or undefined if nothing changes. Elects a leader if possible. The leader
+ * candidates are, in order: the ISR, the eligible leader replicas (KIP-966), the last known leader, and any replica if
+ * unclean elections are allowed.
  */
 export function changePartition(
   partition: PartitionImage,

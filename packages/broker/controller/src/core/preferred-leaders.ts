@@ -6,7 +6,7 @@ import { changePartition } from './partition-change.ts'
 import { canTakeOver, type ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
-/** The delay after a broker last rejoined an ISR. It allows all of the broker's leaderships to move back together. */
+/** How long to wait after a broker last rejoined an ISR, so that all its leaderships can move back together. */
 const PREFERRED_RETURN_DELAY_MS = 1_000
 
 type RebalanceConfig = Pick<BrokerConfigValues, 'leader.imbalance.check.interval.seconds'>

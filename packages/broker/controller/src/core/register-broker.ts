@@ -50,7 +50,7 @@ export function registerBroker(
   const { brokerId, incarnationId } = request
   const known = state.image.brokers.get(brokerId)
   if (known?.incarnationId === incarnationId) {
-    // The broker's supported features are missing if a controller of an earlier version registered it.
+    // The broker's supported features are missing if it was registered by an older controller.
     const registration = { ...known, features: request.features }
     const learned = (known.features ?? '') !== request.features
     const records: MetadataRecord[] = learned ? [{ type: 'registerBroker', registration }] : []
@@ -76,7 +76,7 @@ export function registerBroker(
 
 /** A broker must support the feature levels that the cluster uses (KIP-584). */
 function levelProblem({ image }: ControllerState, request: RegisterRequest): Refusal | undefined {
-  // If a level cannot change, report that one first, since changing the other levels would not help.
+  // If a level cannot be changed, report that level first, since changing the other levels would not help.
   const final = features.filter((feature) => whyLevelIsFinal(image, feature) !== undefined)
   for (const feature of [...final, ...features]) {
     const { minLevel, maxLevel } = levelsOf(request.features, feature)
@@ -104,8 +104,8 @@ function registrationOf(request: RegisterRequest, epoch: BrokerEpoch): BrokerReg
 
 /**
  * A broker with a new data directory has lost its logs. A broker that shut down uncleanly has lost its unflushed
- * records. In both cases, the broker may not lead until it is in sync again. Topics that flush before acknowledging are
- * not affected by an unclean shutdown. A broker that returns with an earlier directory becomes eligible again for
+ * records. In both cases, the broker must not lead until it is in sync again. Topics that flush before acknowledging
+ * are not affected by an unclean shutdown. If a broker returns with an earlier directory, it becomes eligible again for
  * partitions that have had no leader since it left.
  */
 function distrust(

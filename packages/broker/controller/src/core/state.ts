@@ -6,7 +6,7 @@ import type { BrokerSessions } from './broker-sessions.ts'
 import { isDraining } from './draining.ts'
 import type { MutationAllowance } from './mutation-quotas.ts'
 
-/** The state that operations read. Operations only return records. The image changes when the records are replayed. */
+/** The state that operations read. They do not change it, but return records that are replayed into the image. */
 export interface ControllerState {
   /** Includes changes that are proposed but not committed yet. */
   readonly image: MetadataStore

@@ -3,7 +3,7 @@ import { DamagedRaftLogError, RaftStorageError, type QuorumOrigin, type StoredRa
 import type { LogEnd } from './end-mark.ts'
 import type { Seal } from './raft-record-codec.ts'
 
-/** Checks that the content matches the last write, and includes every write that is known to be durable. */
+/** Checks that the content matches the last write and includes every write that is known to be durable. */
 export function checkIntact(seal: Seal | undefined, sum: number, end: LogEnd): void {
   if (seal?.sum !== sum) throw new DamagedRaftLogError('the metadata log is missing data that was written to it')
   if (seal.sequence >= end.sequence) return
@@ -39,7 +39,7 @@ const accessErrors = /Input\/output error|Permission denied|not permitted|Read-o
 
 type FailureKind = 'damage' | 'locked' | 'other'
 
-/** Distinguishes damaged files from problems caused by the disk, the settings or another process. */
+/** Distinguishes damaged files from problems that are caused by the disk, the settings or another process. */
 export function explained(error: unknown): { readonly reason: string; readonly kind: FailureKind } {
   const cause = ((error as { readonly cause?: unknown }).cause ?? error) as Error & { readonly code?: string }
   const { code = '', message } = cause

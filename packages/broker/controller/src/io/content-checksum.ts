@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib'
 
-/** Each value starts with a checksum of the rest, so this many bytes are enough to distinguish values. */
+/** Each value starts with a checksum of its remaining bytes, so this prefix is enough to tell values apart. */
 const HEAD_BYTES = 64
 
 /**

@@ -10,7 +10,7 @@ export interface DirectoryBackup {
 }
 
 /**
- * LevelDB rewrites its files when it is opened, and drops damaged parts. The old files are therefore kept until startup
+ * When LevelDB is opened, it rewrites its files and drops damaged parts. The old files are therefore kept until startup
  * has succeeded. Hard links are enough, because LevelDB never changes files in place.
  */
 export async function backUpDirectory(directory: string): Promise<DirectoryBackup> {

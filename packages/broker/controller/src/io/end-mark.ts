@@ -14,16 +14,16 @@ export interface LogEnd {
 
 /** The length of each of the file's two lines. The lines are written alternately, so one is always complete. */
 const LINE_BYTES = 64
-/** Maximum time before the mark is synced. Until then it survives a process crash but not a power failure. */
+/** The maximum time until the marker is synced. Before that, it survives a process crash but not a power failure. */
 const SYNC_AFTER_MS = 1_000
 
-/** Minimum interval between writes of the mark, since each write slightly slows down the next sync of the log. */
+/** The minimum interval between writes of the marker file. Each write slightly slows down the log's next sync. */
 const WRITE_INTERVAL_MS = 5
 
 /**
- * A separate file that records how much of the metadata log is durable. It is needed because LevelDB treats a damaged
- * log tail as if it had never been written. The mark is updated after each synced write, without delaying that write.
- * The mark is therefore never ahead of the log. If a log ends before its mark, it has lost data.
+ * A marker file that records how much of the metadata log is durable. It is needed because LevelDB treats a damaged log
+ * tail as if it had never been written. The marker is updated after each synced write, without delaying that write. It
+ * is therefore never ahead of the log. If a log ends before its marker, it has lost data.
  */
 export class EndMark {
   readonly #file: FileHandle
@@ -38,12 +38,12 @@ export class EndMark {
     this.#line = line
   }
 
-  /** Reads the mark. Returns undefined if it is missing or has no complete line. */
+  /** Reads the marker file. Returns undefined if the file is missing or has no complete line. */
   static async read(path: string): Promise<LogEnd | undefined> {
     return newest(await linesOf(path))?.end
   }
 
-  /** Opens the mark at `path`, or durably creates it if it does not exist. */
+  /** Opens the marker file at `path`, or durably creates it if it does not exist. */
   static async open(path: string, end: LogEnd): Promise<EndMark> {
     const last = newest(await linesOf(path))
     if (last !== undefined) return new EndMark(await open(path, 'r+'), 1 - last.line)
@@ -54,7 +54,7 @@ export class EndMark {
     return new EndMark(file, 0)
   }
 
-  /** Records that everything up to `end` is durable. Throws if an earlier mark could not be written. */
+  /** Records that everything up to `end` is durable. Throws if an earlier write of the marker failed. */
   note(end: LogEnd): void {
     if (this.#failure !== undefined) throw this.#failure
     this.#next = end
@@ -88,7 +88,7 @@ export class EndMark {
     }, SYNC_AFTER_MS).unref()
   }
 
-  /** The mark may lag for a while if the disk is full. That is safe, because the mark is a lower bound. */
+  /** The marker may lag for a while if the disk is full. That is safe, because the marker is a lower bound. */
   #note(error: unknown): void {
     if (transientErrorCode(error) === undefined) this.#failure = error
   }

@@ -39,7 +39,7 @@ export interface LevelRaftStorageOptions {
    * forgotten its votes and acknowledgements, so it must not rejoin as if nothing had happened.
    */
   readonly expectExisting: boolean
-  /** False if the last writer may have been a version that has no seals or end marks. Both are then ignored. */
+  /** False if the last writer may have been a version without seals or end markers. If so, both are ignored. */
   readonly sealed: boolean
 }
 
@@ -65,7 +65,7 @@ interface Content {
 
 const nothing: StoredRaft = { origin: undefined, hardState: undefined, snapshot: undefined, entries: [] }
 
-/** If a node cannot write its metadata log for this long, it exits so that another controller takes over. */
+/** If a node cannot write its metadata log for this many ms, it exits so that another controller can take over. */
 const SHORTAGE_MS_MAX = 10_000
 
 /**
@@ -232,7 +232,7 @@ class LevelRaftStorage implements RaftStorage {
     }
   }
 
-  /** The old directory is kept because it may hold the only copy, and the disk errors may be spurious. */
+  /** The old directory is kept because it may hold the only copy and the disk errors may be spurious. */
   async #startEmpty(): Promise<void> {
     const { directory } = this.#options
     const aside = `${directory}.${Date.now()}-damaged`

@@ -2,7 +2,7 @@ import { crc32 } from 'node:zlib'
 import type { Entry, EntryKind, HardState, Snapshot, SnapshotMeta } from 'raft-ts'
 import { DamagedRaftLogError, RaftStorageError, type QuorumOrigin } from '../raft/raft-storage.ts'
 
-/** Every stored value starts with the CRC-32 of the rest. */
+/** Every stored value starts with the CRC-32 of its remaining bytes. */
 const CRC_BYTES = 4
 const TERM_BYTES = 6
 const kinds: readonly EntryKind[] = ['normal', 'config', 'empty']

@@ -25,7 +25,7 @@ export interface ActiveControllerOptions {
   readonly operationSeconds: Histogram
 }
 
-/** Either an operation's response, once its records are committed up to `index`, or the reason for a failure. */
+/** Either the response of an operation whose records are committed up to `index`, or the reason why it failed. */
 export type RunResult<Response> =
   | { readonly ok: true; readonly response: Response; readonly index: number }
   | { readonly ok: false; readonly refusal: Refusal }
@@ -34,12 +34,12 @@ export type RunResult<Response> =
 const TICK_MS = 200
 
 /**
- * Maximum number of uncommitted slices of a long request. With a limit of one, every slice would need its own round
- * trip and sync, and thousands of partitions would stay out of sync much longer after a restart.
+ * The maximum number of uncommitted slices of a long request. With a limit of one, every slice would need its own round
+ * trip and fsync. Thousands of partitions would then stay out of sync much longer after a restart.
  */
 const SLICES_AHEAD_MAX = 100
 
-/** One term as the quorum leader. It runs operations in order, and responds once they are committed. */
+/** Represents one term as the quorum leader. Runs operations in order and responds once they are committed. */
 export class ActiveController {
   readonly core: ControllerCore
   readonly #options: ActiveControllerOptions

@@ -4,7 +4,7 @@ import { type FailureDetector, PeerError, type Peers } from '@gregor/rpc'
 
 /** The probe timeout for a broker that was reported as unreachable. A slow broker gets more time. */
 const RESPONSE_TIMEOUT_MS = 600
-/** How long a "gone" result is cached for an incarnation. */
+/** How long the result "gone" stays cached for an incarnation. */
 const GONE_CACHE_MS = 500
 
 /**
@@ -31,7 +31,7 @@ export class BrokerProber {
     this.#ports = ports
   }
 
-  /** Checks whether this exact incarnation responds. Only one probe per broker runs at a time. */
+  /** Checks whether this exact incarnation responds. At most one probe runs for each broker at a time. */
   ask(broker: BrokerRegistration): Promise<ProbeResult> {
     const running = this.#running.get(broker.id)
     if (running !== undefined) return running

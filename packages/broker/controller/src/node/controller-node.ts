@@ -90,7 +90,7 @@ export interface ControllerNodeOptions {
   readonly voters: readonly PeerAddress[]
   /** `controller.quorum.bootstrap.servers`: used to discover the quorum if `voters` lists no other node. */
   readonly bootstrapServers?: readonly { readonly host: string; readonly port: number }[]
-  /** True if this node has the controller role, and so may fill a vacancy or bootstrap a quorum. */
+  /** True if this node has the controller role. It may then fill a vacancy or bootstrap a quorum. */
   readonly mayBootstrap?: boolean
   readonly config: BrokerConfig
   /** The cluster id, if the data directory has one. Otherwise the first active controller generates the id. */
@@ -99,31 +99,31 @@ export interface ControllerNodeOptions {
   readonly firstUsers?: readonly MetadataRecord[]
   /** The data that `gregor migrate` left in the directories, if they were migrated from Apache Kafka. */
   readonly takenOver?: TakenOver | undefined
-  /** Called at each registration, when the ports are known. */
+  /** Called each time the broker registers. The ports are known by then. */
   readonly broker: () => BrokerDescription
   /** If false, this node is only a controller and registers no broker. Defaults to true. */
   readonly registers?: boolean
-  /** Must persist `directoryId`. Called after a loss of the metadata log, once the other nodes know the new id. */
+  /** Must persist `directoryId`. Called after the metadata log was lost, once the other nodes know the new id. */
   readonly onReadmitted?: () => Promise<void>
-  /** Awaited before joining. Must record that the directory has a metadata log, so that a lost log can be detected. */
+  /** Awaited before the node joins. It must record that a metadata log exists, so that its loss can be detected. */
   readonly onMember?: () => Promise<void>
   /** Returns the metadata index up to which the broker has set up its partitions. Defaults to the applied index. */
   readonly appliedIndex?: () => number
   /** Whether the broker is too low on disk space to accept produced records. Defaults to false. */
   readonly lacksRoom?: () => boolean
   readonly isCordoned?: () => boolean
-  /** Returns the end offsets of the broker's open logs, which elections need after a quorum recovery. Optional. */
+  /** Optional. Returns the end offsets of the broker's open logs. Elections need them after a quorum recovery. */
   readonly logEnds?: () => LogEndInput[]
   /** Called when the connection to another quorum member breaks. */
   readonly onPeerLost?: (peer: BrokerId) => void
   /** Returns a broker's log dirs, or rejects if it does not respond. If omitted, the balancer is disabled. */
   readonly logDirsOf?: (broker: BrokerId) => Promise<readonly ReportedDir[]>
-  /** Serves requests from other brokers to this one. By default they are rejected. */
+  /** Serves the requests that other brokers send to this one. By default, they are rejected. */
   readonly serveBroker?: (request: BrokerRequest) => Promise<CallResponseInput>
   readonly serveMisplacedState?: (request: MisplacedStateRequest) => Promise<CallResponseInput>
   readonly storage: RaftStorage
   readonly peers: Peers
-  /** Estimates how slow the other nodes are, and adapts timeouts accordingly. */
+  /** Estimates how slow the other nodes are and adapts timeouts accordingly. */
   readonly detector: FailureDetector
   /** Handlers are registered on this server immediately. The server must be listening before `start` is called. */
   readonly server: PeerServer
@@ -352,7 +352,7 @@ class Node implements ControllerNode {
       raft: this.#raft,
       image: this.#image,
       book: this.#book,
-      // A new cluster must know the versions of all initial voters, even of those that have not called this node yet.
+      // A new cluster must know the versions of all initial voters, including those that have not called this node yet.
       onFeatures: (member, features) => {
         if (!this.#memberFeatures.has(member)) this.#memberFeatures.set(member, features)
       },
@@ -375,7 +375,7 @@ class Node implements ControllerNode {
     const { nodeId } = this.#options
     // The controller waits for new leaders before it reports a topic as created.
     const leads = delta.partitions.some(({ before, after }) => after.leader === nodeId && before?.leader !== nodeId)
-    // This broker is only unfenced once the controller knows that it has applied the metadata.
+    // This broker is unfenced only after the controller learns that the broker has applied the metadata.
     if (leads || delta.brokers.includes(nodeId)) this.#options.scheduler.defer(() => this.#session.applied())
   }
 
@@ -422,7 +422,7 @@ class Node implements ControllerNode {
     this.#options.logger.info({ leader, term }, 'the quorum has a leader')
     this.#metrics.elections.inc()
     this.#tracker.changed()
-    // A leader can respond only after it has become active, so the broker on the same node waits until then.
+    // A leader cannot respond until it is active, so the broker on the same node waits until then.
     if (leader !== this.#options.nodeId) this.#session.leaderChanged()
   }
 
@@ -466,5 +466,5 @@ class Node implements ControllerNode {
   }
 }
 
-/** How long a stopping leader waits for its successor. */
+/** How long a leader that is shutting down waits for its successor. */
 const HAND_OVER_WAIT_MS = 1_000

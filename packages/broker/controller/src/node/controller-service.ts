@@ -72,8 +72,8 @@ export class ControllerService {
 
   /**
    * Probes all brokers that are considered alive, because a new active controller has not heard from them yet. Slow
-   * brokers still get their full session timeout. The exception is the broker on the previous controller's node. It is
-   * probably dead, since it was already too slow for the quorum.
+   * brokers still get their full session timeout. The exception is the broker on the previous controller's node. That
+   * broker is probably dead, since its node has already timed out in the quorum.
    */
   probeAllBrokers(active: ActiveController, predecessor: BrokerId): void {
     for (const broker of active.core.state.image.brokers.values()) {

@@ -86,7 +86,7 @@ function voterKey(voterId: number, directoryId: string): VoterKey | undefined {
   return voterId < 0 || directoryId === ZERO_TOPIC_ID ? undefined : { nodeId: BrokerId(voterId), directoryId }
 }
 
-/** Returns the client's response. NOT_CONTROLLER goes to the broker instead, so that it tries the next controller. */
+/** Returns the response for the client. NOT_CONTROLLER goes to the broker instead, which tries the next controller. */
 function outcome(
   refused: Refusal | undefined
 ): Refusal | { readonly errorCode: number; readonly errorMessage: string | null } {

@@ -30,7 +30,7 @@ export interface QuorumChangesOptions {
 /** How long a membership change may wait for an earlier change to finish, or for its own commit. */
 const CHANGE_WAIT_MS = 10_000
 const POLL_INTERVAL_MS = 20
-/** Timeout for pinging the member that a joining node would replace. A slow member gets more time. */
+/** The timeout for a ping to the member that a joining node would replace. A slow member gets more time. */
 const pingMs = { usual: 1_500, most: 8_000 }
 
 /** Changes the quorum membership, one change at a time. Each step waits for the previous step to commit. */
@@ -79,7 +79,7 @@ export class QuorumChanges {
     })
   }
 
-  /** A leader could not respond after removing itself. It hands over first, and its successor handles the retry. */
+  /** A leader cannot respond after removing itself, so it resigns first. Its successor handles the retry. */
   async #handOver(): Promise<Refusal> {
     const { clock, raft } = this.#options
     const deadlineMs = clock.monotonicMs() + CHANGE_WAIT_MS
@@ -129,7 +129,7 @@ export class QuorumChanges {
     if (nodeId === this.#options.nodeId) return true
     // Only a broker that has stopped can be unregistered.
     if (leavesVacancy(this.#options.image, nodeId) && !this.#options.image.brokers.has(nodeId)) return false
-    // A new leader has not heard from any node yet, but it is probing brokers that do not respond.
+    // A new leader has not heard from any node yet. However, it is already probing unresponsive brokers.
     if (this.#options.image.brokers.get(nodeId)?.fenced === true) return false
     const member = this.#options.raft.status?.members.find(({ id }) => id === nodeId)
     return member !== undefined && member.ticksSinceHeard <= ALIVE_TICKS_MAX
@@ -201,7 +201,7 @@ export class QuorumChanges {
   }
 }
 
-/** A member is alive if heard from within this many ticks. That is an election timeout, or several heartbeats. */
+/** A member counts as alive for this many ticks after a message: an election timeout, or several heartbeats. */
 const ALIVE_TICKS_MAX = 20
 
 function notController(): Refusal {

@@ -21,7 +21,7 @@ export interface QuorumSituation {
   readonly listenerName: string
   /** The `admin.port` of this node, which is the active controller. Undefined if it is not set. */
   readonly adminPort: number | undefined
-  /** The request version. Directory ids and nodes are included since version 2 (KIP-853). */
+  /** The request version. Versions 2 and later include directory ids and nodes (KIP-853). */
   readonly version: number
 }
 

@@ -63,7 +63,7 @@ class Session {
       onEnd: ({ kind }) => {
         this.#over = true
         onEnd()
-        // A graceful close means that the broker is either switching controllers or exiting, so probe it.
+        // If the connection closes gracefully, the broker is either switching controllers or exiting, so probe it.
         if (active !== undefined && this.#epoch !== undefined) void service.suspect(active, this.#broker, this.#epoch)
         this.#options.logger.debug({ broker: this.#broker, kind }, 'a broker session ended')
       }

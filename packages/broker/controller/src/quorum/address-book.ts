@@ -8,7 +8,7 @@ export interface AddressBookOptions {
   readonly image: MetadataImage
   /** `controller.quorum.voters` */
   readonly configured: readonly PeerAddress[]
-  /** `controller.quorum.bootstrap.servers`: the node ids at these addresses are unknown at first. */
+  /** `controller.quorum.bootstrap.servers`. The ids of the nodes at these addresses are unknown at first. */
   readonly bootstrapServers: readonly { readonly host: string; readonly port: number }[]
 }
 
@@ -18,7 +18,7 @@ export class AddressBook {
   /** Connections to the bootstrap servers, whose node ids are unknown. */
   readonly bootstrapConnections: readonly PeerConnection[]
   readonly #pool: PeerPool
-  /** Addresses that were learned directly from other nodes rather than from the metadata. */
+  /** The addresses that this node learned directly from other nodes rather than from the metadata. */
   readonly #learned = new Map<BrokerId, PeerAddress>()
 
   constructor(options: AddressBookOptions) {

@@ -7,9 +7,9 @@ import type { QuorumClient } from './quorum-client.ts'
 
 /** The data that `gregor migrate` left in a node's directories. */
 export interface TakenOver {
-  /** Set on a broker. Describes the broker's last run in Kafka. */
+  /** Describes how this broker last ran Kafka. Set only if this node is a broker. */
   readonly run: KafkaRun | undefined
-  /** Set on a controller. Holds the controller's copy of Kafka's metadata as a batch of records. */
+  /** This node's copy of Kafka's metadata, as a batch of records. Set only if this node is a controller. */
   readonly metadata: (KafkaPosition & { read(): Promise<Uint8Array> }) | undefined
 }
 
@@ -18,7 +18,7 @@ export type FirstMetadata =
   | { readonly type: 'wait'; readonly why: string }
   | { readonly type: 'imported'; readonly records: Uint8Array; readonly from: BrokerId }
 
-/** Fetches the newest copy of Kafka's metadata from the initial voters. Throws if the local data contradicts it. */
+/** Fetches the newest copy of Kafka's metadata from the initial voters. Throws if it contradicts the local data. */
 export async function fetchFirstMetadata(
   self: { readonly nodeId: BrokerId; readonly takenOver?: TakenOver | undefined },
   firstVoters: readonly QuorumMember[],
@@ -39,7 +39,7 @@ export async function fetchFirstMetadata(
   return { type: 'imported', records, from }
 }
 
-/** Whether the metadata and this node's directories disagree about the broker's last run in Kafka. */
+/** Whether the metadata and this node's directories disagree about when this broker last ran Kafka. */
 function contradicts(records: Uint8Array, nodeId: BrokerId, run: KafkaRun | undefined): boolean {
   if (run === undefined) return false
   return !decodeMetadataBatch(records).some(

@@ -12,21 +12,21 @@ export interface MembersTransportOptions {
   readonly server: PeerServer
   readonly scheduler: Scheduler
   readonly logger: Logger
-  /** Called when a member has connected to send messages. */
+  /** Called when another member has opened a connection for sending messages. */
   readonly onGreeted: (member: PeerIdentity) => void
   /** Called before the first messages are sent over a new connection to a node. */
   readonly onConnected: (connection: PeerConnection) => void
 }
 
 interface MemberLink {
-  /** Undefined if the node has connected to this one but its address is unknown. */
+  /** Undefined if the other node has connected to this one but its own address is unknown. */
   readonly connection: PeerConnection | undefined
   readonly transport: RaftTransport
   readonly accept: Accept
 }
 
 /**
- * Carries Raft messages between members that may join, move and leave. Each member has its own transport, which is
+ * Carries Raft messages between members. Members may join, move and leave. Each member has its own transport, which is
  * replaced when its connection changes.
  */
 export class MembersTransport implements RaftTransport {

@@ -25,19 +25,19 @@ export interface MembershipMonitorOptions {
   readonly logger: Logger
 }
 
-/** A member that has had no leader for several checks in a row verifies that it is still a member. */
+/** If a member has had no leader for several checks in a row, it verifies that it is still in the quorum. */
 const leaderCheck = { everyMs: 1_000, count: 3 }
-/** While there is no leader, a warning is logged once per this many rounds, which is about once a minute. */
+/** While there is no leader, one warning is logged in this many rounds. That is about once a minute. */
 const ROUNDS_PER_WARNING = 20
 
-/** Ensures that this node has a leader, that its address is known, and that it votes as soon as it is allowed to. */
+/** Ensures that this node has a leader, that others know its address, and that it votes as soon as it may. */
 export class MembershipMonitor {
   readonly #options: MembershipMonitorOptions
   #askingToVote = false
   #leaderless = 0
   #leaderlessRounds = 0
   #whyLost: string | undefined
-  /** Another node has reported that this directory was replaced, or the quorum recovered, at or before this index. */
+  /** According to another node, this directory was replaced or the quorum was recovered at or before this index. */
   #replacedAt = 0
   #stopped = false
   #timer: Timer | undefined
@@ -67,7 +67,7 @@ export class MembershipMonitor {
     return this.#options.raft.leaderId === noNode ? this.#whyLost : undefined
   }
 
-  /** Another node's state may show that this directory was replaced while it was offline. */
+  /** Another node's state may show that this directory was replaced while this node was offline. */
   heard({ members, applied, recoveryIndex = 0 }: QuorumState): void {
     this.outdatedBefore(recoveryIndex)
     const member = members.find(({ nodeId }) => nodeId === this.#options.nodeId)
@@ -82,10 +82,10 @@ export class MembershipMonitor {
   }
 
   /**
-   * Called after changes were applied. This node may vote once it has applied the record of this directory. By then, a
-   * majority has removed the earlier directory's vote, and this node has everything that the earlier directory may have
-   * acknowledged. The node starts voting before it learns that it is a voter again, because the other members may
-   * already need its vote to elect a leader.
+   * Called after changes are applied. This node may vote once it has applied the record of its current directory. By
+   * then, a majority has removed the earlier directory's vote, and this node has everything that the earlier directory
+   * may have acknowledged. The node starts voting before it learns that it is a voter again, because the other members
+   * may already need its vote to elect a leader.
    */
   applied(): void {
     this.#suspendWhileReplaced()
@@ -94,7 +94,7 @@ export class MembershipMonitor {
     if (this.#wantsVote()) void this.#askToVote()
   }
 
-  /** If the node has since run with another directory, this directory lacks the votes and acks from that run. */
+  /** If the node has used another directory in the meantime, this one lacks the votes and acks from that run. */
   #suspendWhileReplaced(): void {
     const { raft, image, nodeId } = this.#options
     raft.suspendVoting(raft.appliedIndex < this.#replacedAt || this.#isOtherDirectory(image.quorumMembers.get(nodeId)))
@@ -125,7 +125,7 @@ export class MembershipMonitor {
     return raft.confState!.voters.includes(nodeId)
   }
 
-  /** Keeps asking to be promoted to voter. Called once this directory has everything that it needs to vote. */
+  /** Keeps asking for promotion to voter. Called once this directory has everything that it needs in order to vote. */
   async #askToVote(): Promise<void> {
     if (this.#askingToVote) return
     this.#askingToVote = true

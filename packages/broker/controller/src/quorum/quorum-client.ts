@@ -24,7 +24,7 @@ export interface QuorumClientOptions {
   readonly logger: Logger
   /** The index of the last quorum recovery that this node has applied, if any. */
   readonly recoveryIndex?: () => number
-  /** Called with each state that another node reports. */
+  /** Called whenever another node reports its state. */
   readonly onHeard?: (state: QuorumState) => void
 }
 
@@ -36,16 +36,16 @@ const RECORDS_DEADLINE_MS = 30_000
 /** Maximum number of distinct rejections to remember. */
 const REJECTIONS_MAX = 20
 
-/** Queries the other quorum nodes for their state, and remembers their responses. */
+/** Queries the other quorum nodes for their state and remembers their responses. */
 export class QuorumClient {
   readonly #options: QuorumClientOptions
   #heard: ReadonlyMap<BrokerId, QuorumState> = new Map()
   #founders: readonly QuorumMember[] = []
-  /** The leader according to the latest response. */
+  /** The leader that the latest response named. */
   #leader: BrokerId = NO_BROKER
-  /** The reason why each node did not respond to the last request. */
+  /** For each node that did not respond to the last request, the reason. */
   readonly #failures = new Map<string, string>()
-  /** Rejections that were already logged, since they recur constantly. */
+  /** Rejections that were already logged. They recur constantly, so each is logged only once. */
   readonly #logged = new Set<string>()
 
   constructor(options: QuorumClientOptions) {
@@ -62,7 +62,7 @@ export class QuorumClient {
     return this.#founders
   }
 
-  /** If a node did not respond to the last request, returns the reason. Undefined if the node was not queried. */
+  /** Returns the reason why a node did not respond to the last request, or undefined if it was not queried. */
   failureOf(address: PeerAddress): string | undefined {
     return this.#failures.get(failureKey(address))
   }
@@ -109,7 +109,7 @@ export class QuorumClient {
     )
   }
 
-  /** Asks a possible active controller to admit this node. Returns undefined if there was no response. */
+  /** Asks a node that may be the active controller to admit this node. Returns undefined if it did not respond. */
   requestJoin(
     id: BrokerId,
     request: { readonly caughtUp: boolean; readonly fillsVacancy?: boolean }
@@ -130,7 +130,7 @@ export class QuorumClient {
     return response?.quorumState?.appliedMetadata
   }
 
-  /** Sends this node's address to another node before any messages. */
+  /** Sends this node's address to another node before sending it any messages. */
   introduce(connection: PeerConnection): void {
     connection.call(this.#stateRequest(), { deadlineMs: STATE_DEADLINE_MS }).then(
       (response) => response.quorumState && this.#options.onHeard?.(stateOf(response.quorumState)),
@@ -183,7 +183,7 @@ export class QuorumClient {
     }
   }
 
-  /** Logs a rejection that only the peer can detect: a wrong cluster, a wrong node or a duplicate node id. */
+  /** Logs a rejection for a problem that only the peer can detect: wrong cluster, wrong node or duplicate node id. */
   #logRejection(place: object, message: string): void {
     if (this.#logged.has(message) || this.#logged.size >= REJECTIONS_MAX) return
     this.#logged.add(message)

@@ -40,9 +40,9 @@ export interface QuorumMembershipOptions {
   readonly nodeId: BrokerId
   /** The `directory.id` of the metadata log directory. It is durable, unless the log was lost. */
   readonly directoryId: string
-  /** All of `controller.quorum.voters`, which may include this node. */
+  /** All nodes in `controller.quorum.voters`. This node may be one of them. */
   readonly voters: readonly QuorumMember[]
-  /** True if this node has the controller role, and so may fill a vacancy or bootstrap via the bootstrap servers. */
+  /** True if this node has the controller role. It may then fill a vacancy or bootstrap via the bootstrap servers. */
   readonly mayBootstrap: boolean
   readonly address: () => { readonly host: string; readonly port: number }
   /** Set if the directories were migrated from Apache Kafka. */
@@ -51,7 +51,7 @@ export interface QuorumMembershipOptions {
   readonly raft: RaftDriver
   readonly image: MetadataStore
   readonly book: AddressBook
-  /** Called after a loss of the metadata log, once the other nodes know this node's new directory id. */
+  /** Called once the other nodes know the new directory id of this node, after it has lost its metadata log. */
   readonly onReadmitted: () => Promise<void>
   /** Called once the directory has a metadata log. Raft starts only after the callback has recorded that fact. */
   readonly onMember: () => Promise<void>
@@ -90,7 +90,7 @@ export class QuorumMembership {
     })
   }
 
-  /** Resolves when the directory is open; a node with an empty directory joins the quorum afterwards. */
+  /** Resolves when the directory is open. If the directory is empty, the node joins the quorum afterwards. */
   async start(): Promise<void> {
     const { storage, raft, logger, onFailure } = this.#options
     const { origin, lost, ...stored } = await storage.load()
@@ -149,7 +149,7 @@ export class QuorumMembership {
     }
   }
 
-  /** The reason why the quorum cannot elect a leader until an operator intervenes, if such a reason is known. */
+  /** The reason why the quorum cannot elect a leader without an operator's help, if known. */
   get whyQuorumIsLost(): string | undefined {
     return this.#monitor.whyQuorumIsLost
   }
@@ -216,7 +216,7 @@ export class QuorumMembership {
     if (this.#stopped) return true
     const how = { firstVoters, joining: false }
     if (first.type === 'wait') {
-      // Every second round is only a confirmation.
+      // Every other round merely confirms the previous one.
       if (isTimeToLog(round >> 1))
         logger.warn({}, `waiting for the Apache Kafka metadata from all voters: ${first.why}`)
       await this.#pause.wait(backOffMs(round))
@@ -236,7 +236,7 @@ export class QuorumMembership {
   #logMissingVoters(missing: readonly BrokerId[]): void {
     const { book, logger, voters, mayBootstrap } = this.#options
     const asked = missing.map((id) => voters.find(({ nodeId }) => nodeId === id) ?? { nodeId: id, host: '', port: 0 })
-    // Until a node has responded, only addresses are known.
+    // Until a node has responded, only its address is known.
     const addresses = voters.length === 0 ? book.bootstrapConnections.map(({ address }) => address) : asked
     const names = addresses.map((address) => {
       const why = this.#quorumClient.failureOf(address)

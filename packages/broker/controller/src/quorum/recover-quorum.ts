@@ -30,7 +30,7 @@ export interface RecoveryOptions extends Omit<AddressBookOptions, 'image' | 'pee
 interface ExaminedNode {
   readonly nodeId: BrokerId
   readonly voter: boolean
-  /** 'lost' means that the node runs without its metadata log, or with an outdated one. */
+  /** 'lost' means that the running node has either no metadata log or an outdated one. */
   readonly metadata: 'present' | 'lost' | 'unknown'
   readonly failure?: string | undefined
 }

@@ -2,10 +2,10 @@ import type { Random, Scheduler, Timer } from '@gregor/base'
 import { noNode, type NodeId } from 'raft-ts'
 
 /**
- * In the first attempt, the voters campaign in turn so that they rarely compete, starting with the voter after the lost
- * leader. Each waits 8 to 20 ms, plus 40 ms for each voter ahead of it. Later attempts use a random delay of 20 to 180
- * ms that doubles each time. This gives slow disks and links the time they need, and keeps members from aborting their
- * own campaigns.
+ * In the first attempt, the voters campaign in turn so that they rarely compete. The first turn goes to the voter after
+ * the lost leader. Each waits 8 to 20 ms, plus 40 ms for each voter ahead of it. Later attempts use a random delay of
+ * 20 to 180 ms that doubles each time. This gives slow disks and links the time they need, and keeps members from
+ * aborting their own campaigns.
  */
 const ATTEMPTS_MAX = 5
 const firstMs = { least: 8, turn: 40, spread: 12 }
@@ -39,7 +39,7 @@ export class FastCampaigns {
     this.#schedule(0)
   }
 
-  /** Campaigns soon, because the member that is campaigning now cannot win. */
+  /** Starts a campaign soon, because the current candidate cannot win. */
   hurry(): void {
     if (this.#next === undefined || this.#attempts > 0) this.#schedule(0)
   }

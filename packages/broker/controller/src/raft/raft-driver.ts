@@ -73,9 +73,9 @@ export interface RaftDriverOptions {
   readonly stateMachine: StateMachine
   readonly listener: RaftDriverListener
   readonly timing: RaftTiming
-  /** A new snapshot is taken when the entries after the previous snapshot reach this many bytes. */
+  /** A new snapshot is taken once the entries since the previous snapshot add up to this many bytes. */
   readonly snapshotIntervalBytes: number
-  /** Whether a member runs with a different directory than the one in the applied metadata. */
+  /** Whether a member's current directory differs from the one in the applied metadata. */
   readonly hasOtherDirectory: (member: NodeId) => boolean
   readonly detector: FailureDetector
   readonly clock: Clock
@@ -203,7 +203,7 @@ export class RaftDriver {
     return this.#origin
   }
 
-  /** The membership at the applied index; undefined before the start. */
+  /** The membership at the applied index. Undefined until the member has started. */
   get confState(): ConfState | undefined {
     return (this.#node as RaftNode | undefined)?.confState()
   }
@@ -223,7 +223,7 @@ export class RaftDriver {
     this.#writer.changeOrigin({ origin, done })
   }
 
-  /** While suspended, this member takes no part in elections, and does not lead. */
+  /** While voting is suspended, this member neither takes part in elections nor leads. */
   suspendVoting(suspended: boolean): void {
     if (this.#stopped || suspended === this.#suspended) return
     this.#suspended = suspended
@@ -357,8 +357,8 @@ export class RaftDriver {
   }
 
   /**
-   * The vote of a replaced directory must not count. However, a directory may just be newer than this node's metadata.
-   * In that case its commit index is higher, because it votes only after applying its own record.
+   * A replaced directory's vote must not count. However, the directory may simply be newer than this node's metadata.
+   * If so, its commit index is higher, because it votes only after applying its own record.
    */
   #isOutdatedVote(message: RaftMessage): boolean {
     if ((message.type !== 'voteResponse' && message.type !== 'preVoteResponse') || !message.granted) return false
@@ -375,8 +375,8 @@ export class RaftDriver {
   }
 
   /**
-   * Called when another part of this node has lost contact with the leader's process. If heartbeats are also missing,
-   * the leader may be frozen, so this member does not wait for the election timeout.
+   * Called when another component of this node has lost contact with the leader's process. If heartbeats are also
+   * missing, the leader may be frozen, so this member does not wait for the election timeout.
    */
   suspectLeader(): void {
     const { timing, id } = this.#options
@@ -426,7 +426,7 @@ export class RaftDriver {
     const { vote } = ready.hardState ?? { vote: noNode }
     if (vote !== noNode && vote !== this.#options.id) this.#campaigns.deferToCandidate()
     this.#send(ready.messages)
-    // A voter has come back with a shorter log than this member's, so it cannot be elected.
+    // The voter that has returned cannot be elected, because its log is shorter than this member's.
     const { leaderId, role } = this.#soft
     if (leaderId === noNode && role !== 'candidate' && ready.messages.some(rejectsPreVote)) this.#campaigns.hurry()
     this.#writer.add(ready)
@@ -469,9 +469,9 @@ export class RaftDriver {
   }
 
   /**
-   * Once all entries before this term's first entry are applied, everything that earlier leaders committed is applied
-   * (Raft §8). The first entry need not be committed yet. Decisions come after it in the log, so they take effect only
-   * if it is committed.
+   * Once all entries before this term's first entry are applied, so is everything that earlier leaders committed (Raft
+   * §8). The first entry need not be committed yet. The controller's decisions follow it in the log, so they take
+   * effect only if it is committed.
    */
   #maybeActivate(): void {
     if (this.#active || this.#soft.role !== 'leader') return

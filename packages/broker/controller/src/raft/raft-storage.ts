@@ -42,7 +42,7 @@ export interface RaftWrite {
   readonly snapshot: Snapshot | undefined
   readonly entries: readonly Entry[]
   readonly hardState: HardState | undefined
-  /** If given, replaces the origin. Such a write is synced. */
+  /** If given, it replaces the stored origin, and the write is synced. */
   readonly origin?: QuorumOrigin
   /** If true, the write resolves only once it is durable. Otherwise only the order of writes is guaranteed. */
   readonly sync: boolean
@@ -50,7 +50,7 @@ export interface RaftWrite {
 
 /** The durable state of a quorum member. Only one write may be in progress at a time. */
 export interface RaftStorage {
-  /** Rejects with a RaftStorageError if the state belongs to another member or cannot be read now. */
+  /** Rejects with a RaftStorageError if the state belongs to another member or is currently unreadable. */
   load(): Promise<StoredRaft>
   write(write: RaftWrite): Promise<void>
   /** Stores `snapshot` in place of the entries that it covers. Removes the entries before `firstIndex`. */
@@ -63,7 +63,7 @@ export class RaftStorageError extends Error {
   override readonly name: string = 'RaftStorageError'
 }
 
-/** The content on disk is not what this node wrote. */
+/** The content on disk differs from what this node wrote. */
 export class DamagedRaftLogError extends RaftStorageError {
   override readonly name = 'DamagedRaftLogError'
 }

@@ -4,11 +4,11 @@ export interface RaftTransportHandlers {
   readonly onMessages: (messages: readonly RaftMessage[]) => void
   /** Called when the connection to the member breaks, which means that its process is probably dead. */
   readonly onPeerLost: (peer: NodeId) => void
-  /** Called when the transfer of the member's latest accepted snapshot ends. Never called from within `send`. */
+  /** Called at the end of the transfer of the last snapshot accepted for a member. Never called from within `send`. */
   readonly onSnapshotEnd: (peer: NodeId, delivered: boolean) => void
 }
 
-/** Sends messages between quorum members. Messages may be lost, but are never reordered. */
+/** Sends messages between quorum members. Messages may be lost but are never reordered. */
 export interface RaftTransport {
   start(handlers: RaftTransportHandlers): void
   /**

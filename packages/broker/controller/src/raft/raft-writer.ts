@@ -59,7 +59,7 @@ export class RaftWriter {
     if (this.#running !== undefined || this.#failed) return
     this.#running = this.#run()
       .catch((error: unknown) => {
-        // A write after a failed one would leave a gap.
+        // Any write that follows a failed write would leave a gap.
         this.#failed = true
         this.#waiting = []
         this.#options.onFailure(asError(error))
@@ -124,7 +124,7 @@ function merge(readies: readonly Ready[]): RaftWrite {
   }
 }
 
-/** Merges a later write into this one. Its entries replace all existing entries from its first index onward. */
+/** Merges a later write into this one. The later write's entries replace all entries from their first index onward. */
 function overwrite(entries: readonly Entry[], later: readonly Entry[]): readonly Entry[] {
   const first = later[0]
   if (first === undefined) return entries

@@ -13,8 +13,8 @@ export interface SnapshotSenderOptions {
 }
 
 /**
- * Sends one snapshot in chunks, as the stream's window allows. The member responds with an empty batch once it has all
- * chunks. If the stream ends before that, the transfer has failed.
+ * Sends one snapshot in chunks, as fast as the stream's window allows. The member responds with an empty batch once it
+ * has all chunks. If the stream ends before that, the transfer has failed.
  */
 export class SnapshotSender {
   readonly #options: SnapshotSenderOptions

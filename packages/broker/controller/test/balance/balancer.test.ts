@@ -184,7 +184,7 @@ describe('gregor.drain: a draining broker', () => {
     expect(partitions().filter(({ leader }) => leader === 3)).toEqual([])
   })
 
-  test('keeps the replicas that have not started moving if the drain is canceled', async () => {
+  test('keeps any replicas that have not started moving when the drain is canceled', async () => {
     await start({ 'gregor.balance.enable': 'false' })
     await drain(3)
     await cluster.time.until(() => moving() > 0)

@@ -19,7 +19,7 @@ test.each([3_000, -3_000])('reports a clock that is off by %d ms', (aheadMs) => 
   expect(beat(new ClockSkew(), { aheadMs })).toEqual({ aheadMs, uncertainMs: 1 })
 })
 
-test('does not report a small skew, or a skew that a slow response could explain', () => {
+test('does not report a skew that is small or that a slow response could explain', () => {
   const skew = new ClockSkew()
   expect(beat(skew, { aheadMs: 1_500 })).toBeUndefined()
   expect(beat(skew, { aheadMs: 3_000, tookMs: 4_000 })).toBeUndefined()

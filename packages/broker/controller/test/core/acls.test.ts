@@ -92,7 +92,7 @@ describe('DeleteAcls', () => {
     expect(controller.image.acls.size).toBe(4 - count)
   })
 
-  test('removes an ACL only once if several filters match it, and rejects an unknown code', () => {
+  test('removes an ACL only once even if several filters match it (an unknown code is rejected)', () => {
     const controller = filled()
     const results = remove(controller, everything, everything, { ...everything, operation: 99 })
     expect(results.map(({ errorCode, matchingAcls }) => [errorCode, matchingAcls.length])).toEqual([
@@ -126,7 +126,7 @@ describe('the host of an ACL', () => {
     expect([...controller.image.acls.values()]).toMatchObject([{ host: '*' }])
   })
 
-  test('brokers of earlier versions cannot register while an ACL has an address range', () => {
+  test('older brokers cannot register while any ACL uses an address range', () => {
     const controller = new CoreHarness()
     const featureUpdates = [
       { feature: 'gregor.acl.version', maxVersionLevel: 0, allowDowngrade: false, upgradeType: 2 }

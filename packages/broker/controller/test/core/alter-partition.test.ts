@@ -33,7 +33,7 @@ describe('an ISR change requested by the leader', () => {
     expect(controller.partition('t').partitionEpoch).toBe(2)
   })
 
-  test('moves the leadership if the leader removes itself after a disk failure, and makes the old leader ineligible', () => {
+  test('elects a new leader if the leader removes itself after a disk failure, and the old leader becomes ineligible', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]], { 'min.insync.replicas': '2' })
@@ -41,7 +41,7 @@ describe('an ISR change requested by the leader', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2')
   })
 
-  test('succeeds without a change if the ISR already matches', () => {
+  test('succeeds and changes nothing if the ISR already matches', () => {
     const controller = cluster()
     const { index } = controller
     expect(controller.wishIsr('t', [3, 2, 1])).toBe(ErrorCode.NONE)
@@ -116,7 +116,7 @@ describe('withdrawing a damaged replica', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')
   })
 
-  test('makes the partition wait if the other eligible replicas are offline', () => {
+  test('leaves the partition waiting if the other eligible replicas are offline', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]], { 'min.insync.replicas': '2' })
@@ -128,7 +128,7 @@ describe('withdrawing a damaged replica', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 2 isr 2')
   })
 
-  test('is rejected without changes if no other replica is complete', () => {
+  test('is rejected and changes nothing if no other replica is complete', () => {
     const controller = cluster()
     controller.fence(2)
     controller.fence(3)
@@ -138,7 +138,7 @@ describe('withdrawing a damaged replica', () => {
     expect(controller.state('t')).toBe('leader 1 epoch 0 isr 1')
   })
 
-  test('replaces the last complete replica as leader if unclean elections are allowed', () => {
+  test('elects another leader even if no other replica is complete, provided that unclean elections are allowed', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]], { 'unclean.leader.election.enable': 'true' })
@@ -163,7 +163,7 @@ describe('a leader that is low on disk space', () => {
     return outcome(controller, { isr: members, handOver: true })
   }
 
-  test('transfers its leadership to an in-sync replica that has space, and stays in the ISR if it can still replicate', () => {
+  test('transfers leadership to an in-sync replica with free space', () => {
     const controller = cluster()
     controller.beat(2, { lacksRoom: true })
     expect(handOver(controller, [1, 2, 3])).toBe(ErrorCode.NONE)

@@ -63,7 +63,7 @@ describe('when a broker dies', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')
   })
 
-  test('no broker is fenced because of heartbeats that the controller missed while it was paused', () => {
+  test('the controller does not fence brokers for heartbeats that it missed while it was paused', () => {
     const controller = threeBrokers()
     controller.pass(500)
     controller.nowMs += 60_000
@@ -126,7 +126,7 @@ describe('when a broker returns', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')
   })
 
-  test('an incarnation that registers again keeps its epoch', () => {
+  test('an incarnation keeps its epoch if it registers again', () => {
     const controller = new CoreHarness()
     controller.register(1, { incarnationId: 'same' })
     const epoch = controller.epoch(1)
@@ -145,7 +145,7 @@ describe('when a broker returns', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 2 isr 2')
   })
 
-  test('after an unclean shutdown, the broker is ineligible to lead only those topics that acknowledge before flushing', () => {
+  test('after an unclean shutdown, the broker loses its eligibility to lead only for topics that acknowledge before flushing', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('flushed', [[1, 2]], { 'min.insync.replicas': '2' })

@@ -7,7 +7,7 @@ import { CoreHarness } from '../support/core-harness.ts'
 
 const firstRelease = { features: '' }
 
-/** Raises gregor.version as a request that needs level 2 would. Returns the error message, if any. */
+/** Raises gregor.version as if a request needed level 2. Returns the error message, if any. */
 function raise(controller: CoreHarness): string | undefined {
   return controller.ask((state) => {
     const raised = raiseFeature(state, gregorVersion, 2)
@@ -27,7 +27,7 @@ const voter = (id: number): MetadataRecord => {
 }
 
 describe('a feature level that a request needs', () => {
-  test('is enabled by the first such request, if all brokers support it', () => {
+  test('is enabled by the first request that needs it, if all brokers support it', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     expect(level(controller)).toBe(1)

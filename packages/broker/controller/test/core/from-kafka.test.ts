@@ -96,7 +96,7 @@ describe('a broker of a cluster migrated from Apache Kafka', () => {
     expect(harness.state('t')).toBe('leader -1 epoch 6 isr  elr 2 last 2')
   })
 
-  test('is treated like any other broker after its first registration, and so is a new broker', () => {
+  test('is treated like any other broker after its first registration, as is a new broker', () => {
     const harness = takenOver([2])
     harness.register(2, { kafkaRun: runOf(2) })
     expect([harness.register(2), harness.register(4)]).toMatchObject([{ type: 'registered' }, { type: 'registered' }])
@@ -137,7 +137,7 @@ describe("the copy of Kafka's metadata that initializes the quorum", () => {
     ).toEqual({ type: 'newest', nodeId: 2 })
   })
 
-  test('is not chosen while a voter has no copy or has changed its directory', () => {
+  test('is not chosen as long as any voter has no copy or has changed its directory', () => {
     expect(choose([undefined, [5, 70], [5, 80]])).toMatchObject({
       type: 'wait',
       why: expect.stringContaining('from node 1.')
@@ -154,7 +154,7 @@ describe("the copy of Kafka's metadata that initializes the quorum", () => {
     ).toMatchObject({ type: 'wait' })
   })
 
-  test('is not needed in a new cluster or on a voter that fetches the metadata from the leader', () => {
+  test('is not needed in a new cluster, nor by a voter that fetches the metadata from the leader', () => {
     expect(choose([])).toEqual({ type: 'none' })
     expect(choose([[5, 70]], { members: voters })).toEqual({ type: 'none' })
   })

@@ -9,7 +9,7 @@ import { CoreHarness } from '../support/core-harness.ts'
 
 const dayMs = 24 * 3_600_000
 
-/** The partitions of t that the balancer leaves alone. */
+/** Returns the partitions of topic t that the balancer does not move. */
 function pinned({ core, nowMs }: CoreHarness): number[] {
   const knowledge = { loads: core.state.loads, nowMs, wallMs: nowMs, replaceAfterMs: -1, activeSinceMs: 0 }
   return [...balanceCluster(core.state, knowledge).partitions]

@@ -154,7 +154,7 @@ describe('config operations', () => {
     expect(after).toEqual(['delete,compact', 'delete,compact', 'compact', 'compact', INVALID_CONFIG, undefined])
   })
 
-  test('the whole request fails if it repeats a key or sets an unknown key, but deleting an unknown key is allowed', () => {
+  test('a repeated or unknown key fails the whole request, unless the unknown key is being deleted', () => {
     const cluster = new Cluster()
     const set = { key: 'retention.ms', value: '1' }
     expect([
@@ -176,7 +176,7 @@ describe('config operations', () => {
     ]).toEqual(['retention.ms 99 segment.ms 5', 'retention.ms 100', INVALID_REQUEST, INVALID_CONFIG, ''])
   })
 
-  test('an invalid topic name and a topic that does not exist cause different errors', () => {
+  test('the error for an invalid topic name differs from the error for a missing topic', () => {
     const cluster = new Cluster()
     const change = { key: 'retention.ms', value: '1' }
     expect(['nope', '', 'a b'].map((name) => cluster.change(TOPIC, name, change))).toEqual([
@@ -238,6 +238,6 @@ test('the response warns about configs that are accepted but have no effect', ()
   const request = { resources: [{ resourceType: TOPIC, resourceName: 't', configs }], validateOnly: false }
   const answer = (): unknown => cluster.ask(incrementalAlterConfigs(request)).responses[0]
   expect(answer()).toMatchObject({ errorCode: 0, errorMessage: expect.stringMatching(/^flush\.ms: .*without effect/) })
-  // The warning is only given once, since the config is now already set.
+  // The warning is not repeated, because the config is already set.
   expect(answer()).toMatchObject({ errorCode: 0, errorMessage: null })
 })

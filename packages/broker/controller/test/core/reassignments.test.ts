@@ -52,7 +52,7 @@ describe('a reassignment', () => {
     expect(state(controller)).toBe('replicas 4,2,3; leader 4 epoch 1 isr 4,2,3')
   })
 
-  test('can replace all replicas, and keeps the leader as long as possible', () => {
+  test('can replace all replicas, and it keeps the leader for as long as possible', () => {
     const controller = cluster([1, 2])
     move(controller, [4, 5])
     controller.wishIsr('t', [1, 2, 5])
@@ -70,7 +70,7 @@ describe('a reassignment', () => {
     expect(controller.index).toBe(index)
   })
 
-  test('that lowers the replication factor completes as soon as all remaining replicas are in sync', () => {
+  test('completes as soon as all remaining replicas are in sync if it lowers the replication factor', () => {
     const controller = cluster()
     controller.wishIsr('t', [1, 2])
     move(controller, [1, 3])
@@ -81,7 +81,7 @@ describe('a reassignment', () => {
     expect(state(controller)).toBe('replicas 1; leader 1 epoch 2 isr 1')
   })
 
-  test('does not complete while the ISR is below min.insync.replicas, although Kafka allows that', () => {
+  test('does not complete while the ISR is below min.insync.replicas (unlike in Kafka)', () => {
     const controller = cluster([1, 2, 3], { 'min.insync.replicas': '2' })
     controller.wishIsr('t', [1])
     move(controller, [4, 2, 3])
@@ -91,7 +91,7 @@ describe('a reassignment', () => {
     expect(state(controller)).toBe('replicas 4,2,3; leader 4 epoch 1 isr 4,2')
   })
 
-  test('completes without waiting for more in-sync replicas once min.insync.replicas is lowered', () => {
+  test('stops waiting for more in-sync replicas and completes once min.insync.replicas is lowered', () => {
     const controller = cluster([1, 2, 3], { 'min.insync.replicas': '2' })
     controller.wishIsr('t', [1])
     move(controller, [4, 2, 3])
@@ -103,7 +103,7 @@ describe('a reassignment', () => {
     expect(state(controller)).toBe('replicas 4,2,3; leader 4 epoch 1 isr 4')
   })
 
-  test('does not raise the required ISR size before the added replicas have caught up', () => {
+  test('does not raise the required ISR size until the added replicas have caught up', () => {
     const controller = cluster([1], { 'min.insync.replicas': '2' })
     move(controller, [1, 2, 3])
     controller.wishIsr('t', [1, 2])
@@ -114,7 +114,7 @@ describe('a reassignment', () => {
 })
 
 describe('changing the target of a reassignment', () => {
-  test('back to the original replicas completes it immediately, as in a kafka-reassign-partitions rollback', () => {
+  test('reverting to the original replicas completes the reassignment immediately, as in a kafka-reassign-partitions rollback', () => {
     const controller = cluster()
     move(controller, [1, 2, 4])
     controller.wishIsr('t', [1, 2, 3])
@@ -129,7 +129,7 @@ describe('changing the target of a reassignment', () => {
     expect(state(controller)).toBe('replicas 5,2,3,1 from 1,2,3 to 5,2,3; leader 1 epoch 1 isr 1,2,3')
   })
 
-  test('to null cancels the reassignment and restores the original replica order', () => {
+  test('a null target cancels the reassignment and restores the original replica order', () => {
     const controller = cluster()
     move(controller, [4, 3, 1])
     expect(move(controller, null)).toEqual(done)
@@ -168,16 +168,16 @@ describe('changing the target of a reassignment', () => {
 })
 
 describe('a reassignment whose replica list stays the same', () => {
-  test('is updated when its target changes to the same set of brokers', () => {
+  test('is updated if the new target contains the same brokers', () => {
     const controller = cluster()
     move(controller, [4])
     expect(move(controller, [4, 1])).toEqual(done)
     expect(state(controller)).toBe('replicas 4,1,2,3 from 1,2,3 to 4,1; leader 1 epoch 0 isr 1,2,3')
-    // The required ISR size depends on the new target, and the leader only notices changes with a new partition epoch.
+    // The required ISR size depends on the new target. The leader notices a change only if the partition epoch changes.
     expect(controller.partition('t').partitionEpoch).toBe(2)
   })
 
-  test('is updated on completion if only min.insync.replicas was blocking it', () => {
+  test('is updated when it completes after waiting only for min.insync.replicas', () => {
     const controller = cluster([1, 2], { 'min.insync.replicas': '3' })
     move(controller, [1, 2, 3])
     controller.fence(2)
@@ -194,7 +194,7 @@ describe('a reassignment whose replica list stays the same', () => {
     expect(state(controller)).toBe('replicas 1,2,3; leader 1 epoch 0 isr 1,3')
   })
 
-  test('is updated when the only new replica is elected after all others are lost', () => {
+  test('is updated when the only new replica is elected because all other replicas were lost', () => {
     const controller = cluster([1])
     controller.fence(1)
     expect(move(controller, [4])).toEqual(done)
@@ -241,7 +241,7 @@ describe('an invalid reassignment request', () => {
     expect(controller.index).toBe(index)
   })
 
-  test('is rejected if it changes the replication factor and the client does not allow that', () => {
+  test('is rejected if it changes the replication factor although the client does not allow that', () => {
     const controller = cluster()
     expect(move(controller, [1, 2], { factor: false }).code).toBe(ErrorCode.INVALID_REPLICATION_FACTOR)
     expect(move(controller, [1, 2, 4], { factor: false })).toEqual(done)

@@ -20,7 +20,7 @@ function cluster(settings: Configs = {}): CoreHarness {
   return controller
 }
 
-/** A cluster with the tiered topic t. */
+/** Creates a cluster that has a tiered topic named t. */
 function withTopic(settings: Configs = {}) {
   const controller = cluster(settings)
   controller.createTopic('t', [[1, 2]], tiered)
@@ -58,7 +58,7 @@ describe('the configs of a tiered topic', () => {
     [{ 'remote.log.copy.disable': 'true', 'local.retention.ms': '5' }, /set local.retention.ms to -2/],
     [{ 'remote.copy.lag.ms': '6', 'local.retention.ms': '5' }, /remote.copy.lag.ms \(6\) .* local.retention.ms/],
     [{ 'remote.copy.lag.bytes': '6', 'retention.bytes': '5' }, /remote.copy.lag.bytes \(6\) .* retention.bytes/]
-  ])('are rejected if they contain %j, whichever API sets them', (configs, message) => {
+  ])('are rejected if they contain %j, no matter which API sets them', (configs, message) => {
     const { controller } = withTopic()
     expect(() => controller.createTopic('new', [[1]], { ...tiered, ...configs })).toThrow(message)
     expect(alter(controller, 't', configs)).toMatch(message)
@@ -75,7 +75,7 @@ describe('the configs of a tiered topic', () => {
     expect(alter(withTopic().controller, 't', configs)).toBeNull()
   })
 
-  test('cannot enable tiering for internal topics or in a cluster without a bucket', () => {
+  test('tiering cannot be enabled for internal topics or in a cluster without a bucket', () => {
     const without = cluster({ 'remote.log.storage.system.enable': 'false' })
     expect(() => without.createTopic('t', [[1]], tiered)).toThrow('Set remote.log.storage.system.enable=true')
     expect(() => cluster().createTopic('__consumer_offsets', [[1]], tiered)).toThrow('internal topic')
@@ -133,7 +133,7 @@ describe('gregor.version 3', () => {
   })
 })
 
-test('while a partition has no leader, the controller remembers that tiering was disabled', () => {
+test('the controller remembers that tiering was disabled for as long as a partition has no leader', () => {
   const { controller, state, step } = withTopic()
   controller.fence(1)
   controller.fence(2)
@@ -167,7 +167,7 @@ describe('a deleted tiered topic', () => {
     expect(restore()).toMatch('has changed in the meantime')
   })
 
-  test('keeps its id and objects but gets higher epochs when it is undeleted', () => {
+  test('gets higher epochs when it is undeleted, but keeps its id and objects', () => {
     const { controller, topicId, step, restore, remove } = deleted()
     controller.nowMs += dayMs
     expect([restore(), restore()]).toEqual([undefined, undefined])

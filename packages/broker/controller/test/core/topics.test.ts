@@ -188,7 +188,7 @@ describe('CreateTopics', () => {
       sizes.push(records.length)
       next = rest
     }
-    // A record for the topic and one for its partition.
+    // There is one record for the topic and one for its partition.
     expect(Math.max(...sizes)).toBeLessThan(40)
     expect(sizes.reduce((sum, size) => sum + size, 0)).toBe(2000)
     expect(controller.image.topics.size).toBe(1000)
@@ -286,7 +286,7 @@ describe('ElectLeaders', () => {
     expect(elect(controller, 0)).toEqual([ErrorCode.ELECTION_NOT_NEEDED, 3])
   })
 
-  test('an unclean election chooses a leader even though records are lost', () => {
+  test('an unclean election chooses a leader even if that causes data loss', () => {
     const controller = cluster()
     controller.createTopic('t', [[1, 2]])
     controller.fence(2)

@@ -30,7 +30,7 @@ describe('UnregisterBroker', () => {
     })
   })
 
-  test('gregor.drain: unregistering a broker clears this config, so a new broker with the same id gets replicas', () => {
+  test('gregor.drain: unregistering a broker clears this config, so that a new broker with the same id can get replicas', () => {
     const controller = cluster([[1, 2]])
     const drained = { resourceType: ConfigResourceType.broker, resourceName: '3' }
     const configs = [{ name: 'gregor.drain', configOperation: 0, value: 'true' }]

@@ -24,7 +24,7 @@ const levels = ({ image }: CoreHarness) =>
   Object.fromEntries(features.map((feature) => [feature.name, finalizedLevel(image, feature)]))
 
 describe('UpdateFeatures', () => {
-  test('lowers and raises transaction.version, and changes nothing when only validating', () => {
+  test('lowers and raises transaction.version, unless the request is validate-only', () => {
     const controller = new CoreHarness()
     const highest = levels(controller)
     const lower = update(controller, ['transaction.version', 1, downgrade])
@@ -37,7 +37,7 @@ describe('UpdateFeatures', () => {
   })
 
   test.each(['__consumer_offsets', '__transaction_state', '__share_group_state'])(
-    'changes gregor.coordinator.version only until %s exists',
+    'allows gregor.coordinator.version to change only as long as %s does not exist',
     (topic) => {
       const name = 'gregor.coordinator.version'
       for (const [first, second] of [
@@ -76,7 +76,7 @@ describe('UpdateFeatures', () => {
     expect(response.errorMessage).toContain(problem)
   })
 
-  test('names the unsupported features of a Kafka release, and explains how to upgrade the supported ones', () => {
+  test('the error lists the unsupported features of a Kafka release and explains how to upgrade the others', () => {
     const controller = new CoreHarness()
     const release = update(
       controller,
@@ -96,7 +96,7 @@ describe('UpdateFeatures', () => {
     )
   })
 
-  test('raises share.version once all brokers support it, and can lower it so that an older broker can join', () => {
+  test('raises share.version once all brokers support it, and lowers it again so that an older broker can join', () => {
     const controller = new CoreHarness()
     const earlier = { features: 'gregor.version=1-2' }
     controller.register(2, earlier)
@@ -111,7 +111,7 @@ describe('UpdateFeatures', () => {
     expect(controller.register(3, earlier).type).toBe('registered')
   })
 
-  test('refuses to raise a feature to a level that some node does not support, and names that node', () => {
+  test('refuses to raise a feature to a level that some node does not support, and the error names that node', () => {
     const controller = new CoreHarness()
     controller.up(1)
     controller.register(2, { features: '' })

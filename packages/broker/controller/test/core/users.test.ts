@@ -38,7 +38,7 @@ class Users {
 }
 
 describe('users', () => {
-  test('are added without storing their passwords', () => {
+  test('adding a user does not store the password', () => {
     const users = new Users()
     const { image } = users.controller
     expect(scramSecret(image)).toBeUndefined()
@@ -60,7 +60,7 @@ describe('users', () => {
     expect(scramSecret(image)).toEqual(secret)
   })
 
-  test('keep their account id when their password changes, but not when they are removed and added again', () => {
+  test('keep their account id after a password change, but get a new id if they are removed and added again', () => {
     const users = new Users()
     const idAfter = (iterations: number) => {
       users.alter([upsertion('alice', { iterations })])

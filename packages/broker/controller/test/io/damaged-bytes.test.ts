@@ -80,7 +80,7 @@ async function outcome(from: string, file: string, content: Uint8Array): Promise
   }
 }
 
-/** Counts the outcomes of replacing a file with each of the given contents. */
+/** Replaces a file with each of the given contents in turn, and counts the outcomes. */
 async function outcomes(from: string, file: string, contents: readonly Uint8Array[]): Promise<Record<string, number>> {
   const counts: Record<string, number> = {}
   const left = contents.values()
@@ -110,13 +110,13 @@ const positions = (content: Buffer, step: number): number[] =>
   Array.from({ length: Math.ceil(content.length / step) }, (_, index) => index * step)
 
 /**
- * The distance between tested bytes in two files: the end mark, and LevelDB's own log of the newest writes. A full run
- * tests every byte.
+ * The distance between the tested bytes in two files: the end marker, and LevelDB's own log of the newest writes. A
+ * full run tests every byte.
  */
 const stepOfNewest = Number(process.env['DAMAGE_STEP'] ?? 1)
 const stepElsewhere = 7
 
-/** The files after the process was killed, and after the next startup. */
+/** The files as they are after the process was killed, and as they are after the next startup. */
 let killed: string
 let restarted: string
 beforeAll(async () => {

@@ -60,7 +60,7 @@ describe('the metadata log on a full disk', () => {
     })
     await fill(8192)
     let written = false
-    // Write more data than the disk can hold, so that the write is only partly stored.
+    // Write more data than the disk can hold, so that only part of the write is stored.
     const writing = storage.write(write(2, 100_000)).then(() => (written = true))
     await new Promise((resolve) => setTimeout(resolve, 500))
     expect(written).toBe(false)

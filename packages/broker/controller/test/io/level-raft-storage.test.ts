@@ -54,7 +54,7 @@ function told({ hardState, snapshot: base, entries }: StoredRaft): string {
 
 const origin: QuorumOrigin = { directoryId: 'folder-1', firstVoters: [], contacts: [], joining: true }
 
-/** Starts a member, runs `work` on its storage and closes the storage. Returns what a new instance then loads. */
+/** Starts a member, runs `work` on its storage and closes it. Returns the state that a new instance then loads. */
 async function after(work: (storage: RaftStorage) => Promise<void>): Promise<string> {
   const storage = open()
   const stored = await storage.load()
@@ -80,7 +80,7 @@ async function spoil(work: (db: Level<string, Uint8Array>) => Promise<void>): Pr
 }
 
 describe('the metadata log on disk', () => {
-  test('is empty at first, and unchanged after a restart', async () => {
+  test('is empty at first and does not change across a restart', async () => {
     expect(await after(async () => {})).toBe('term undefined commit undefined snapshot undefined entries ')
     const write = { ...nothing, entries: [entry(2), entry(3)], hardState: state(1, 2) }
     expect(await after((storage) => storage.write(write))).toBe('term 1 commit 2 snapshot undefined entries 2:1 3:1')
@@ -129,7 +129,7 @@ describe('the metadata log on disk', () => {
     expect(found).toBe('term 2 commit 2 snapshot undefined entries 2:1 3:2')
   })
 
-  test('also replaces entries that were appended in the same write', async () => {
+  test('replaces entries even if they were appended in the same write', async () => {
     const entries = [entry(2), entry(3), entry(4), entry(3, 2)]
     const found = await after((storage) => storage.write({ ...nothing, entries, hardState: state(2, 2) }))
     expect(found).toBe('term 2 commit 2 snapshot undefined entries 2:1 3:2')
@@ -281,7 +281,7 @@ describe('a lost metadata log', () => {
     expect(await loss()).toMatch(
       /has lost durable data at its end: write 3 \(up to entry 5\) is missing; .* or remove .*metadata\.end to continue .* after entry 4 will then be lost/
     )
-    // Follow the advice given to the operator.
+    // Do what the advice tells the operator to do.
     await rm(`${directory}.end`)
     expect(await reopened()).toBe('term 1 commit 2 snapshot undefined entries 2:1 3:1 4:1')
   })

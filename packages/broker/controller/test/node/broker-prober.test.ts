@@ -18,7 +18,7 @@ const broker: BrokerRegistration = {
   inControlledShutdown: false
 }
 
-/** A broker that responds after `answerMs`, or refuses connections. */
+/** A broker that either responds after `answerMs` or refuses connections. */
 class Scene {
   readonly time = new SettlingTime()
   readonly detector = new FailureDetector()

@@ -8,7 +8,8 @@ let cluster: TestCluster
 afterEach(() => cluster.stop())
 
 /**
- * Requests hundreds of topics through a broker that is not the active controller. Waits until some of the topics exist.
+ * Asks for hundreds of new topics through a broker that is not the active controller. Waits until some of the topics
+ * exist.
  */
 async function halfDone(): Promise<{ readonly via: number; readonly answer: Promise<CreateTopicsResponse> }> {
   cluster = new TestCluster()

@@ -9,7 +9,7 @@ import { TestCluster } from '../support/test-cluster.ts'
 const stepCount = 40
 const from = { principal: 'User:test', clientId: 'test' }
 
-/** Whether the metadata has the node's current directory. */
+/** Whether the metadata contains the node's current directory. */
 function isCurrent(cluster: TestCluster, id: number): boolean {
   const member = cluster.active?.image.quorumMembers.get(BrokerId(id))
   return member?.directoryId === cluster.directoryIds.get(id)
@@ -82,7 +82,7 @@ async function live(cluster: TestCluster, seed: number): Promise<string[]> {
   return acknowledged
 }
 
-/** Whether all nodes have applied the same entries and are members with their current disks and correct roles. */
+/** Whether all nodes have applied the same entries, and each is a member with its current disk and the right role. */
 function atRest(cluster: TestCluster): boolean {
   const { active } = cluster
   if (active === undefined) return false
@@ -112,7 +112,7 @@ describe('a quorum whose voters change while nodes die, lose disks and are cut o
     check
   )
 
-  test('a voter regains its vote if the leader dies while removing it', () => check(153))
+  test('a voter regains its vote if the leader dies in the middle of removing that voter', () => check(153))
 
   test('a learner repeats its join request if the leader died before recording it', () => check(364))
 })

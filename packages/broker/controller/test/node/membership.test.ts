@@ -34,7 +34,7 @@ function directories(ids: readonly number[] = cluster.ids): string {
   return ids.map((id) => `${id} ${cluster.directoryIds.get(id)}`).join(', ')
 }
 
-/** Waits until the nodes are voters with their current directories, and each node knows that it is a voter. */
+/** Waits until the nodes are voters with their current directories and each node knows that it is a voter. */
 async function untilVoters(ids: readonly number[]): Promise<void> {
   await cluster.time.until(() =>
     ids.every((id) => {
@@ -69,7 +69,7 @@ async function described(): Promise<DescribeQuorumResponse['topics'][number]['pa
 }
 
 describe('on the first start', () => {
-  test('three empty nodes form a quorum, and record their directories', async () => {
+  test('three empty nodes form a quorum and record their directories', async () => {
     await started()
     await untilVoters([1, 2, 3])
     const { leaderId, currentVoters, observers } = await described()
@@ -97,7 +97,7 @@ describe('on the first start', () => {
     expect(cluster.time.monotonicMs() - atMs).toBeLessThan(300)
   })
 
-  test('the quorum waits for all three voters, because two empty nodes might have lost their disks', async () => {
+  test('the quorum waits for all three voters, because two empty nodes could be voters that lost their disks', async () => {
     cluster = new TestCluster()
     await cluster.start(1, 2)
     await cluster.time.pass(30_000)
@@ -121,7 +121,7 @@ describe('on the first start', () => {
 })
 
 describe('a voter with a wiped disk (B6)', () => {
-  test('rejoins without interrupting the other voters, and votes only after it has caught up', async () => {
+  test('rejoins without interrupting the other voters and does not vote until it has caught up', async () => {
     await started()
     await cluster.createTopic(1, 'before')
     const wiped = aFollower()
@@ -144,7 +144,7 @@ describe('a voter with a wiped disk (B6)', () => {
     await cluster.time.until(() => cluster.active !== undefined)
   })
 
-  test('is readmitted by a new leader if it was the leader before', async () => {
+  test('is readmitted by the new leader if it was the previous leader', async () => {
     await started()
     const wiped = cluster.activeId
     await cluster.kill(wiped)
@@ -234,7 +234,7 @@ describe('a voter with a wiped disk (B6)', () => {
 })
 
 describe('when voters are added and removed at run time', () => {
-  test('a fourth node joins as an observer, and is made a voter', async () => {
+  test('a fourth node joins as an observer and is then made a voter', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
     await cluster.add(4)
@@ -246,7 +246,7 @@ describe('when voters are added and removed at run time', () => {
     expect(await addVoter(4)).toMatchObject({ errorCode: ErrorCode.DUPLICATE_VOTER })
   })
 
-  test('an observer starts from a snapshot and later takes snapshots itself, so its log stays bounded', async () => {
+  test('an observer starts from a snapshot and then takes its own snapshots to keep its log bounded', async () => {
     await started([1, 2, 3], { 'metadata.log.max.record.bytes.between.snapshots': '2000' })
     const { client } = cluster.node(cluster.activeId)
     for (let block = 0; block < 1_200; block++) await client.allocateProducerIds()
@@ -354,7 +354,7 @@ describe('when voters are added and removed at run time', () => {
     for (const id of [1, 2, 3]) await cluster.kill(id)
     cluster.ids = [4, 5, 6]
     await cluster.time.until(() => cluster.active !== undefined)
-    // The configs of the new nodes list only nodes that are gone, so they find each other through their metadata.
+    // The new nodes' configs list only nodes that are gone, so the new nodes find each other through their metadata.
     for (const id of [4, 5, 6]) await cluster.kill(id)
     await cluster.start(4, 5, 6)
     await cluster.untilReady()
@@ -398,7 +398,7 @@ describe('a voter whose broker is removed', () => {
     }
   )
 
-  test('is replaced only by a new node that has the same id', async () => {
+  test('can be replaced only by a new node that has the same id', async () => {
     await started()
     await remove(3)
     cluster.wipe(3)
@@ -445,7 +445,7 @@ describe('a disk that returns after the node has voted with another disk', () =>
     expect(names(3)).toEqual(['meanwhile'])
   })
 
-  test('does not help elect a leader that lacks entries acknowledged from the other disk', async () => {
+  test('does not help elect a leader that lacks entries that the node acknowledged with the other disk', async () => {
     await started()
     const putBack = await startWithoutVolume(3)
     const leader = cluster.activeId
@@ -464,7 +464,7 @@ describe('a disk that returns after the node has voted with another disk', () =>
     expect(names(behind)).toEqual(names(leader))
   })
 
-  test('does not form a majority with another returning disk', async () => {
+  test('does not form a majority with another disk that has returned', async () => {
     await started()
     const putBack = [await startWithoutVolume(2), await startWithoutVolume(3)]
     await cluster.kill(1)

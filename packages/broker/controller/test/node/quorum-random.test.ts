@@ -7,9 +7,7 @@ import { TestCluster } from '../support/test-cluster.ts'
 
 const stepCount = 30
 
-/**
- * Records the effect that each metadata log entry had on the first node to apply it. All other nodes must match (R5).
- */
+/** Records the effect of each metadata log entry on the first node that applied it. Other nodes must match (R5). */
 class History {
   readonly #deltas = new Map<number, string>()
 
@@ -127,7 +125,7 @@ test('a readmitted node votes before it knows that it is a voter again, since an
   await check(cluster, await live(cluster, 179, true))
 })
 
-describe('a quorum in which a minority of the nodes at a time also lose their disks (B6)', () => {
+describe('a quorum whose nodes also lose their disks, but never a majority at once (B6)', () => {
   test.each(seeds)('seed %d: no acknowledged change is lost, and every node eventually votes', async (seed) => {
     const cluster = new TestCluster()
     await check(cluster, await live(cluster, seed, true))

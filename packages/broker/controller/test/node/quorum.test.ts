@@ -14,7 +14,7 @@ async function started(...args: ConstructorParameters<typeof TestCluster>): Prom
   return cluster
 }
 
-/** Topics by name, as each running node sees them. */
+/** Returns the topic names that each running node sees. */
 function topics(): string[][] {
   return [...cluster.nodes.values()].map(({ image }) => [...image.topics.values()].map(({ name }) => name).toSorted())
 }
@@ -36,7 +36,7 @@ describe('three nodes', () => {
     }
   })
 
-  test('all see a new topic by the time the response arrives, whichever node received the request', async () => {
+  test('all see a new topic by the time the response arrives, no matter which node received the request', async () => {
     await started()
     for (const id of cluster.ids) {
       const { topics: results } = await cluster.createTopic(id, `topic-${id}`)
@@ -46,7 +46,7 @@ describe('three nodes', () => {
     expect(topics()).toEqual(everywhere(['topic-1', 'topic-2', 'topic-3']))
   })
 
-  test('each receive deltas for the partitions that they lead', async () => {
+  test('each receive the deltas for the partitions that they lead', async () => {
     await started()
     const led = new Map(cluster.ids.map((id) => [id, 0]))
     for (const [id, node] of cluster.nodes) {
@@ -129,7 +129,7 @@ describe('when the active controller fails', () => {
     expect((await cluster.createTopic(other, 'meanwhile')).topics[0]!.errorCode).toBe(0)
   })
 
-  test('the old controller catches up after a restart, and gets its leaderships back', async () => {
+  test('the old controller catches up after a restart and gets its leaderships back', async () => {
     await started()
     const { name } = (await cluster.createTopic(1, 'topic')).topics[0]!
     const killed = cluster.activeId
@@ -189,7 +189,7 @@ describe('when a broker is killed', () => {
 })
 
 describe('a node that is cut off', () => {
-  test('is fenced at the session timeout, and unfenced when the network recovers', async () => {
+  test('is fenced when its session times out and unfenced when the network recovers', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
     const alone = cluster.ids.find((id) => id !== cluster.activeId)!

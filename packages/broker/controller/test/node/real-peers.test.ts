@@ -120,7 +120,7 @@ const up =
   (node: ControllerNode): boolean =>
     ids.every((id) => node.image.brokers.get(BrokerId(id))?.fenced === false)
 
-test('three nodes form a cluster over gRPC and LevelDB, and keep their metadata after losing the controller', async () => {
+test('three nodes form a cluster over gRPC and LevelDB and keep their metadata when the controller fails', async () => {
   await Promise.all(voters.map(start))
   await until(up([1, 2, 3]))
   const topic = { name: 'topic', numPartitions: 6, replicationFactor: 3, assignments: [], configs: [] }

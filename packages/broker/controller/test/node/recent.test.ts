@@ -6,7 +6,7 @@ function clockAt(start: number) {
   return { time, clock: { monotonicMs: () => time.nowMs, wallMs: () => time.nowMs } }
 }
 
-test('mean and maximum cover the last 30 to 60 seconds', () => {
+test('the mean and the maximum cover the last 30 to 60 seconds', () => {
   const { time, clock } = clockAt(1_000)
   const values = new RecentValues(clock)
   expect([values.mean, values.max]).toEqual([0, 0])
@@ -22,7 +22,7 @@ test('mean and maximum cover the last 30 to 60 seconds', () => {
   expect([values.mean, values.max]).toEqual([0, 0])
 })
 
-test('a rate covers the last 30 to 60 seconds, however often it is read', () => {
+test('a rate covers the last 30 to 60 seconds, no matter how often it is read', () => {
   const { time, clock } = clockAt(5)
   const rate = new RecentRate(clock)
   expect(rate.look(100)).toBe(0)

@@ -53,8 +53,8 @@ test('recovery warns the operator if the unresponsive voters might still form a 
   expect(await plan(1)).toMatchObject({ mayBeNeedless: true, nodes: [{ metadata: 'unknown' }, { metadata: 'lost' }] })
 })
 
-test('recovery lists the partitions whose surviving replica was out of sync, and makes that replica the leader', async () => {
-  // Node 1 learns that it is fenced and out of sync, because it restarts without its broker.
+test('recovery lists the partitions whose surviving replica was out of sync, and it makes that replica the leader', async () => {
+  // Node 1 restarts without its broker, so it learns that the broker is fenced and out of sync.
   await cluster.kill(1)
   cluster.controllersOnly.add(1)
   await cluster.start(1)

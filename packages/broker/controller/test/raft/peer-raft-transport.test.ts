@@ -34,7 +34,7 @@ function snapshotOf(bytes: number, index = 9): SnapshotMessage {
 }
 const heartbeat: RaftMessage = { type: 'heartbeat', from: 1, to: 2, term: 3, commit: 9, context: 0 }
 
-/** Records the events that a transport reported, and provides promises for future events. */
+/** Records the events that a transport has reported and provides promises for future events. */
 class Told {
   readonly messages: RaftMessage[] = []
   readonly snapshotEnds: boolean[] = []
@@ -96,7 +96,7 @@ describe('a snapshot over gRPC', () => {
     return { told, transport }
   }
 
-  test('arrives intact and does not block heartbeats, even if it exceeds the message size limit', async () => {
+  test('arrives intact without blocking heartbeats, even if it exceeds the message size limit', async () => {
     const { told: atReceiver, port } = await receiver()
     const { told: atSender, transport } = sender(port)
     const message = snapshotOf(70 * mebibyte)
@@ -230,7 +230,7 @@ describe('the sender of a snapshot', () => {
     expect(stream.closed).toBe(true)
   })
 
-  test('fills the send window without exceeding it, and resumes when the window reopens', () => {
+  test('fills the send window without exceeding it and resumes when the window reopens', () => {
     const peer = new PlayedPeer()
     peer.window = 2
     const stream = peer.sendSnapshot(snapshotOf(5 * mebibyte))
@@ -249,7 +249,7 @@ describe('the sender of a snapshot', () => {
     expect(peer.told.snapshotEnds).toEqual([false])
   })
 
-  test('abandons a snapshot when a newer snapshot is sent, and reports only the newer result', () => {
+  test('abandons a snapshot when a newer one is sent, and it reports only the result of the newer one', () => {
     const peer = new PlayedPeer()
     const first = peer.sendSnapshot(snapshotOf(10, 9))
     const second = peer.sendSnapshot(snapshotOf(10, 12))

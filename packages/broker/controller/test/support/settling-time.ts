@@ -1,6 +1,6 @@
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
-/** A manual clock that lets all promises settle after each timer. */
+/** A manual clock that lets all promises settle after each timer fires. */
 export class SettlingTime extends ManualTime {
   override defer(task: () => void): void {
     this.after(0, task)

@@ -23,7 +23,7 @@ export class TestCluster {
   readonly bootstrap = new Map<number, readonly number[]>()
   /** Nodes that run the first release, which does not report supported features. */
   readonly firstRelease = new Set<number>()
-  /** Nodes that register no broker. */
+  /** The nodes that do not register a broker. */
   readonly controllersOnly = new Set<number>()
   readonly #processes = new Map<number, DiskOfProcess>()
   readonly failures: Error[] = []

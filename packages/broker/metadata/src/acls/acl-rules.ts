@@ -4,7 +4,7 @@ import { hostMatcher } from './host-pattern.ts'
 
 /** The authorizer settings that apply in addition to the ACLs. */
 export interface AclDefaults {
-  /** `super.users`: the principals that are allowed every operation. */
+  /** `super.users`: the principals that may perform every operation. */
   readonly superUsers: ReadonlySet<string>
   /** `allow.everyone.if.no.acl.found`: allows access to resources that have no ACLs. */
   readonly allowsWithoutAcl: boolean
@@ -70,9 +70,9 @@ class TypeRules {
 }
 
 /**
- * Authorizes requests with ACLs, as Kafka's StandardAuthorizer does. A matching Deny overrides any Allow. If no Allow
- * matches, the request is denied. The cost of a decision depends on the number of patterns that match the name, not on
- * the total number of ACLs.
+ * Authorizes requests based on ACLs, as Kafka's StandardAuthorizer does. A matching Deny overrides any Allow. If no
+ * Allow matches, the request is denied. The cost of a decision depends on the number of patterns that match the name,
+ * not on the total number of ACLs.
  */
 export class AclRules {
   readonly #defaults: AclDefaults

@@ -31,7 +31,7 @@ export const AclOperation = {
 
 export const AclPermission = { any: 1, deny: 2, allow: 3 } as const
 
-/** The name of the only resource of the type `cluster`. */
+/** The name of the only resource whose type is `cluster`. */
 export const clusterResourceName = 'kafka-cluster'
 
 /** Matches any resource, host or principal name. */

@@ -2,7 +2,7 @@ import type { BrokerId } from '@gregor/base'
 import type { BalanceBroker, BalancePartition, Resource } from './cluster.ts'
 import type { Site } from './site.ts'
 
-/** A replica is never moved to a broker if it would raise the broker's disk usage above this fraction. */
+/** A replica is never moved to a broker if the move would raise the broker's disk usage above this fraction. */
 export const DISK_USE_MAX = 0.8
 
 export type Size = Pick<BalancePartition, 'bytes' | 'rate'>

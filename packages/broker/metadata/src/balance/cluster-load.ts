@@ -49,7 +49,7 @@ export class ClusterLoad {
     if (replicas.some((id) => this.closeness(partition, id, this.broker(id).site) > 0)) this.crowded.push(partition)
   }
 
-  /** Returns how close a site is to a partition's replicas. The replica on the broker `besides` is ignored. */
+  /** Returns how close a site is to a partition's replicas. Ignores the replica on the broker given as `besides`. */
   closeness(partition: BalancePartition, besides: BrokerId, site: Site): number {
     let sum = 0
     for (const id of partition.replicas) if (id !== besides) sum += closeness(this.broker(id).site, site)

@@ -29,8 +29,8 @@ export interface BalancePartition {
   /** Average bytes written per second. */
   readonly rate: number
   /**
-   * Why the partition must not be moved: it is already moving, or was recently placed manually. A manually placed
-   * replica is still moved off a leaving broker.
+   * The reason why the partition must not be moved: it is already moving, or it was recently placed manually. A
+   * manually placed replica is still moved off a leaving broker.
    */
   readonly pinned: 'moving' | 'by hand' | undefined
 }
@@ -88,9 +88,9 @@ export interface Unplaceable {
 export type UnplaceableReason =
   /** All other live brokers have a replica already. */
   | { readonly kind: 'brokers'; readonly liveBrokers: number }
-  /** All remaining brokers are in racks that already have a replica. `rack` is the replica's current rack. */
+  /** All remaining brokers are in racks that already have a replica. `rack` is where the replica is now. */
   | { readonly kind: 'racks'; readonly rack: string | undefined }
-  /** All remaining brokers are on hosts that already have a replica. `host` is the replica's current host. */
+  /** All remaining brokers are on hosts that already have a replica. `host` is where the replica is now. */
   | { readonly kind: 'hosts'; readonly host: string | undefined }
   /** `spaceBytes` is the largest amount of free space on any suitable broker. */
   | { readonly kind: 'disk'; readonly spaceBytes: number }

@@ -5,7 +5,7 @@ import { forEachInSlices, type InSlices, sortInSlices } from './in-slices.ts'
 import { biggestFirst, equalTargetFor } from './targets.ts'
 import type { Plan } from './plan.ts'
 
-/** Moves as few bytes as necessary off disks that are too full. */
+/** Moves data off disks that are too full. Moves no more bytes than necessary. */
 export function* relieveDisks(load: ClusterLoad, plan: Plan): InSlices<void> {
   const full = load.brokers
     .filter(({ state, excessBytes }) => (state === 'live' || state === 'closed') && excessBytes > 0)

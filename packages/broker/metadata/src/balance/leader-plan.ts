@@ -36,7 +36,7 @@ export class LeaderPlan {
     this.load.share()
   }
 
-  /** The live brokers that could lead instead. A partition's replica order changes at most once per plan. */
+  /** The live brokers that could take over as leader. A partition's replica order changes at most once per plan. */
   candidates(partition: BalancePartition): BrokerLoad[] {
     if (this.#changed.has(partition) || partition.pinned === 'moving') return []
     const [, ...others] = partition.replicas

@@ -55,8 +55,8 @@ interface Candidate {
 }
 
 /**
- * Finds the most helpful change for the most loaded broker that can give up a leadership. Cost is ignored, because all
- * changes disrupt clients equally.
+ * Finds the most loaded broker that can give up a leadership, and the change that helps it most. Cost is ignored,
+ * because all changes disrupt clients equally.
  */
 function* bestChange(plan: LeaderPlan): InSlices<Candidate | undefined> {
   const most = (broker: BrokerLoad): number => Math.max(broker.load('replicas'), broker.load('rate'))

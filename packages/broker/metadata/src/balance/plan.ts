@@ -2,7 +2,7 @@ import type { BrokerLoad } from './broker-load.ts'
 import type { BalancePartition, Move, MoveReason } from './cluster.ts'
 import type { ClusterLoad } from './cluster-load.ts'
 
-/** The moves planned so far. The load is updated as if they were finished. */
+/** The moves planned so far. The load is updated as if these moves had finished. */
 export class Plan {
   readonly moves: Move[] = []
   readonly #load: ClusterLoad

@@ -11,8 +11,8 @@ import type { Site } from './site.ts'
 const GROUP_LENGTH_MAX = 512
 
 /**
- * Partitions on one broker whose size and rate fall into the same power-of-two buckets. For each target, only the
- * smallest partition that can move there is considered.
+ * The partitions on one broker whose sizes and rates fall into the same power-of-two buckets. For each target broker,
+ * only the smallest partition that can move there is considered.
  */
 export class SimilarPartitions {
   readonly #from: BrokerLoad

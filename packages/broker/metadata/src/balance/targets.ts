@@ -33,7 +33,7 @@ export function targetFor(load: ClusterLoad, partition: BalancePartition, from: 
   return best
 }
 
-/** Like `targetFor`, but excludes brokers that would make the partition depend more on one rack or host. */
+/** Like `targetFor`, but excludes brokers that would reduce the partition's spread across racks or hosts. */
 export function equalTargetFor(
   load: ClusterLoad,
   partition: BalancePartition,

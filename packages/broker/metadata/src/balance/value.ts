@@ -3,7 +3,7 @@ import type { ClusterLoad } from './cluster-load.ts'
 
 /** No balancing moves are made while every broker is within this fraction of its fair share. */
 const TOLERANCE_MAX = 0.1
-/** Minimum value of a move, so that plans do not react to every fluctuation in the rates. */
+/** A move must be worth at least this much, so that plans do not react to every fluctuation in the rates. */
 export const VALUE_MIN = 0.1
 
 export function isUneven({ brokers }: ClusterLoad): boolean {

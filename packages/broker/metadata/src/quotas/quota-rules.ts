@@ -20,7 +20,7 @@ type Name = string | null | undefined
  * client ids of that user. A default quota applies separately to each user or client id.
  */
 export class QuotaRules {
-  /** The limits, indexed by user and then by client id. A null key is the default. Undefined means an omitted type. */
+  /** The limits by user and then by client id. A null key is the default. An undefined key is an omitted type. */
   readonly #limits = new Map<Name, Map<Name, number>>()
 
   constructor(quotas: Iterable<EntityQuotas>, key: QuotaKey) {

@@ -16,7 +16,7 @@ export function currentTermOf(image: Image): string | undefined {
   return undefined
 }
 
-/** Ends the current term and begins another at the given metadata index. */
+/** Ends the current term and starts a new one at the given metadata index. */
 export function termRecords(image: Image, id: string, index: number): ConfigRecord[] {
   const record = (key: string, value: string): ConfigRecord => configRecord(RESOURCE_TYPE, '', key, value)
   const current = currentTermOf(image)

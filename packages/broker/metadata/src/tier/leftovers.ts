@@ -11,12 +11,12 @@ export interface KeptTopic {
   /** The highest leader epoch or partition epoch that the topic had. */
   readonly epoch: number
   readonly manifest: TopicManifest
-  /** The part of the topic's history before this cluster's terms. Undefined if only the bucket has it. */
+  /** The topic's history before this cluster's first term. Undefined if it is stored only in the bucket. */
   readonly inherited?: TopicHistory | undefined
 }
 
 /**
- * The objects left behind when a topic is deleted or its tiered storage is disabled. In the state `emptying`, the
+ * The objects that remain when a topic is deleted or its tiered storage is disabled. In the state `emptying`, the
  * objects are being deleted. In the state `swept`, none are left, but a late upload may still arrive.
  */
 export type Leftover = KeptTopic | { readonly state: 'emptying' | 'swept' }

@@ -10,16 +10,16 @@ import type { MetadataImage } from '../types.ts'
 export interface TopicHistory {
   /** Maps each term id to the metadata index at which the term ended, or to null if it has not ended. */
   readonly terms: Readonly<Record<string, number | null>>
-  /** Objects with a lower leader epoch are valid regardless of their term, since their terms were not restored. */
+  /** Objects with a leader epoch below this one are valid in any term, because their terms were not restored. */
   readonly uncheckedBelowEpoch: number
   /**
-   * Objects with a lower metadata index are valid regardless of their term. This is needed because a quorum that was
+   * Objects with a metadata index below this one are valid in any term. This is needed because a quorum that was
    * recovered from a stale copy has lost some of its own terms.
    */
   readonly uncheckedBelowIndex?: number
 }
 
-/** The records that were in the bucket for a partition when its topic was restored or undeleted. */
+/** The records that the bucket held for a partition when its topic was restored or undeleted. */
 export interface PartitionOrigin {
   readonly startOffset: number
   readonly endOffset: number
@@ -36,7 +36,7 @@ export interface TopicOrigin {
   /** The topic's first leader epoch after the restore. All earlier records have lower epochs. */
   readonly epoch: number
   readonly partitions: readonly PartitionOrigin[]
-  /** Determines which of the objects that existed at the restore are valid. Earlier versions did not record this. */
+  /** Determines which of the objects from before the restore are valid. Earlier versions did not record this. */
   readonly history?: TopicHistory | undefined
 }
 
@@ -44,7 +44,7 @@ export interface TopicOrigin {
 const RESOURCE_TYPE = 1_008
 const key = 'origin'
 
-/** Caches the parsed origin, since every partition looks it up. The metadata replaces the map when it changes. */
+/** Caches the parsed origin, since every partition looks it up. A metadata change replaces the map. */
 const parsed = new WeakMap<ReadonlyMap<string, string>, TopicOrigin>()
 
 export function originOf(image: Pick<MetadataImage, 'configOverrides'>, topicId: TopicId): TopicOrigin | undefined {

@@ -59,7 +59,7 @@ describe('an authorization decision', () => {
     expect(may([acl({ operation: AclOperation[given] })], AclOperation[asked])).toBe(implied)
   })
 
-  test('does not extend a Deny rule to implied operations, but a Deny rule for All covers every operation', () => {
+  test('a Deny rule does not extend to implied operations, but a Deny rule for All covers every operation', () => {
     const all = acl({ operation: AclOperation.all })
     expect(may([all, acl({ permission: deny })], AclOperation.describe)).toBe(true)
     expect(may([all, acl({ permission: deny, operation: AclOperation.all })], AclOperation.describe)).toBe(false)
@@ -73,7 +73,7 @@ describe('an authorization decision', () => {
     expect(normalHost('FE80::0001')).toBe('fe80::1')
   })
 
-  test('allows super users to do everything, and splits super.users at semicolons', () => {
+  test('allows super users to do everything (super.users is split at semicolons)', () => {
     const superUsers = superUsersOf('User:admin; User:CN=tools,O=us;')
     const rules = new AclRules([acl({ principal: 'User:*', permission: deny })], { ...closed, superUsers })
     const read = { operation: AclOperation.read, resourceType: AclResourceType.topic }

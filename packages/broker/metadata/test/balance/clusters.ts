@@ -166,7 +166,7 @@ export function closenessOf(left: BalanceBroker, right: BalanceBroker): number {
   return (sharesRack ? 1000 : 0) + (sharesHost ? 1 : 0)
 }
 
-/** The same cluster in another order. */
+/** Returns the same cluster in a different order. */
 export function shuffled(cluster: Cluster, seed: number): Cluster {
   const random = randomFrom(seed)
   const shuffle = <Item>(items: readonly Item[]): Item[] =>

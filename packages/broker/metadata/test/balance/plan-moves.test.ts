@@ -18,8 +18,8 @@ function settle(start: Cluster): { readonly cluster: Cluster; readonly moves: re
       cluster = afterMove(cluster, move)
     }
     moves.push(...next)
-    // Every replica may have to move, and some may move twice to satisfy rack constraints. A plan that never converges
-    // exceeds this bound.
+    // Every replica may have to move, and some may move twice to satisfy rack constraints. If planning never converges,
+    // it exceeds this bound.
     expect(moves.length).toBeLessThan(20 + 5 * start.partitions.reduce((sum, { replicas }) => sum + replicas.length, 0))
   }
   return { cluster, moves }
@@ -30,7 +30,7 @@ function texts(moves: readonly Move[]): string[] {
 }
 
 describe('planMoves', () => {
-  test('makes only valid moves, and terminates', () => {
+  test('terminates and makes only valid moves', () => {
     fc.assert(
       fc.property(shapes, (shape) => {
         const { cluster } = settle(clusterOf(shape))
@@ -119,7 +119,7 @@ describe('planMoves', () => {
     return fc.record({ brokers: fc.oneof(few, many), racks: fc.constantFrom(0, 3), seed: fc.nat() })
   }
 
-  test('drains a broker while moving few replicas of other brokers', () => {
+  test('drains a broker and moves only a few replicas that belong to other brokers', () => {
     fc.assert(
       fc.property(sizesFrom(4), (size) => {
         const { cluster } = settle(evenCluster(size))
@@ -143,7 +143,7 @@ describe('planMoves', () => {
         const bytes = (partitions: Cluster['partitions']): number => partitions.reduce((sum, one) => sum + one.bytes, 0)
         const share = (3 * bytes(cluster.partitions)) / (cluster.brokers.length + 1)
         const got = bytes(after.partitions.filter(({ replicas }) => replicas.includes(added.id)))
-        // If each partition needs all racks, the new broker can take over load only from its own rack.
+        // If every partition needs all racks, the new broker can take load only from brokers in its own rack.
         const shareOfRack = bytes(cluster.partitions) / after.brokers.filter(({ rack }) => rack === added.rack).length
         expect(got).toBeGreaterThan(0.85 * (size.racks === 0 ? share : shareOfRack))
         expect(bytesOf(moves)).toBeLessThanOrEqual(1.2 * share)

@@ -164,7 +164,7 @@ function play(steps: readonly Step[], visit: (image: MetadataStore, index: numbe
 }
 
 describe('the image', () => {
-  test('is the same after a replay, after a restore from a snapshot, and after cloning', () => {
+  test('stays the same when it is replayed, restored from a snapshot or cloned', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const image = play(steps)
@@ -193,7 +193,7 @@ describe('the image', () => {
     )
   })
 
-  test('reports the difference from the previous state when it is restored from a snapshot', () => {
+  test('reports what changed when it is restored from a snapshot', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), fc.nat(60), (steps, cut) => {
         const behind = play(steps.slice(0, cut))

@@ -6,13 +6,13 @@ export function sizeText(bytes: number): string {
   return `${(bytes / 1024 ** power).toFixed(power === 0 ? 0 : 1)} ${binaryUnits[power]}`
 }
 
-/** Returns text like `1,204` or `0.5`. Large integers keep every digit. Avoids Intl, whose data stays in memory. */
+/** Returns text like `1,204` or `0.5`. Large integers keep every digit. Avoids Intl, which keeps data in memory. */
 export function countText(amount: number | bigint | string): string {
   const rounded = typeof amount === 'number' && !Number.isInteger(amount) ? Number(amount.toFixed(1)) : amount
   return String(rounded).replaceAll(/\B(?=(?:\d{3})+(?:\.|$))/g, ',')
 }
 
-/** Returns text like `1 topic` or `1204 topics`. Digits are not grouped, so command output is easy to search. */
+/** Returns text like `1 topic` or `1204 topics`. Digits are not grouped, so that command output is easy to search. */
 export const count = (amount: number, one: string, many = `${one}s`): string => `${amount} ${amount === 1 ? one : many}`
 
 /** Returns text like `1 topic` or `1,204 topics`. */

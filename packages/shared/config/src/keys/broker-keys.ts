@@ -45,7 +45,7 @@ export type BrokerKeyName = keyof typeof brokerKeys
 /** The typed values of a node's config, by key: `config['num.partitions']`. */
 export type BrokerConfigValues = ConfigValues<typeof brokerKeys>
 
-/** The config of a node whose file sets nothing. */
+/** The config of a node whose config file is empty. */
 export const defaultBrokerConfig: BrokerConfigValues = defaultValues(brokerKeys)
 
 /** Every key that a config file may contain, including ignored keys and keys that accept only their default. */

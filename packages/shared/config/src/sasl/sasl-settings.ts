@@ -131,7 +131,7 @@ const tokenHandlers = ['', 'secured.'].map(
   (subpackage) => `org.apache.kafka.common.security.oauthbearer.${subpackage}OAuthBearerValidatorCallbackHandler`
 )
 
-/** Rejects a custom password or token checker. Ignoring the class could admit users that it would have rejected. */
+/** Rejects a custom class for checking passwords or tokens. Ignoring it could admit users whom it would reject. */
 function rejectCustomHandler({ config, listener, name, reject }: MechanismOptions): void {
   const key = nameInForce(config, { listener, mechanism: name }, 'sasl.server.callback.handler.class')
   if (key === undefined) return

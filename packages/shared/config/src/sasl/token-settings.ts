@@ -39,7 +39,7 @@ export function readTokenSettings(options: {
   )
   const issuer = values['sasl.oauthbearer.expected.issuer'] || undefined
   const [audience] = values['sasl.oauthbearer.expected.audience']
-  // A config that omits the issuer or audience must opt out explicitly, as in Kafka since 4.4 (CVE-2026-110952).
+  // If a config omits the issuer or audience, it must opt out explicitly, as in Kafka since 4.4 (CVE-2026-110952).
   for (const [what, expected, claim] of [
     ['issuer', issuer, 'iss'],
     ['audience', audience, 'aud']

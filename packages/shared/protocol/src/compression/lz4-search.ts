@@ -48,7 +48,7 @@ interface Match {
 class MatchSearch {
   readonly #block: Buffer
   readonly #attemptsMax: number
-  /** Hash chains. They store the last position of each four-byte hash and each position's predecessor, or -1. */
+  /** The hash chains store the last position of each four-byte hash, and the predecessor of each position (or -1). */
   readonly #last = new Int32Array(2 ** HASH_BITS).fill(-1)
   readonly #before: Int32Array
   #next = 0

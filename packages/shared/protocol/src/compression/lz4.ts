@@ -11,14 +11,14 @@ const FRAME_MAGIC = 0x184d2204
 const SKIPPABLE_MAGIC = 0x184d2a50
 const BLOCK_BYTES = 64 * 1024
 const UNCOMPRESSED_FLAG = 0x80000000
-/** A block expands by at most this ratio, because it needs one byte for every 255 bytes of match length. */
+/** The maximum expansion ratio of a block. A block needs one byte for every 255 bytes of match length. */
 const RATIO_MAX = 255
 
 /** Magic number, version 1 with independent blocks and no checksums, 64 KiB blocks, and the descriptor checksum. */
 const FRAME_HEADER = Buffer.from([0x04, 0x22, 0x4d, 0x18, 0x60, 0x40, 0x82])
 const END_MARK = Buffer.alloc(4)
 
-/** As in Kafka, the default level uses the fast algorithm. The other levels search, and higher ones search deeper. */
+/** As in Kafka, the default level uses the fast algorithm. Other levels search for matches, more deeply if higher. */
 const LEVEL_DEFAULT = 9
 
 export function lz4Compress(data: Uint8Array, level = LEVEL_DEFAULT): Buffer {

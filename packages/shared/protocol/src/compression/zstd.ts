@@ -58,9 +58,9 @@ export function zstdDecompress(data: Buffer, bytesMax: number): Buffer {
 }
 
 interface Bounds {
-  /** The buffer size for the content. */
+  /** The size of the buffer for the decompressed content. */
   readonly capacity: number
-  /** Whether the capacity is less than the frame might need. */
+  /** Whether the buffer's capacity is less than the frame might need. */
   readonly cut: boolean
   readonly bytesMax: number
 }

@@ -34,12 +34,12 @@ export interface MessagePlan {
   readonly flexibleFrom: number
   /** The request and response, or the single struct of a data message. */
   readonly roots: readonly PlannedStruct[]
-  /** All structs including the roots, each listed before the structs nested in it. */
+  /** All structs, including the roots. Each one is listed before the structs that it contains. */
   readonly structs: readonly PlannedStruct[]
   planOf(struct: Struct): PlannedStruct
 }
 
-/** Names that the generated functions already use, and reserved words. */
+/** The reserved words, and the names that the generated functions already use. */
 const TAKEN = new Set(['version', 'reader', 'writer', 'message', 'flexible', 'left', 'count', 'tag', 'end', 'start'])
 const RESERVED = new Set(['default', 'delete', 'new', 'function', 'class', 'in', 'enum', 'export', 'void'])
 

@@ -29,7 +29,7 @@ export interface BatchOptions {
   readonly control?: boolean
   /** If set, all records get this timestamp instead of their own. */
   readonly logAppendTime?: number
-  /** When compaction may remove the batch. Applies to end markers and to batches with only tombstones (KIP-534). */
+  /** The time after which compaction may remove an end marker or a batch of only tombstones (KIP-534). */
   readonly deleteHorizon?: number
 }
 

@@ -12,7 +12,7 @@ import type { RecordsFault } from './validate.ts'
 
 export interface BatchCompression {
   readonly codec: CompressionCodec
-  /** The level on the codec's own scale, or undefined for its default. */
+  /** The compression level on the codec's own scale, or undefined for the codec's default. */
   readonly level: number | undefined
 }
 

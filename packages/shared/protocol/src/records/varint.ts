@@ -24,7 +24,7 @@ export function varlongBytes(value: number): number {
   return bytes
 }
 
-/** Writes at `at` and returns the end position. */
+/** Writes the varint at position `at` and returns the end position. */
 export function putVarint(buffer: Buffer, at: number, value: number): number {
   let rest = ((value << 1) ^ (value >> 31)) >>> 0
   let next = at

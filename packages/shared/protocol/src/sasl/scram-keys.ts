@@ -37,7 +37,7 @@ export interface ScramCredential extends ScramKeys {
 
 export const SALT_RANDOM_BYTES = 17
 
-/** Formats a salt as digits and letters, as Kafka's tools do, so that the salt does not identify the tool. */
+/** Formats a salt as digits and letters, like Kafka's tools, so that it does not reveal which tool created it. */
 export function scramSalt(random: Uint8Array): Buffer {
   const number = BigInt(`0x${Buffer.from(random).toString('hex')}`)
   return Buffer.from(BigInt.asUintN(130, number).toString(36))
@@ -62,7 +62,7 @@ export function scramKeys(mechanism: ScramMechanism, saltedPassword: Buffer): Sc
   }
 }
 
-/** Computes the client's proof of its password, and the signature that the client expects from the server. */
+/** Computes the client's proof that it knows the password, and the signature that it expects from the server. */
 export function scramProof(
   mechanism: ScramMechanism,
   saltedPassword: Buffer,

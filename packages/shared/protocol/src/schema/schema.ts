@@ -30,7 +30,7 @@ export interface FieldOptions {
   readonly nullable?: Versions
   /** The tag number of a tagged field (KIP-482). Absent for an untagged field. */
   readonly tag?: number
-  /** The value in versions without this field. Defaults to 0, false, '', [] or a struct with default values. */
+  /** The value in versions that lack this field. Defaults to 0, false, '', [] or a struct with default values. */
   readonly default?: number | boolean | string | null
   /** If true, the encoder silently drops the field in versions that lack it. Otherwise the encoder throws. */
   readonly ignorable?: boolean

@@ -1,6 +1,6 @@
 import { ErrorCode } from '../errors.ts'
 
-/** Thrown for bytes or values that violate the protocol. `code` is the error code for the response, if any. */
+/** Thrown for bytes or values that violate the protocol. `code` is the error code to use if a response is sent. */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError'
   readonly code: ErrorCode

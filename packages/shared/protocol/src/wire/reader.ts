@@ -5,7 +5,7 @@ import { malformed } from './protocol-error.ts'
 
 export interface ReaderOptions {
   readonly start?: number
-  /** The position after the last byte to read. */
+  /** The position just past the last byte that may be read. */
   readonly end?: number
   /** The limit on the total number of array elements. Use a small value for clients that have not authenticated. */
   readonly elementsMax?: number

@@ -217,7 +217,7 @@ export class Writer {
     this.buffer.set(value, at)
   }
 
-  /** If `array` was the last one passed to `finishRepeatable`, copies its encoded bytes and returns true. */
+  /** If `array` is the last array passed to `finishRepeatable`, copies its encoded bytes and returns true. */
   repeat(array: object | null): boolean {
     if (array === null || array !== this.repeatable) return false
     const length = this.repeatableEnd - this.repeatableStart

@@ -28,7 +28,7 @@ describe.each(codecs)('%s', (_name, codec) => {
     expect(decompress(codec, compress(codec, noise), noise.length).equals(noise)).toBe(true)
   })
 
-  test('rejects a decompression bomb once the output reaches the limit', () => {
+  test('rejects a decompression bomb as soon as the output reaches the limit', () => {
     const bomb = compress(codec, Buffer.alloc(20_000_000))
     expect(() => decompress(codec, bomb, 19_999_999)).toThrow(tooLarge)
     expect(() => decompress(codec, bomb, 1000)).toThrow(tooLarge)
@@ -50,7 +50,7 @@ describe.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))('un
     for (let length = 0; length < whole.length; length++) attempt(whole.subarray(0, length))
   })
 
-  test('either decompresses or throws a ProtocolError if it is corrupted', () => {
+  test('if the input is corrupted, decompression either succeeds or throws a ProtocolError', () => {
     const whole = compress(codec, Buffer.from('some text, some text, some more text'.repeat(30)))
     const change = fc.record({ at: fc.nat(whole.length - 1), to: fc.integer({ min: 0, max: 255 }) })
     const property = fc.property(fc.array(change, { minLength: 1, maxLength: 5 }), (changes) => {

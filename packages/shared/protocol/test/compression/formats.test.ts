@@ -75,7 +75,7 @@ describe('zstd', () => {
   })
 
   test('if a frame declares no size, its block sizes give an upper bound', () => {
-    // A 1 KiB window, and one block with a byte repeated 100,000 times.
+    // The frame has a 1 KiB window and one block, which repeats a byte 100,000 times.
     const size = 100_000
     const block = (size << 3) | 0b011
     const frame = Buffer.from([0x28, 0xb5, 0x2f, 0xfd, 0x00, 0x58, block & 255, (block >> 8) & 255, block >> 16, 0x61])

@@ -7,7 +7,7 @@ import { prepareZstd } from '../../src/compression/zstd.ts'
 
 await prepareZstd()
 
-/** Similar log lines, as in typical batches. */
+/** Log lines that resemble each other, as in typical batches. */
 const lines = Buffer.from(
   Array.from({ length: 4000 }, (_value, index) => {
     const user = (index * 7919) % 997

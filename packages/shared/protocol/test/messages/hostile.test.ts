@@ -114,7 +114,7 @@ describe('lengths and counts that exceed the available bytes', () => {
     expect(() => MetadataApi.decodeRequest(new Reader(Buffer.from(bytes)), 1)).toThrow(ProtocolError)
   })
 
-  test('an array above the element limit is rejected even if all its bytes are present', () => {
+  test('an array that exceeds the element limit is rejected even if all its bytes are present', () => {
     const million = Buffer.alloc(4 + 2 * 1_000_001)
     million.writeInt32BE(1_000_001)
     expect(() => MetadataApi.decodeRequest(new Reader(million), 1)).toThrow(/1000000 are allowed/)
@@ -163,7 +163,7 @@ describe('lengths and counts that exceed the available bytes', () => {
     expect(() => new Reader(bytes).int64()).toThrow(/beyond 2\^53/)
   })
 
-  test('a body is rejected with UNSUPPORTED_VERSION if the schema lacks its version', () => {
+  test('a body is rejected with UNSUPPORTED_VERSION if its version is not in the schema', () => {
     const header = { apiVersion: 99, bodyOffset: 0 }
     expect(() => decodeRequestBody(MetadataApi, Buffer.alloc(20), header)).toThrow(/versions 0 to 13, not 99/)
   })

@@ -30,7 +30,7 @@ describe('fields and versions', () => {
     expect(() => OffsetFetchApi.encodeRequest(new Writer(), { groups, requireStable: false }, 7)).toThrow(unsupported)
   })
 
-  test('versions that lack a non-ignorable field accept it if it has its default value', () => {
+  test('a non-ignorable field with its default value is accepted even in versions that lack the field', () => {
     const writer = new Writer()
     OffsetFetchApi.encodeRequest(writer, { groupId: 'g', topics: [], groups: [] }, 5)
     expect(OffsetFetchApi.decodeRequest(new Reader(writer.toBuffer()), 5)).toMatchObject({ groupId: 'g', groups: [] })

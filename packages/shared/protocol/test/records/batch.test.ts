@@ -28,7 +28,7 @@ const batchAt = (baseOffset: number, count = 2): Buffer =>
   })
 
 describe('a batch in a buffer', () => {
-  test('keeps its CRC when its base offset and leader epoch are changed in place', () => {
+  test('still has a valid CRC after its base offset and leader epoch are changed in place', () => {
     const buffer = Buffer.concat([batchAt(0), batchAt(0)])
     const second = batchAt(0).length
     const before = Buffer.from(buffer)

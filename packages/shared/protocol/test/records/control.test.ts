@@ -19,7 +19,7 @@ describe('a transaction marker', () => {
     }
   )
 
-  test('other control records have no transaction marker type', () => {
+  test('a control record of another kind has no marker type', () => {
     expect([null, Buffer.of(0), Buffer.from([0, 0, 0, 2])].map(controlRecordTypeOf)).toEqual(Array(3).fill(undefined))
   })
 })

@@ -51,7 +51,7 @@ describe('the records that are kept when a batch is filtered', () => {
     }
   })
 
-  test('keep their timestamps when a delete horizon replaces the base timestamp', () => {
+  test('keep their timestamps when the base timestamp is replaced with a delete horizon', () => {
     const horizon = 1_900_000_000_000
     const { left, expected } = keep([0, 3, 4], {}, horizon)
     expect([...recordsOf(left, { decompressedBytesMax: bytesMax })]).toEqual(expected)

@@ -96,7 +96,7 @@ describe('records', () => {
     expect(prepared(batch, { needsKeys: true }).equals(batch)).toBe(true)
   })
 
-  test('an out-of-range timestamp is reported in preference to a missing key', () => {
+  test('an out-of-range timestamp takes precedence over a missing key in the error', () => {
     const timestamps = { nowMs, beforeMaxMs: 1000, afterMaxMs: 2000 }
     const times = [0, -1000, -1001, 2000, 2001].map((ms) => record('a', nowMs + ms))
     const batch = build({ records: [...times, record('none', -1), record(null)] })
@@ -150,7 +150,7 @@ describe.each([CompressionCodec.NONE, CompressionCodec.GZIP])('untrusted input (
     expect(refused(around(records, { count, compression }), {}).code).toBe(ErrorCode.INVALID_RECORD)
   })
 
-  test('arbitrary bytes are either accepted as a whole or rejected', () => {
+  test('arbitrary bytes are either accepted in full or rejected', () => {
     const property = fc.property(fc.uint8Array({ maxLength: 60 }), fc.nat(5), (bytes, count) => {
       const batch = around(Buffer.from(bytes), { count: count + 1, compression })
       const result = prepareBatch(batch, any, unpackedBytesMax)
@@ -161,7 +161,7 @@ describe.each([CompressionCodec.NONE, CompressionCodec.GZIP])('untrusted input (
   })
 })
 
-test('arbitrary records survive any recompression and renumbering unchanged', () => {
+test('arbitrary records are unchanged by any recompression and renumbering', () => {
   const bytes = fc.uint8Array({ maxLength: 20 }).map((value) => Buffer.from(value))
   const headers = fc.array(fc.record({ key: fc.string(), value: fc.option(bytes) }), { maxLength: 2 })
   const timestamp = fc.integer({ min: 0, max: 2 * nowMs })
@@ -191,7 +191,7 @@ test.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))(
   }
 )
 
-test('data that its codec cannot decompress causes a non-retriable error', () => {
+test('decompressing invalid data causes a non-retriable error', () => {
   const batch = build({})
   batch.writeInt16BE(CompressionCodec.LZ4, BATCH.ATTRIBUTES)
   expect(refused(withCrc(batch), {}).code).toBe(ErrorCode.INVALID_RECORD)

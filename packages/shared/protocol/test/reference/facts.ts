@@ -56,7 +56,7 @@ function typeName(type: FieldType): string {
   return type.kind === 'struct' ? type.struct.name : type.scalar
 }
 
-/** Extracts the facts from the reference, omitting fields that exist only in other versions. */
+/** Extracts the facts from the reference. Omits fields that exist only in other versions. */
 export function referenceFacts(
   fields: readonly ReferenceField[],
   message: ReferenceMessage,

@@ -25,7 +25,7 @@ describe('Writer', () => {
     expect(writer.toBuffer()).toEqual(Buffer.concat(chunks))
   })
 
-  test('keeps referenced records at their position when the buffer grows later', () => {
+  test('keeps referenced records in the right position when the buffer grows', () => {
     const writer = new Writer(8)
     const large = Buffer.alloc(5000, 1)
     writer.nullableRecords(large)

@@ -45,7 +45,7 @@ function communicate(): void {
   }
 }
 
-// Time passes until there is a leader.
+// Let time pass until there is a leader.
 let leader: ReplicatedMap | undefined
 while (leader === undefined) {
   members.forEach((member) => member.node.tick())

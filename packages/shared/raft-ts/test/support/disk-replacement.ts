@@ -14,7 +14,7 @@ interface Position {
  */
 export class DiskReplacement {
   readonly member: SimNode
-  /** The change that adds the member again, or undefined until it is proposed. */
+  /** The change that re-adds the member. Undefined until that change is proposed. */
   private added: Position | undefined
   private started = false
 

@@ -38,7 +38,7 @@ export function entriesOf(terms: readonly number[], after = 1): readonly Entry[]
 export class LoneMember {
   readonly node: RaftNode
   readonly log: MemoryLog
-  /** Readies that were taken but not acknowledged yet. */
+  /** The Readies that the driver has taken but not yet acknowledged. */
   readonly writing: Ready[] = []
   readonly appliedEntries: Entry[] = []
 
@@ -63,7 +63,7 @@ export class LoneMember {
     return ready
   }
 
-  /** Acknowledges the oldest write, and returns the messages that were waiting for it. */
+  /** Acknowledges the oldest write and returns the messages that were waiting for it. */
   persist(): readonly RaftMessage[] {
     const ready = this.writing.shift()
     if (ready === undefined) throw new Error('nothing is being written')

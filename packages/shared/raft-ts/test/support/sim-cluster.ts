@@ -8,7 +8,7 @@ export interface SimClusterOptions {
   readonly seed: number
   /** Number of voters. Ids start at 1. */
   readonly voters: number
-  /** If this exceeds `voters`, the remaining members start without a membership and wait to be added. */
+  /** If this number exceeds `voters`, the extra members start without a membership and wait to be added. */
   readonly members: number
   readonly viewAhead: boolean
   readonly config: Partial<RaftConfig>
@@ -130,7 +130,7 @@ export class SimCluster {
     this.act(member, () => undefined)
   }
 
-  /** Destroys a member's disk. Does nothing if another disk is already lost or the group needs this one. */
+  /** Destroys a member's disk. Does nothing if another disk is already lost or if the group needs this one. */
   loseDisk(member: SimNode): void {
     if (this.replacement !== undefined || !canSpareDisk(this.members, member.id)) return
     this.crash(member, { writesKept: 0, commitKept: false })

@@ -51,7 +51,7 @@ export class SimDisk {
     if (ready.mustSync) this.synced = this.hardState
   }
 
-  /** Stores the local snapshot of a member that compacts its log. */
+  /** Stores the snapshot that a member takes when it compacts its log. */
   compact(snapshot: Snapshot, keepEntries: number): void {
     this.snapshot = snapshot
     this.entries = this.entries.filter((entry) => entry.index > snapshot.index - keepEntries)
@@ -91,9 +91,7 @@ export class SimDisk {
     return index <= this.snapshot.index || this.entries.some((entry) => entry.index === index && entry.term === term)
   }
 
-  /**
-   * Whether the entry is on this disk or was on a lost disk. In either case, the member's acknowledgement was valid.
-   */
+  /** Whether the entry is on this disk or was on a lost disk. Either way, the member's acknowledgement was valid. */
   held(entry: { readonly index: number; readonly term: number }): boolean {
     return this.holds(entry) || this.lost?.held(entry) === true
   }

@@ -53,7 +53,7 @@ export class SimNode {
   readonly disk: SimDisk
   node: RaftNode | undefined
   view: MemoryLog
-  /** Readies that were taken but are not durable yet. */
+  /** The Readies that the driver has taken but that are not durable yet. */
   writes: Ready[] = []
   toApply: Entry[] = []
   state: SimState = startState

@@ -26,7 +26,7 @@ const BYTES_MAX = 512
 /** The number of digits that are preserved when a JSON parser uses doubles. */
 const DOUBLE_DIGITS = 15
 
-/** Returns undefined for other types. The specification says to treat invalid attributes the same way. */
+/** Returns undefined for non-decimal types. As the specification requires, it does so for invalid attributes too. */
 export function decimalOf(type: AvroType): DecimalType | undefined {
   if (type.kind !== 'bytes' && type.kind !== 'fixed') return undefined
   const { properties } = type
@@ -40,7 +40,7 @@ export function decimalOf(type: AvroType): DecimalType | undefined {
   return isValid ? { precision: Math.min(precision, DIGITS_MAX), scale, size } : undefined
 }
 
-/** Prints a JSON number, or a string if parsers might round the number. Undefined if the bytes are not a decimal. */
+/** Prints a JSON number, or a string if parsers might round it. Returns undefined if the bytes are not a decimal. */
 export function printDecimal(type: DecimalType, bytes: Buffer): string | undefined {
   const amount = amountOf(type, bytes)
   if (amount === undefined) return undefined

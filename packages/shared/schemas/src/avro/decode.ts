@@ -22,7 +22,7 @@ class Decoder {
   readonly #input: ByteReader
   readonly #wrapsUnions: boolean
   readonly #isExact: boolean
-  /** Nested unions recheck the same text at each level. Once this budget is spent, unions are always wrapped. */
+  /** Nested unions recheck the same text at each level. Once this budget is used up, unions are always wrapped. */
   #checkedLengthLeft = JSON_LENGTH_MAX
   readonly #characters = new Budget(JSON_LENGTH_MAX, TOO_MUCH_JSON)
 
@@ -91,7 +91,7 @@ class Decoder {
     return this.#isExact && this.#needsName(union, branch, text) ? `{${this.#quote(nameOf(branch))}:${text}}` : text
   }
 
-  /** Whether the encoder would pick a different branch for the unwrapped text, or reject it as ambiguous. */
+  /** Whether the encoder would pick a different branch for the unwrapped text or would reject it as ambiguous. */
   #needsName(union: UnionType, branch: AvroType, text: string): boolean {
     if (!mayBeMistaken(union, branch, text)) return false
     this.#checkedLengthLeft -= text.length

@@ -8,7 +8,7 @@ interface Annotated {
 }
 
 export interface Named extends Annotated {
-  /** For a type, names and aliases include the namespace. */
+  /** If this is a type, its name and aliases include the namespace. */
   readonly name: string
   readonly aliases: readonly string[]
   readonly doc: string | undefined
@@ -48,7 +48,7 @@ export type AvroType =
 
 export interface AvroSchema {
   readonly root: AvroType
-  /** The types that referenced schemas define. */
+  /** The types that are defined in referenced schemas. */
   readonly imported: ReadonlySet<NamedType>
 }
 

@@ -23,7 +23,7 @@ const shapesOfKinds = new Map(kinds.map((kind) => [kind, { path: '', kinds: [kin
 
 /**
  * Tries to prove that the reader accepts every value that the writer allows. Reports where the proof fails. As in other
- * registries, overlapping branches may be added to a `oneOf`, and `format` is only an annotation.
+ * registries, it is legal to add overlapping branches to a `oneOf`, and `format` is only an annotation.
  */
 export function canReadJson(reader: JsonSchema, writer: JsonSchema, comparison: Comparison): readonly Finding[] {
   return new Inclusion(comparison).walk.read(reader.root, [writer.root])

@@ -23,7 +23,7 @@ export const jsonSchema: Language<JsonSchema> = {
   codec({ root }) {
     let validate: ((json: Json) => void) | undefined
     return {
-      // Stored data is returned without validation, as deserializers do by default.
+      // Stored data is returned without validation. Deserializers do the same by default.
       decode: ({ bytes }) =>
         isUtf8(bytes)
           ? printJson(payloadJson(Buffer.from(bytes).toString()))

@@ -9,7 +9,7 @@ export function readNot(reader: Shape, written: Written, walk: Walk): Finding[] 
   return [stricter('NOT_TYPE_EXTENDED', reader, 'rejects the values that match its "not"', walk)]
 }
 
-/** If the writer has the same `if` condition, its `then` and `else` branches are taken into account. */
+/** If the writer has the same `if` condition, takes the writer's `then` and `else` branches into account. */
 export function readCondition(reader: Shape, written: Written, walk: Walk): Finding[] {
   const condition = reader.if
   if (condition === undefined) return []

@@ -13,7 +13,7 @@ export function readObject(reader: Shape, written: Written, walk: Walk): Finding
   )
 }
 
-/** A required property is compatible if it has a default, which deserializers fill in. Other registries agree. */
+/** A required property is compatible if it has a default for deserializers to fill in, as in other registries. */
 function readRequired(reader: Shape, writers: readonly Shape[], walk: Walk): Finding[] {
   if (reader.required === undefined) return []
   const promised = new Set(writers.flatMap(({ required = [] }) => required))

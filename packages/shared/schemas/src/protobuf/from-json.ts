@@ -12,7 +12,7 @@ const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
 
 /**
  * Signals that a well-known type was given as plain fields. If one well-known type has no JSON form, `messageToJson`
- * prints all of them as plain fields.
+ * prints all well-known types as plain fields.
  */
 class ShowsFields extends Error {}
 

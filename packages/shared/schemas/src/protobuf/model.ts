@@ -1,12 +1,12 @@
 import { fullName } from '../names.ts'
 
-/** Field types, ordered by their descriptor number starting at 1. */
+/** The field types in the order of their descriptor numbers, which start at 1. */
 export const fieldTypes =
   'double float int64 uint64 int32 fixed64 fixed32 bool string group message bytes uint32 enum sfixed32 sfixed64 sint32 sint64'.split(
     ' '
   )
 export const scalarTypes = new Set(fieldTypes.filter((type) => !['group', 'message', 'enum'].includes(type)))
-/** Labels, ordered by their descriptor number starting at 1. */
+/** The labels in the order of their descriptor numbers, which start at 1. */
 export const labels = ['optional', 'required', 'repeated'] as const
 
 export const FIELD_NUMBER_MAX = 2 ** 29 - 1
@@ -116,7 +116,7 @@ export const isMapEntry = (message: Message): boolean => optionText(message, 'ma
 export const jsonNameOf = (name: string): string => name.replaceAll(/_+(.?)/g, (_, next: string) => next.toUpperCase())
 export const entryNameOf = (fieldName: string): string => `${jsonNameOf(`_${fieldName}`)}Entry`
 
-/** Returns the entry message that represents a map on the wire. */
+/** Returns the message type that represents a map's entries on the wire. */
 export const entryOf = ({ name, keyType, type }: Field): Message => ({
   ...emptyMessage(entryNameOf(name)),
   options: [{ name: 'map_entry', value: { word: 'true' } }],

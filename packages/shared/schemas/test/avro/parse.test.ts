@@ -5,7 +5,7 @@ import { avro, factsOf, record, refusalOf, valueOf } from '../support.ts'
 const field = (type: unknown, more = {}) => record([{ name: 'a', type, ...more }])
 
 describe('Avro schemas', () => {
-  test("are stored in the format of Avro's Java library without reformatting their numbers", () => {
+  test("are stored in the format of Avro's Java library, and their numbers are not reformatted", () => {
     const text = `{ "z": 1.10, "1": 0, "name": "shop.Order", "type": "record", "fields": [
       { "default": 9007199254740993, "type": { "type": "long" }, "name": "id" }, { "name": "next", "type": ["shop.Order"] }] }`
     expect(factsOf(avro(text))).toMatchObject({
@@ -19,12 +19,12 @@ describe('Avro schemas', () => {
     expect(normal.fingerprint).toBe(factsOf(avro(text)).fingerprint)
   })
 
-  test('are distinct if they differ in a doc or a default', () => {
+  test('are distinct if they differ in a `doc` attribute or a default value', () => {
     const schemas = [field('int'), field('int', { doc: 'd' }), field('int', { default: 0 })]
     expect(new Set(schemas.map((schema) => factsOf(avro(schema)).fingerprint)).size).toBe(3)
   })
 
-  test('mention a referenced type only by name unless the references are resolved', () => {
+  test('refer to a referenced type by name only, unless references are resolved', () => {
     const item = record([], { name: 'Item' })
     const [referring, whole] = [avro(field('Item'), { item }), avro(field(item))]
     expect(factsOf(referring)).toMatchObject({ text: referring.text, resolvedFingerprint: factsOf(whole).fingerprint })

@@ -5,7 +5,7 @@ import { avro, faultOf, json, proto3, valueOf } from '../support.ts'
 const entry = new URL('../../dist/io/schema-worker.js', import.meta.url)
 
 describe('the schema process', () => {
-  test('supports every operation and does not fail a whole request because of one invalid item', async () => {
+  test('supports every operation, and one invalid item does not fail the whole request', async () => {
     const service = new SchemaProcess(entry, { deadlineMs: 50_000 })
     const source = proto3('message A { int32 n = 1; }')
     expect(valueOf(await service.inspect(source)).messageNames.get('0')).toBe('A')

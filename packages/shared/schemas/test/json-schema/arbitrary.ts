@@ -3,7 +3,7 @@ import fc from 'fast-check'
 const scalars = [null, true, false, -1, 0, 1, 1.5, 2, 4, '', 'a', 'b', 'ab', 'bab']
 const few = [null, 1, 1.5, 'a', 'bab', [], {}]
 
-/** Enough values to distinguish most of the random schemas. */
+/** There are enough values here to distinguish most of the random schemas. */
 export const values: unknown[] = [
   ...scalars,
   [],

@@ -114,7 +114,7 @@ describe('JSON Schema compatibility', () => {
     )
   })
 
-  test('every schema is compatible with itself, and ajv finds no counterexample for compatible schemas', () => {
+  test('every schema is compatible with itself, and ajv finds no value that disproves a compatibility result', () => {
     const ajv = new Ajv({ strict: false, validateSchema: false })
     const all = fc
       .sample(schemas(), runs(30))

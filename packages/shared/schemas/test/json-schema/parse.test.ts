@@ -4,7 +4,7 @@ import { codecOf, factsOf, json, refusalOf } from '../support.ts'
 const text = { type: 'string' }
 
 describe('JSON Schemas', () => {
-  test('keep their key order unless they are normalized, but have the same fingerprint either way', () => {
+  test('keep their key order unless they are normalized, and the order does not affect the fingerprint', () => {
     const source = json('{ "title": "Order", "maximum": 1.10 }')
     const [plain, normal] = [factsOf(source), factsOf(source, { normalize: true })]
     expect(plain).toMatchObject({ text: '{"title":"Order","maximum":1.10}', recordName: 'Order' })

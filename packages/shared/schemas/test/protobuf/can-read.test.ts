@@ -44,7 +44,7 @@ describe('Protobuf compatibility', () => {
     expect(directions(holding(`${old} a = 1;`), holding(`${candidate} a = 1;`))).toBe(expected)
   })
 
-  test('rejects a change that adds a required field, removes one or renames the package', () => {
+  test('rejects adding a required field, removing a required field and renaming the package', () => {
     expect(directions(proto('message M {}'), proto(`message M { required ${a} }`))).toBe('no / no')
     expect(directions(proto3('package a;'), proto3('package b;'))).toBe('no / no')
   })

@@ -28,7 +28,7 @@ describe('Protobuf payloads', () => {
     })
   })
 
-  test('an error explains what does not match the schema', () => {
+  test('the error says which part of a payload does not match the schema', () => {
     expect(faultOf(codec.encode('{"id":1}')).message).toContain('unknown field: "id"')
     expect(faultOf(codec.encode('{}', { message: 'Sale' })).message).toContain('It has shop.Order, shop.Box')
     expect(faultOf(codec.decode({ bytes: Uint8Array.of(8) })).message).toContain('does not match shop.Order')

@@ -127,7 +127,7 @@ test('a oneof rejects two values', () => {
   )
 })
 
-test("proto2 preserves both extensions and a closed enum's unknown values", () => {
+test('proto2 preserves extensions as well as the unknown values of a closed enum', () => {
   const codec = codecOf(
     proto(`package p; message M { required int32 id = 1; optional E e = 2; extensions 100 to 200; }
     enum E { A = 0; } extend M { optional int32 my_mark = 100; }`)

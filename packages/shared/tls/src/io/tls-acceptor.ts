@@ -76,7 +76,7 @@ export class TlsAcceptor {
     for (const socket of this.#handshaking) socket.destroy()
   }
 
-  /** Tracks a socket until its handshake ends. Ignores errors, because health checks disconnect without sending. */
+  /** Tracks a socket until its handshake ends. Ignores errors, because health checks connect and send nothing. */
   #watch(socket: Socket): void {
     this.#handshaking.add(socket)
     socket.once('close', () => this.#handshaking.delete(socket))

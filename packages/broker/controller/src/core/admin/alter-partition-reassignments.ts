@@ -31,7 +31,7 @@ type Moved = Result<readonly MetadataRecord[], Refusal>
 
 /**
  * AlterPartitionReassignments (45): starts or cancels reassignments (KIP-455). Each partition succeeds or fails
- * independently. `byHand` is true unless the balancer sent the request. It pins the partitions for a while.
+ * independently. Unless the balancer sent the request, `byHand` is true and the partitions are pinned for a while.
  */
 export function alterPartitionReassignments(
   request: AlterPartitionReassignmentsRequest,
@@ -50,7 +50,7 @@ export function alterPartitionReassignments(
       const rules = topicRules(state.image, state.config)
       return (wanted) => {
         const name = `${wanted.topic}-${wanted.partition}`
-        // Reject a duplicate partition, because the image does not reflect the first change yet.
+        // Reject a partition that is listed twice, because the image does not reflect the first change yet.
         const moved = named.has(name)
           ? reject(ErrorCode.INVALID_REQUEST, `The request contains ${name} more than once.`)
           : reassign(state, wanted, { rules, mayChangeFactor: allowReplicationFactorChange })
@@ -102,7 +102,7 @@ function reassign(state: ControllerState, { topic: name, partition: index, repli
   return move(state, partition, { original, target }, rules)
 }
 
-/** A broker that is down may keep its replica, but a new replica on it would block the reassignment indefinitely. */
+/** A broker that is down may keep its replica, but a new replica there would block the reassignment indefinitely. */
 function targetProblem(
   { image }: ControllerState,
   target: readonly BrokerId[],
@@ -129,7 +129,7 @@ function move(state: ControllerState, partition: PartitionImage, reassignment: R
   if ('code' in raised) return err(raised)
   const [changed] = records.filter((record) => record.type === 'partition')
   if (changed === undefined || changed.leader !== NO_BROKER) return ok([...raised, ...records])
-  // A partition that was already leaderless may stay so, but only if it is waiting for a replica with all records.
+  // A partition that was already leaderless may remain so, but only if it is waiting for a complete replica.
   const awaited = changed.isr.length + changed.elr.length + changed.lastKnownElr.length
   if (awaited > 0 && !canLead(state, partition.leader)) return ok([...raised, ...records])
   const name = `${partition.topic}-${partition.partition}`

@@ -68,7 +68,7 @@ function isGone(state: ControllerState, broker: BrokerId, knowledge: BalanceKnow
 
 export type ControllerTimes = Pick<BalanceKnowledge, 'nowMs' | 'activeSinceMs'>
 
-/** Time since this controller last heard from a broker. A broker that was down at the failover has no session. */
+/** The time since this controller last heard from a broker. If it was down during the failover, it has no session. */
 export function silentMs(
   { sessions }: ControllerState,
   broker: BrokerId,

@@ -1,7 +1,7 @@
 import type { BrokerId } from '@gregor/base'
 import type { QuorumMember } from '@gregor/metadata'
 
-/** Where a copy of Apache Kafka's metadata log ends. */
+/** The position at which a copy of Apache Kafka's metadata log ends. */
 export interface KafkaPosition {
   readonly epoch: number
   readonly endOffset: number
@@ -24,7 +24,7 @@ export interface QuorumState {
   readonly members: readonly QuorumMember[]
   /** The voters that the node would bootstrap with. Empty if they are unknown or the node runs an older version. */
   readonly founders: readonly BrokerId[]
-  /** The end of the node's copy of Kafka's metadata, if its directories were migrated from a Kafka controller. */
+  /** The end position of the node's copy of Kafka's metadata. Set if the node was migrated from a Kafka controller. */
   readonly kafkaPosition?: KafkaPosition | undefined
   /** The last entry that the node has applied. Undefined if its version does not report it. */
   readonly applied?: LogPosition | undefined
@@ -38,11 +38,11 @@ export interface QuorumState {
 export interface BootstrappingNode {
   readonly nodeId: BrokerId
   readonly directoryId: string
-  /** All of `controller.quorum.voters`, or the nodes that listen at `controller.quorum.bootstrap.servers`. */
+  /** All nodes in `controller.quorum.voters`, or the nodes that listen at `controller.quorum.bootstrap.servers`. */
   readonly voters: readonly BrokerId[]
   /**
-   * Bootstrap servers may be any subset of the controllers, and may differ between nodes. When they are used, the
-   * quorum only starts if all nodes agree on the voters.
+   * Bootstrap servers may be any subset of the controllers and may differ between nodes. When they are used, the quorum
+   * starts only if all nodes agree on the voters.
    */
   readonly mustAgree: boolean
   /** True if the node once had a metadata log. A quorum already exists, so the node must never bootstrap one. */
@@ -57,7 +57,7 @@ export type BootstrapDecision =
   | { readonly type: 'first'; readonly directoryIds: ReadonlyMap<BrokerId, string> }
   /** This node is one of the initial voters, and the others have started without it. */
   | { readonly type: 'late'; readonly firstVoters: readonly QuorumMember[] }
-  /** The quorum does not know this node, or knows only an earlier directory whose votes and acks are void (B6). */
+  /** The quorum does not know this node, or it knows only an earlier directory whose votes and acks are void (B6). */
   | { readonly type: 'join' }
 
 /**
@@ -93,7 +93,7 @@ function wouldStartSame({ voters, mustAgree }: BootstrappingNode, response: Quor
   return !mustAgree || (founders.length === voters.length && voters.every((id) => founders.includes(id)))
 }
 
-/** Whether the response lists the directory of `self` as a voter. */
+/** Whether the response lists `self`, with its directory, as a voter. */
 function names({ firstVoters, members }: QuorumState, self: BootstrappingNode): boolean {
   const voters = members.length > 0 ? members.filter(({ voter }) => voter) : firstVoters
   return voters.some(({ nodeId, directoryId }) => nodeId === self.nodeId && directoryId === self.directoryId)

@@ -2,7 +2,7 @@ import type { BrokerId } from '@gregor/base'
 import type { MetadataImage } from '@gregor/metadata'
 import type { QuorumState } from './bootstrap.ts'
 
-/** The advice to give if most voters have lost their metadata logs. It forms the end of a sentence. */
+/** The advice to give if most voters have lost their metadata logs. Callers use it to end a sentence. */
 export const recoveryAdvice =
   'run `gregor recover-quorum FILE --dry-run` with the server.properties of a controller that still has its metadata log'
 
@@ -24,13 +24,13 @@ const hasLog = ({ members, firstVoters }: QuorumState): boolean => members.lengt
 
 type Image = Pick<MetadataImage, 'quorumMembers' | 'appliedIndex'>
 
-/** Whether a member runs with an empty or outdated directory instead of the one recorded in `image`. */
+/** Whether a member is running with an empty or outdated directory instead of the one recorded in `image`. */
 export function hasLostLog(image: Image, state: QuorumState): boolean {
   if (image.quorumMembers.get(state.nodeId)?.directoryId === state.directoryId) return false
   return !hasLog(state) || (state.applied !== undefined && state.applied.index < image.appliedIndex)
 }
 
-/** If the responses show that no leader could be elected even with all voters running, returns the reason. */
+/** Returns the reason why no leader could be elected even with all voters running, if the responses show one. */
 export function whyQuorumIsLost(
   image: Image,
   voters: readonly BrokerId[],

@@ -109,7 +109,7 @@ export function nextRemoveVoterStep(
 }
 
 /**
- * Rejects a removal up front if there is no such voter, or if too many other voters are dead. In the latter case, the
+ * Rejects a removal up front if there is no such voter or if too many other voters are dead. In the latter case, the
  * remaining voters could not commit anything, not even the addition of a new voter.
  */
 export function removalProblem(

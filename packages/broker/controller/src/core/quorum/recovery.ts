@@ -34,7 +34,7 @@ const skipped = {
 /** A recovery uses the seconds since 2020 as its term, so that the term fits into DescribeQuorum's 31 bits. */
 const termZeroMs = Date.UTC(2020, 0)
 
-/** Replays an entire log, even beyond its commit index, since the lost voters may have committed more. */
+/** Replays an entire log, even beyond its commit index, since the lost voters may have committed more entries. */
 export function replayLog(nodeId: BrokerId, snapshot: Snapshot | undefined, entries: readonly Entry[]): MetadataCopy {
   const image = new MetadataStore()
   if (snapshot !== undefined) image.restore(snapshot.index, decodeMetadataBatch(snapshot.data))
@@ -52,20 +52,20 @@ export function isNewer(one: LogPosition, other: LogPosition): boolean {
   return one.term === other.term ? one.index > other.index : one.term > other.term
 }
 
-/** A partition for which no surviving broker is known to have all acknowledged records. */
+/** A partition that has no surviving broker that is known to hold all acknowledged records. */
 export interface PartitionAtRisk {
   readonly topic: string
   readonly partition: number
   /**
-   * Brokers that have all records but did not respond. The partition stays offline until one of them returns, even if
-   * it returns with an empty disk.
+   * The brokers that have all records but did not respond. The partition stays offline until one of them returns. A
+   * broker that returns with an empty disk also ends the wait.
    */
   readonly waitsFor: readonly BrokerId[]
-  /** Surviving brokers whose replica was out of sync. Empty if no surviving broker has a replica. */
+  /** The surviving brokers whose replicas were out of sync. Empty if no surviving broker has a replica. */
   readonly outOfSyncOn: readonly BrokerId[]
 }
 
-/** The state of the nodes' disks. Nodes in neither set did not respond. */
+/** The state of the nodes' disks. If a node is in neither set, it did not respond. */
 export interface Disks {
   readonly surviving: ReadonlySet<BrokerId>
   readonly empty: ReadonlySet<BrokerId>
@@ -121,7 +121,7 @@ export function recoveredSnapshot(
   }
   const rules = topicRules(image, config)
   for (const { name, partitions } of image.topics.values()) {
-    // With unclean elections any replica may lead, so no last resort is needed.
+    // If unclean elections are allowed, any replica may lead, so no last resort is needed.
     const lastResort = rules(name).unclean ? new Set<BrokerId>() : disks.surviving
     for (const partition of partitions) records.push(partitionRecord(withoutLeader(partition, lastResort)))
   }

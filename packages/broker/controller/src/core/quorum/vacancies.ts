@@ -2,9 +2,8 @@ import { BrokerId } from '@gregor/base'
 import type { ConfigRecord, MetadataImage } from '@gregor/metadata'
 
 /**
- * Unregistering a voter's broker leaves a vacancy, which is filled by a node with the controller role. Vacancies are
- * stored as configs of a resource type that earlier versions preserve but ignore. The keys are the ids of the removed
- * voters.
+ * Unregistering a voter's broker leaves a vacancy. A node with the controller role then fills it. Vacancies are stored
+ * as configs of a resource type that earlier versions preserve but ignore. The keys are the ids of the removed voters.
  */
 const RESOURCE_TYPE = 1_022
 
@@ -16,7 +15,7 @@ function record(nodeId: BrokerId, value: string | undefined): ConfigRecord {
 
 const isVoter = (image: Image, nodeId: BrokerId): boolean => image.quorumMembers.get(nodeId)?.voter === true
 
-/** Whether this voter's broker was unregistered and has not been replaced yet. */
+/** Whether this voter's broker was unregistered and the voter has not been replaced yet. */
 export function leavesVacancy(image: Image, nodeId: BrokerId): boolean {
   return image.configOverrides(RESOURCE_TYPE, '').has(String(nodeId))
 }
@@ -26,7 +25,7 @@ export function vacancies(image: Image): BrokerId[] {
   return ids.filter((id) => !isVoter(image, id))
 }
 
-/** Opens a vacancy for an unregistered voter. If the number of voters is even, the voter was already replaced. */
+/** Opens a vacancy for a voter that was unregistered. An even number of voters means that it was already replaced. */
 export function openVacancy(image: Image, nodeId: BrokerId): ConfigRecord[] {
   if (!isVoter(image, nodeId)) return []
   const voters = [...image.quorumMembers.values()].filter(({ voter }) => voter)

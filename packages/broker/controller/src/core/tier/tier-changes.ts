@@ -28,7 +28,7 @@ import { type Consequences, TIER_LEVEL, tierOfTopic, unawarePartition } from './
 
 const invalid = (message: string): Consequences => reject(ErrorCode.INVALID_REQUEST, message)
 
-/** Returns the records that precede the removal of a topic, so that its objects are not orphaned in the bucket. */
+/** Returns the records to write before a topic is removed, so that its objects are not orphaned in the bucket. */
 export function beforeRemoval({ image, config }: ControllerState, topic: TopicImage, wallMs: number): MetadataRecord[] {
   const forgotten = originOf(image, topic.id) === undefined ? [] : [originRecord(topic.id, undefined)]
   if (!isTieredTopic(image, topic.name)) return forgotten
@@ -38,13 +38,13 @@ export function beforeRemoval({ image, config }: ControllerState, topic: TopicIm
   return [...forgotten, leftoverRecord(topic.id, { state: 'kept', deletedMs: wallMs, epoch, manifest, inherited })]
 }
 
-/** Returns the first records of an active controller's term if the cluster has a bucket. See `TopicHistory`. */
+/** If the cluster has a bucket, returns the first records of an active controller's term. See `TopicHistory`. */
 export function beginTerm({ image, config }: ControllerState, { random, index }: OperationContext): MetadataRecord[] {
   if (!config.values['remote.log.storage.system.enable'] && currentTermOf(image) === undefined) return []
   return termRecords(image, Buffer.from(random.bytes(8)).toString('hex'), index)
 }
 
-/** Serializes emptying and restoring, which are mutually exclusive. The response is undefined on success. */
+/** Serializes emptying and restoring, since they exclude each other. The response is undefined on success. */
 export function changeTier(change: TierChange): Operation<Refusal | undefined> {
   return (state, context) => {
     const decided = decide(state, change, context)

@@ -27,14 +27,14 @@ type Configs = ReadonlyMap<string, string>
 export type Consequences = Result<readonly MetadataRecord[], Refusal>
 
 /**
- * The `gregor.version` level for tiered storage. A broker of an earlier version would delete local segments before they
- * are uploaded. It would also be unaware of uploaded segments.
+ * The `gregor.version` level for tiered storage. An older broker would delete local segments before they are uploaded.
+ * It would also be unaware of uploaded segments.
  */
 export const TIER_LEVEL = 3
 
 const invalid = (message: string): Consequences => reject(ErrorCode.INVALID_CONFIG, message)
 
-/** Checks a topic's configs against the tiered storage rules, and returns the additional records that they need. */
+/** Checks a topic's configs against the tiered storage rules. Returns any additional records that they need. */
 export function tierOfTopic(state: ControllerState, name: string, configs: Configs): Consequences {
   const { image } = state
   const topicId = image.topicByName(name)?.id
@@ -63,11 +63,11 @@ export function tierOfTopic(state: ControllerState, name: string, configs: Confi
   }
   const raised = raiseFeature(state, gregorVersion, TIER_LEVEL)
   if ('code' in raised) return err(raised)
-  // From now on, a late upload belongs to the topic again.
+  // From now on, any late upload belongs to the topic again.
   return ok(leftover ? [...raised, leftoverRecord(topicId, undefined)] : raised)
 }
 
-/** Finds a partition where every replica may still believe that tiering is enabled, and so may look for objects. */
+/** Finds a partition whose replicas may all still believe that tiering is enabled and may look for objects. */
 export function unawarePartition({ image }: ControllerState, topicId: TopicId): number | undefined {
   return image.topics.get(topicId)?.partitions.find(({ leader }) => leader === NO_BROKER)?.partition
 }
@@ -86,7 +86,7 @@ function enablingProblem(state: ControllerState, name: string, configs: Configs)
     .find((problem) => problem !== undefined)
 }
 
-/** Brokers that are down are ignored, because they cannot restart without a bucket. */
+/** Brokers that are down are ignored, because they cannot start again unless they have a bucket. */
 function nodeWithoutBucket({ image, memberFeatures }: ControllerState): BrokerId | undefined {
   const broker = [...image.brokers.values()].find(({ fenced, features }) => !fenced && lacksBucket(features))
   const controllers = [...image.quorumMembers.keys()].filter((id) => !image.brokers.has(id))
@@ -111,7 +111,7 @@ export function tierOfDefaults(state: ControllerState, broker: string, configs: 
   return ok([])
 }
 
-/** If `gregor.version` cannot go below `TIER_LEVEL`, returns the reason. */
+/** Returns the reason why `gregor.version` cannot be lowered below `TIER_LEVEL`, if there is one. */
 export function whatNeedsTier(state: ControllerState): string | undefined {
   const [name] = tieredNames(state)
   if (name !== undefined) {

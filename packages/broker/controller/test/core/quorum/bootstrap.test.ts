@@ -36,7 +36,7 @@ const directories = (text: string): ReadonlyMap<BrokerId, string> =>
 describe('a node that lost its metadata log', () => {
   const lost = { ...self, lost: true }
 
-  test('never bootstraps a quorum, even if all nodes are empty or it is the only voter', () => {
+  test('never bootstraps a quorum, even if it is the only voter or all nodes are empty', () => {
     expect(decideBootstrap(lost, said([1, empty('a')], [2, empty('b')]))).toEqual({ type: 'wait', missing: [1, 2] })
     expect(decideBootstrap({ ...lost, voters: [id(3)] }, said())).toEqual({ type: 'wait', missing: [] })
   })
@@ -74,7 +74,7 @@ describe('a node whose directory has no metadata log', () => {
     })
   })
 
-  test('starts the quorum late if the other nodes already list its directory', () => {
+  test('joins as a late initial voter if the other nodes already list its directory', () => {
     const firstVoters = [member(1, 'a'), member(2, 'b'), member(3, 'c')]
     expect(decideBootstrap(self, said([1, knows([], firstVoters)], [2, empty('b')]))).toEqual({
       type: 'late',
@@ -83,7 +83,7 @@ describe('a node whose directory has no metadata log', () => {
     expect(decideBootstrap(self, said([1, knows(firstVoters)]))).toEqual({ type: 'late', firstVoters: [] })
   })
 
-  test('joins the quorum if it is already a voter or learner there with a different directory', () => {
+  test('joins the quorum if the quorum already lists it as a voter or learner with a different directory', () => {
     const join = { type: 'join' }
     expect(decideBootstrap(self, said([1, knows([member(1, 'a'), member(3, 'old')])], [2, empty('b')]))).toEqual(join)
     expect(decideBootstrap(self, said([1, knows([], [member(1, 'a'), member(3, 'old')])]))).toEqual(join)
@@ -123,7 +123,7 @@ describe('a node that discovers the others through its bootstrap servers', () =>
     expect(decideBootstrap(founder, responses)).toEqual({ type: 'wait', missing: [2] })
   })
 
-  test('bootstraps once the other nodes have twice reported the same voters', () => {
+  test('bootstraps once the other nodes have reported the same voters twice', () => {
     const responses = said([1, foundsWith(3, 2, 1)], [2, foundsWith(1, 2, 3)])
     const first = decideBootstrap(founder, responses)
     expect(first).toEqual({ type: 'confirm', directoryIds: directories('1x 2x 3c') })

@@ -35,7 +35,7 @@ const three = (): World => ({
   members: [member(1, 'a'), member(2, 'b'), member(3, 'c')]
 })
 
-/** Applies a step, and returns a short description of it. */
+/** Applies a step and returns a short description of it. */
 function carryOut(world: World, step: MembershipStep): string {
   if (step.type === 'change') {
     const { type, id: node } = step.step
@@ -54,7 +54,7 @@ function carryOut(world: World, step: MembershipStep): string {
   return `record ${gone} ${record.member.directoryId}${record.member.voter ? ' voter' : ''}`
 }
 
-/** Runs all steps until none is left, applying each one before determining the next. */
+/** Runs steps until none are left. Applies each step before determining the next. */
 function steps(world: World, next: (now: QuorumView) => MembershipStep): string[] {
   const taken: string[] = []
   for (let left = 10; left > 0; left--) {
@@ -71,7 +71,7 @@ const joiner = (nodeId: number, directoryId: string, caughtUp = false) => {
 }
 
 describe('a joining node', () => {
-  test('is removed as a voter if it lost its disk, and becomes a voter again once it has caught up', () => {
+  test('stops being a voter if it has lost its disk, and becomes one again once it has caught up', () => {
     const world = three()
     expect(steps(world, (now) => nextJoinStep(now, joiner(3, 'new')))).toEqual([
       'remove 3',
@@ -89,7 +89,7 @@ describe('a joining node', () => {
     expect(steps(world, (now) => nextJoinStep(now, joiner(4, 'd', true)))).toEqual([])
   })
 
-  test('is admitted by the next leader, regardless of when the previous leader died', () => {
+  test('is admitted by the next leader, no matter when the previous leader died', () => {
     for (let cut = 0; cut < 3; cut++) {
       const world = three()
       for (let taken = 0; taken <= cut; taken++) carryOut(world, nextJoinStep(view(world), joiner(3, 'new')))
@@ -123,7 +123,7 @@ describe('a joining node', () => {
 describe('an operator', () => {
   const key = (nodeId: number, directoryId: string) => ({ nodeId: id(nodeId), directoryId })
 
-  test('can make a member a voter, and the change takes effect when the member requests promotion', () => {
+  test('can make a member a voter, which takes effect when the member requests promotion', () => {
     const world = { ...three(), learners: [4], members: [...three().members, member(4, 'd', false)] }
     expect(steps(world, (now) => nextAddVoterStep(now, key(4, 'd')))).toEqual(['record 4 d voter'])
     expect(steps(world, (now) => nextJoinStep(now, joiner(4, 'd', true)))).toEqual(['addVoter 4'])
@@ -138,14 +138,14 @@ describe('an operator', () => {
     expect(add(4, 'x')).toEqual([`refused ${ErrorCode.INVALID_VOTER_KEY}`])
   })
 
-  test('can remove a voter: a live voter becomes a learner, and a dead voter is forgotten', () => {
+  test('can remove a voter, which becomes a learner if it is alive and is forgotten if it is dead', () => {
     const remove = (world: World, alive: boolean) =>
       steps(world, (now) => nextRemoveVoterStep(now, { ...key(3, 'c'), alive }))
     expect(remove(three(), true)).toEqual(['addLearner 3', 'record 3 c'])
     expect(remove(three(), false)).toEqual(['remove 3', 'forget 3'])
   })
 
-  test('can remove neither the last voter nor a non-voter', () => {
+  test('cannot remove the last voter or a node that is not a voter', () => {
     const world = { voters: [1], learners: [], members: [member(1, 'a')] }
     const last = steps(world, (now) => nextRemoveVoterStep(now, { ...key(1, 'a'), alive: true }))
     const all = (): boolean => true
@@ -155,7 +155,7 @@ describe('an operator', () => {
     expect(removalProblem(view(three()), key(3, 'c'), all)).toBeUndefined()
   })
 
-  test('cannot remove a voter that is needed for a majority, but can remove a dead one', () => {
+  test('can remove a dead voter, but not a voter that is needed for a majority', () => {
     const withoutOne = (node: BrokerId): boolean => node !== id(1)
     expect(removalProblem(view(three()), key(3, 'c'), withoutOne)).toMatchObject({
       code: ErrorCode.INVALID_REQUEST,

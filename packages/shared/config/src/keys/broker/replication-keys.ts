@@ -1,6 +1,6 @@
 import { booleanKey, configKeys, intKey, longKey, optional, stringKey, LONG_MAX } from '../../config-key.ts'
 
-/** Kafka's selector that sends consumers to a replica in their rack. */
+/** Kafka's replica selector, which directs consumers to a replica in their own rack. */
 export const rackAwareSelector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
 
 export const replicationKeys = configKeys({
