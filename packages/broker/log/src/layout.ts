@@ -17,7 +17,7 @@ export const PARTITION_METADATA_FILE = 'partition.metadata'
 export const DAMAGE_FILE = 'damaged.txt'
 /** A subdirectory of a log dir. It holds the directories of the other brokers on this host. */
 export const BROKERS_DIRECTORY = 'brokers'
-/** A file in the metadata log directory. It records which log dirs were used and which were offline. */
+/** A file in the metadata log directory. The file lists the log dirs that were used and those that were offline. */
 export const DIR_HISTORY_FILE = 'log-dirs-history'
 /** The file in the metadata log directory that LevelDB locks while a process has the metadata log open. */
 export const METADATA_LOG_LOCK = 'metadata/LOCK'
@@ -70,7 +70,7 @@ export function deletedDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${DELETED_DIRECTORY_SUFFIX}`)
 }
 
-/** The new name of a directory that holds an outdated copy, or whose topic name now belongs to another topic. */
+/** The new name of a directory that holds an outdated copy, or the log of an earlier topic with the same name. */
 export function strayDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${STRAY_DIRECTORY_SUFFIX}`)
 }

@@ -26,7 +26,7 @@ export class LeaderEpochCache {
     return this.#entries.at(-1)?.epoch ?? NO_EPOCH
   }
 
-  /** Records that `epoch` starts at `startOffset`, and drops conflicting entries. Returns whether anything changed. */
+  /** Stores `startOffset` as the start of `epoch`, and drops conflicting entries. Returns whether anything changed. */
   assign(epoch: LeaderEpoch, startOffset: Offset): boolean {
     invariant(epoch >= 0 && startOffset >= 0, 'an epoch and its start offset must not be negative', {
       epoch,

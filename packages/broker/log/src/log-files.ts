@@ -7,7 +7,7 @@ import { findDamage } from './scrub/scrub-log.ts'
 import { forgetIndexes } from './segment/remove-segment.ts'
 import { indexesOf } from './segment/segment.ts'
 
-/** Serializes work on the files of a log. If the work fails, the log fails permanently. */
+/** Runs the operations on the files of a log one at a time. If an operation fails, the log fails permanently. */
 export class LogFiles {
   readonly #state: LogState
   readonly #services: LogServices
@@ -22,8 +22,8 @@ export class LogFiles {
   }
 
   /**
-   * Runs `work` with exclusive access to the files. If `work` throws, the log fails permanently. However, if
-   * `repeatable` work hits a resource shortage, the call only rejects, and the caller retries.
+   * Runs `work` with exclusive access to the files. If `work` throws, the log fails permanently. The exception is
+   * `repeatable` work that hits a resource shortage. In that case, the call rejects and the caller retries.
    */
   exclusively(
     work: () => Promise<void>,

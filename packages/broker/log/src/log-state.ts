@@ -20,7 +20,7 @@ export interface LogServices {
   readonly repeat: (directory: string, work: () => Promise<void>) => Promise<void>
   /** Whether writes to a log dir are waiting for disk space. */
   readonly isFull: (dir: string) => boolean
-  /** Log directories whose operations fail instead of waiting for disk space, because `repeat` retries them. */
+  /** Operations in these log dirs fail instead of waiting for disk space, because `repeat` retries them. */
   readonly impatient: Set<string>
   readonly clock: Clock
   readonly scheduler: Scheduler
@@ -53,7 +53,7 @@ export interface ClosingSegment {
  */
 export interface LogState {
   readonly identity: LogIdentity
-  /** Changes when the log has moved to another log dir. */
+  /** This path changes when the log is moved to another log dir. */
   directory: string
   /** True once `partition.metadata` is synced. It is written first, so a recreated topic cannot inherit the records. */
   identified: boolean

@@ -75,7 +75,7 @@ export interface LogHost {
   /** Durably records that the log is compacted up to `offset`. */
   saveCleanedOffset(log: FilePartitionLog, offset: Offset): Promise<void>
   removeLater(paths: readonly string[], delayMs: number): void
-  /** Called when records were removed from the files of the log with this directory name. */
+  /** Called after records have been removed from a log's files. `name` is the name of the log's directory. */
   noteErased(name: string): void
   noteFlush(durationMs: number): void
   noteDamage(): void
@@ -167,7 +167,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   get isUnwritten(): boolean {
     return !this.#state.identified
   }
-  /** Whether the log was closed and everything that the next startup needs after a clean shutdown is durable. */
+  /** Whether the log was closed cleanly, meaning that everything needed for the next startup is durable. */
   get closedCleanly(): boolean {
     return this.#closedCleanly
   }
@@ -315,8 +315,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   startEpoch(epoch: LeaderEpoch): void {
     const { epochs, logEndOffset, config } = this.#state
-    // Skip saving the epochs of an empty log, or thousands of new partitions would each write a file. A tiered log is
-    // the exception: its epochs let the next startup tell an empty log from a lost one.
+    // Do not save the epochs of an empty log. Otherwise thousands of new partitions would each write a file. A tiered
+    // log is the exception, because the next startup needs its epochs to distinguish an empty log from a lost one.
     if (!epochs.assign(epoch, logEndOffset) || (logEndOffset === 0 && !isTiered(config))) return
     this.#state.epochsChanged = true
     this.#host.noteEpochs(this)
@@ -408,7 +408,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     }
   }
 
-  /** Voids the log's journal entries, so that recovery does not restore truncated records. */
+  /** Invalidates the log's journal entries, so that recovery does not restore truncated records. */
   #forgetJournaled(): Promise<void> {
     const { directory, identity } = this.#state
     return this.#host.journal.forget({ name: basename(directory), topicId: identity.topicId })
@@ -455,10 +455,10 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   setConfig(config: LogConfig): void {
     const switchesTier = isTiered(this.#state.config) !== isTiered(config)
-    // Gaps copied from a leader remain in the log even though it is no longer configured for compaction.
+    // The log keeps the gaps that it copied from a leader, even though it is no longer configured for compaction.
     const endsCompaction = isCompacted(this.#state.config) && !isCompacted(config)
     if (endsCompaction && !this.#hasSavedGaps && this.sizeBytes > 0) this.#saveGaps().catch(() => undefined)
-    // When tiering is turned on or off, the log starts at its first local segment.
+    // When tiering is enabled or disabled, the log start offset moves to the first local segment.
     if (switchesTier) startAtFiles(this.#state)
     this.#state.config = config
     if (switchesTier) {
@@ -617,7 +617,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     let running: Promise<Value> | undefined
     await this.#files.exclusively(async () => {
       running = step(this.#state, (host) => (this.#host = host))
-      // An error here only fails the copy. If the log fails too, its log dir reports that.
+      // An error here fails only the copy. If the log also fails, the log dir reports that failure.
       await running.catch(() => undefined)
     })
     if (running === undefined) throw this.#state.failure ?? new LogUnusableError('the log cannot be moved')

@@ -21,7 +21,7 @@ export type { AbortedTransaction }
 /** 'flushed': flushedOffset has moved, or the log has failed. 'start': savedStartOffset or tierEndOffset has moved. 'room': `room` has changed. */
 export type LogProgress = 'flushed' | 'start' | 'room'
 
-/** With 'short', produce requests are rejected to leave space for other work. With 'full', writes wait for space. */
+/** 'short' means that produce requests are rejected to leave space for other work. 'full' means that writes wait. */
 export type DiskSpaceState = 'enough' | 'short' | 'full'
 
 export interface LogIdentity {
@@ -149,8 +149,8 @@ export interface PartitionLog {
   readonly highWatermark: Offset
   /**
    * The first offset of the oldest undecided transaction. A transaction is undecided until its end marker is below the
-   * high watermark. If all transactions are decided, the last stable offset equals the high watermark. It only
-   * decreases when the high watermark does, and is never below the log start offset.
+   * high watermark. If all transactions are decided, the last stable offset equals the high watermark. The last stable
+   * offset decreases only when the high watermark decreases. It is never below the log start offset.
    */
   readonly lastStableOffset: Offset
   /** Leader epoch of the last batch. For an empty log, the latest known epoch, or -1 if there is none. */
@@ -162,8 +162,8 @@ export interface PartitionLog {
   readonly failure: Error | undefined
 
   /**
-   * Appends one client batch, or several coordinator batches, as the leader. Validates size, magic, CRC, count,
-   * timestamps, producer epoch and sequence, assigns offsets, and writes the base offset and leader epoch into
+   * Appends one client batch, or several coordinator batches, as the leader. Validates the size, magic, CRC, count,
+   * timestamps, producer epoch and sequence. Then assigns offsets, and writes the base offset and leader epoch into
    * `records`. The log takes ownership of `records`.
    */
   appendAsLeader(records: Buffer, options: LeaderAppendOptions): Result<AppendedBatch, AppendRefusal>
@@ -204,7 +204,7 @@ export interface PartitionLog {
   /** The first known epoch above `epoch`, and its start offset. */
   nextEpoch(epoch: LeaderEpoch): { readonly epoch: LeaderEpoch; readonly startOffset: Offset } | undefined
   epochForOffset(offset: Offset): LeaderEpoch
-  /** Records that `epoch` starts at logEndOffset, so that an epoch without records is known too (KIP-279). */
+  /** Stores logEndOffset as the start of `epoch`, so that the epoch is known even if it has no records (KIP-279). */
   startEpoch(epoch: LeaderEpoch): void
 
   /** Finds the first local record at or after the timestamp, or undefined if there is none below `upTo`. */
@@ -283,7 +283,7 @@ export interface LogManager {
   readonly cleanShutdown: boolean
   /** The broker epoch at the last shutdown (KIP-966), or -1 if it is unknown or the shutdown was unclean. */
   readonly cleanShutdownEpoch: number
-  /** Bytes that were appended but not yet written to files. A large backlog throttles reading from clients. */
+  /** Bytes that were appended but not yet written to files. If there are many, reads from clients are throttled. */
   readonly unwrittenBytes: number
   /** `log.dirs` */
   readonly paths: readonly string[]
@@ -291,7 +291,7 @@ export interface LogManager {
   readonly offlineDirs: readonly string[]
   /** The resources that the logs are waiting for, such as disk space. */
   readonly shortages: readonly Shortage[]
-  /** Whether any log dir is too low on space to accept produce requests. */
+  /** Whether any log dir has so little free space that it rejects produce requests. */
   readonly isShort: boolean
   /** Whether any log dir is still online. */
   readonly usable: boolean

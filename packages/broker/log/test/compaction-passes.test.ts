@@ -48,7 +48,7 @@ test('a segment is read but not rewritten if it has nothing to remove', async ()
   expect(offsets).toEqual([...Array(20).keys()].filter((offset) => offset !== 7 && offset !== 12).concat(22, 23))
 })
 
-test('batches are copied unchanged up to the first change in a segment', async () => {
+test('the batches that precede the first change in a segment are copied unchanged', async () => {
   const disk = memoryFileSystem()
   const time = new ManualTime()
   const log = await openCompacted(disk, time, { config: { ...compacted, 'segment.bytes': 2_000_000 } })

@@ -1,5 +1,5 @@
 // Runs random operations on a compacted log and compares the result with a model. The model decides for each record
-// whether compaction may remove it. It knows nothing about segments.
+// whether compaction may remove it. The model knows nothing about segments.
 import { expect, test } from '@jest/globals'
 import { batchesOf, ControlRecordType, isControl, recordsOf } from '@gregor/protocol'
 import { type LogConfig, memoryFileSystem, type MemoryFileSystem, type PartitionLog } from '../src/index.ts'
@@ -13,7 +13,7 @@ const FIRST_SEED = Number(process.env['COMPACTION_FIRST_SEED'] ?? 1)
 const HOUR_MS = 3_600_000
 const PRODUCERS = [7, 8]
 
-/** A wall clock that jumps. */
+/** A wall clock that can jump. */
 class JumpingTime extends ManualTime {
   skewMs = 0
 
@@ -69,7 +69,7 @@ class Life {
   }
 
   async #open(): Promise<void> {
-    // In many runs only some of the keys fit, so passes stop before the end of the log.
+    // In many runs, only some of the keys fit in memory, so a pass stops before the end of the log.
     const compactionKeyBytesMax = 128 + this.#random.int(12 * 16)
     this.#log = await openCompacted(this.#disk, this.#time, {
       config: this.#config,
@@ -174,7 +174,7 @@ class Life {
 const byProducer = (left: { readonly producerId: number }, right: { readonly producerId: number }): number =>
   left.producerId - right.producerId
 
-test('a consumer that reads from the start never misses a record that it needs because of compaction', async () => {
+test('compaction never removes a record that is needed by a consumer reading from the start', async () => {
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
     try {
       await new Life(seed).run(25)

@@ -16,7 +16,9 @@ beforeEach(() => {
   time = new ManualTime()
 })
 
-/** Appends records that are stamped with the current time. Each record is a batch that fills a segment. */
+/**
+ * Appends records that have the current time as their timestamp. Each record gets its own batch and fills a segment.
+ */
 function fill(log: PartitionLog, entries: readonly string[]): void {
   for (const entry of entries) put(log, [`${entry}${'.'.repeat(300)}`], {}, time.nowMs)
 }

@@ -178,7 +178,7 @@ describe('compaction', () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
-    /** Returns the offsets of the remaining markers, starting with those that are scheduled for removal. */
+    /** Returns the offsets of the remaining markers. The markers that are scheduled for removal come first. */
     const pass = async (): Promise<string[]> => {
       for (let fill = 0; fill < 6; fill++) put(log, [`fill=${fill}${'x'.repeat(300)}`])
       await seal(log)
@@ -210,7 +210,7 @@ describe('compaction', () => {
     expect(await entriesOf(log)).toContain('2:a=2')
   })
 
-  test("keeps a marker if nothing else records the producer's epoch", async () => {
+  test("keeps a marker if the producer's epoch is stored nowhere else", async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
@@ -278,7 +278,7 @@ async function runSeed(seed: number): Promise<void> {
   const written = new Map<number, string>()
   let disk = memoryFileSystem()
   for (let lives = 5; lives > 0; lives--) {
-    // In many runs only some of the keys fit into the offset map.
+    // In many runs, only some of the keys fit into the offset map.
     const log = await openLog(disk, time, { 'log.cleaner.dedupe.buffer.size': 128 + random.int(20 * 16) })
     await checkCompacted(log, written)
     for (let round = random.int(3); round >= 0; round--) {

@@ -196,7 +196,7 @@ describe.each(['clean', 'killed'] as const)('an index (%s)', (stopped) => {
 })
 
 describe('segments', () => {
-  test('prevent the log from opening if they overlap', async () => {
+  test('a log cannot be opened if its segments overlap', async () => {
     const { disk } = await stoppedLog('killed')
     const [first, second] = await filesOf(disk, '.log')
     const whole = Buffer.concat([await disk.readFile(first!), await disk.readFile(second!)])
@@ -213,7 +213,7 @@ describe('segments', () => {
     expect(append(log, ['next'], { inEpoch: 99 })).toBe(79)
   })
 
-  test('prevent the log from opening if an offset is too large for their indexes', async () => {
+  test('a log cannot be opened if an offset is too large for the index of its segment', async () => {
     const { disk } = await stoppedLog('killed')
     const path = (await filesOf(disk, '.log')).at(-1)!
     await change(disk, path, (whole) =>

@@ -79,7 +79,7 @@ describe('group commit', () => {
     expect(done).toEqual(['write'])
   })
 
-  test('waits for the sync if the topic config requires it, and enabling that config syncs earlier records', async () => {
+  test('waits for the sync if the topic config requires it, even for records that predate the config', async () => {
     const { disk, done } = gatedDisk()
     const logs = await openLogs(disk)
     const log = await logs.open(orders, { ...smallLog, 'flush.before.ack': false })

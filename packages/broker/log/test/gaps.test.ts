@@ -21,7 +21,7 @@ const forFollower = { maxBytes: 1 << 20, minOneBatch: true, checkCrc: true }
 test('a follower persists a gap marker before it accepts its first gap, and recovers the gaps after a crash', async () => {
   const disk = memoryFileSystem()
   const log = await (await openLogs(disk)).open(orders, smallLog)
-  // 4 differs from 0 by one bit, which recovery treats as damage in a log without gaps.
+  // Offset 4 differs from offset 0 by one bit. In a log without gaps, recovery treats that as damage.
   expect(log.appendAsFollower(batchAt(4), 0)).toMatchObject({ error: { code: ErrorCode.OFFSET_NOT_AVAILABLE } })
   await idle(disk)
   expect(log.appendAsFollower(batchAt(4), 0).ok).toBe(true)
@@ -40,7 +40,7 @@ test('replicated gaps survive a crash even after the cleanup policy changes from
 test.each<[string, LogConfig]>([
   ['compacted', compacted],
   ['uncompacted', smallLog]
-])('the follower of a %s topic rejects records that were read from beyond its end offset', async (_, config) => {
+])('the follower of a %s topic rejects records that start after its end offset', async (_, config) => {
   const log = await (await openLogs(memoryFileSystem())).open(orders, config)
   expect(log.appendAsFollower(batchAt(4), 2)).toMatchObject({ error: { code: ErrorCode.OFFSET_OUT_OF_RANGE } })
 })
@@ -74,7 +74,7 @@ test('a leader warns about an unexplained gap, and lets followers replicate it',
   expect(warnings).toContainEqual(expect.stringContaining('offsets are missing'))
 })
 
-test('a leader does not present a wrong base offset to its followers as a gap', async () => {
+test('a leader does not let its followers mistake a wrong base offset for a gap', async () => {
   const { log } = await reopenedWith((file) => {
     setBaseOffset(file, 0, 1)
     return file

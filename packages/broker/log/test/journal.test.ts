@@ -48,7 +48,7 @@ const turns = async (count = 50): Promise<void> => {
 const isJournal = (path: string): boolean => path.endsWith('.journal')
 
 describe('many logs flushed together', () => {
-  test('become durable with one journal sync, and their own files are written later without a sync', async () => {
+  test('become durable with one journal sync, and are later written to their own files without a sync', async () => {
     const done: string[] = []
     const disk = memoryFileSystem({
       before: ({ kind, path }) => {

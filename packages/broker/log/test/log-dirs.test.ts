@@ -153,7 +153,7 @@ describe('a log dir that fails', () => {
     ])
   })
 
-  test('a full dir is not treated as failed, and its logs wait for space', async () => {
+  test('a log dir is not treated as failed when it is only full, and its logs wait for space', async () => {
     const { disk, fail, repair } = mounts()
     const time = new ManualTime()
     const logs = await threeLogs(disk, { time })
@@ -356,7 +356,7 @@ describe('when a missing log dir comes back', () => {
     expect(values).toEqual(['a', 'b'])
   })
 
-  test('the old copy is set aside if the copies diverge, even if it ends with a later leader epoch', async () => {
+  test('the old copy is set aside if the two copies diverge, even if the old copy has the later leader epoch', async () => {
     const { values } = await twoCopies(
       [
         ['a', 1],
@@ -424,7 +424,7 @@ describe('when a missing log dir comes back', () => {
     expect((await disk.list('/b')).some((name) => name.endsWith('-stray'))).toBe(true)
   })
 
-  test('a log becomes a stray if it belongs to an earlier topic with the same name', async () => {
+  test('a log from an earlier topic with the same name is treated as a stray', async () => {
     const { disk } = await twoCopies([['a', 1]], [['b', 3]])
     const logs = await openLogs(disk, { directories: ['/a', '/b'] })
     const recreated = { ...orders, topicId: TopicId('AAAAAAAAAAAAAAAAAAAAAQ') }

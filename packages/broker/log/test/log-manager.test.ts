@@ -34,7 +34,7 @@ describe('a log', () => {
     await again.close()
   })
 
-  test('starts empty and reports an error if its directory was removed, and then survives the next crash', async () => {
+  test('starts empty and reports an error if its directory was removed, but still survives the next crash', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     append(await logs.open(orders, smallLog), ['a', 'b', 'c'])
@@ -232,7 +232,7 @@ describe('the log manager', () => {
     ])
   })
 
-  test('sets aside a directory with its records intact if it belongs to an earlier topic with the same name', async () => {
+  test('sets aside the directory of an earlier topic that had the same name, and keeps its records', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     append(await logs.open(orders, smallLog), ['old'])

@@ -84,7 +84,7 @@ class Dirs {
   }
 }
 
-describe('a log that moves to another log dir', () => {
+describe('a log that is moved to another log dir', () => {
   test('stays available throughout the move and leaves nothing behind', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 100)
@@ -214,7 +214,7 @@ describe('a log that moves to another log dir', () => {
     await dirs.logs.close()
   })
 
-  test('continues moving after a restart', async () => {
+  test('continues to be moved after a restart', async () => {
     const dirs = await Dirs.open()
     await dirs.log(0, 50)
     await dirs.log(1, 50)
@@ -285,7 +285,7 @@ describe('a request to move a replica', () => {
     await dirs.logs.close()
   })
 
-  test('is rejected if the log dir is unknown or the name is too long to take the suffix', async () => {
+  test('is rejected if the log dir is unknown, or if the suffix would make the name too long', async () => {
     const dirs = await Dirs.open()
     await dirs.log(0, 1)
     expect(await dirs.move(0, '/d')).toBe(ErrorCode.LOG_DIR_NOT_FOUND)
@@ -366,7 +366,7 @@ describe('during a move', () => {
     await dirs.logs.close()
   })
 
-  test('a destination disk that has no space for the copy does not block its own logs or other moves', async () => {
+  test('if the destination disk has no space for the copy, its own logs and other moves are not blocked', async () => {
     const dirs = await Dirs.open()
     const logs = [await dirs.log(0, 50), await dirs.log(1, 50), await dirs.log(2, 50)]
     const fail = failing(dirs.disk)

@@ -9,7 +9,7 @@ const config = { ...smallLog, 'segment.bytes': 700, 'index.interval.bytes': 100 
 /** Every `step`-th bit is flipped. A full run flips every bit. */
 const step = Number(process.env['DAMAGE_STEP'] ?? 1)
 
-/** A log of thirty batches in several segments. `stopped` selects a clean shutdown or kill -9. */
+/** Creates a log with thirty batches in several segments. `stopped` selects a clean shutdown or kill -9. */
 async function stoppedLog(
   stopped: 'clean' | 'killed',
   batches = 30
@@ -202,7 +202,7 @@ describe('after a crash', () => {
     await expect((await openLogs(killed.kill())).open(orders, big)).rejects.toThrow(CorruptLogError)
   })
 
-  test('a torn batch is still treated as torn if its records look like batches', async () => {
+  test('a torn batch is treated as torn even if its records look like batches', async () => {
     const disk = memoryFileSystem()
     const log = await (await openLogs(disk)).open(orders, config)
     append(log, ['a'])

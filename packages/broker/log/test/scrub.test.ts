@@ -27,7 +27,7 @@ interface World {
   readonly counts: ReadonlyMap<string, number>
 }
 
-/** A log of thirty batches in several segments, and a scrubber that starts after one second. */
+/** Creates a log with thirty batches in several segments. Also creates a scrubber that starts after one second. */
 async function world(options: Partial<LogManagerOptions> = {}): Promise<World> {
   const disk = memoryFileSystem()
   const time = new ManualTime()

@@ -152,7 +152,7 @@ describe('a sync that fails on a full disk', () => {
     ['even though the journal has it', { 'log.journal.partitions.min': 1, cacheBytesMaxPerLog: 0 }, {}]
   ]
 
-  test.each(ways)('might have dropped data, so the data is rewritten %s', async (_, options, config) => {
+  test.each(ways)('may have dropped data, so the data is rewritten %s', async (_, options, config) => {
     const time = new ManualTime()
     const disk = memoryFileSystem()
     const logs = await openLogs(disk, { time, ...options })
@@ -227,7 +227,7 @@ describe('a full disk', () => {
   })
 
   const journals = [0, 1]
-  test.each(journals)('regains space through retention (log.journal.partitions.min: %i)', async (logsMin) => {
+  test.each(journals)('retention frees space (log.journal.partitions.min: %i)', async (logsMin) => {
     const { time, log } = await twoLogs({ 'log.journal.partitions.min': logsMin })
     append(log, ['waits'])
     log.setConfig({ ...log.config, 'retention.bytes': 400 })
@@ -239,7 +239,7 @@ describe('a full disk', () => {
   })
 
   test.each(journals)(
-    'regains space when a log is deleted, even if that log has pending writes (journal: %i)',
+    'deleting a log frees space, even if that log has pending writes (journal: %i)',
     async (logsMin) => {
       const { time, logs, log, other } = await twoLogs({ 'log.journal.partitions.min': logsMin })
       append(log, ['waits'])
@@ -251,7 +251,7 @@ describe('a full disk', () => {
     }
   )
 
-  test('leaves no gap in a log if the power fails while retention frees space', async () => {
+  test('a power failure leaves no gap in a log, even while retention is freeing space', async () => {
     const { time, disk, log } = await twoLogs()
     append(log, ['waits'])
     log.setConfig({ ...log.config, 'retention.bytes': 400 })

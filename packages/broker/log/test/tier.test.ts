@@ -60,7 +60,7 @@ describe('local retention', () => {
     expect([log.logStartOffset, log.localStartOffset, log.sizeBytes]).toEqual([0, 6, 0])
   })
 
-  test('local.retention.bytes: the log start offset survives a crash and moves to the local start offset once tiering is disabled', async () => {
+  test('local.retention.bytes: the log start offset survives a crash, and advances to the first local offset when tiering is disabled', async () => {
     const { disk, log } = await sixSegments({ 'local.retention.bytes': 300 })
     await log.setLogStartOffset(at(1))
     log.tier.setTierEndOffset(at(5))
@@ -122,7 +122,7 @@ describe('a replica that skips the tiered records', () => {
     ])
   })
 
-  test('is either unchanged, empty or fully reinitialized after a power cut at any step', async () => {
+  test('is unchanged, empty or fully reinitialized after a power cut at any step', async () => {
     const { log: leader } = await sixSegments()
     const prefix = await leader.tier.prefixAt(at(4))
     const { records } = await leader.read(at(0), { maxBytes: 1, upTo: at(1), minOneBatch: true })

@@ -27,7 +27,7 @@ export interface ReplicationLimits {
    * distant follower gets a higher limit; see `pushSpacingMs`.
    */
   readonly pushesAheadMax: number
-  /** The interval between pushes to a distant follower. Each such interval in a round trip allows one more push. */
+  /** The interval between pushes to a distant follower. Each interval in a round trip allows one extra push. */
   readonly pushSpacingMs: number
   /**
    * Pushes from one event-loop iteration are combined into messages of at most this size. Larger pushes are sent in

@@ -27,7 +27,7 @@ export interface ReplicationContext {
   readonly detector: FailureDetector
   readonly image: MetadataImage
   readonly brokers: BrokerDirectory
-  /** Like `brokers`, but a follower is active only if it is in `contacts`. Others could not keep up in an ISR. */
+  /** Like `brokers`, but a follower is active only if it is in `contacts`. Other followers could not stay in sync. */
   readonly connectedBrokers: BrokerDirectory
   readonly contacts: FollowerContacts
   readonly controller: ControllerContact

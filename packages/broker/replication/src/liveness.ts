@@ -54,7 +54,7 @@ export class Liveness {
   #tick(): void {
     const { clock, scheduler, heartbeatMs, sendHeartbeat } = this.#options
     const nowMs = clock.monotonicMs()
-    // This process could not read during the stall, so messages from that period may still be queued.
+    // This process could not read anything during the stall, so messages from that period may still be queued.
     const stalledMs = nowMs - this.#tickedMs - 2 * heartbeatMs
     if (stalledMs > 0) this.#heardMs = Math.min(nowMs, this.#heardMs + stalledMs)
     this.#tickedMs = nowMs

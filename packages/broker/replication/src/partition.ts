@@ -34,7 +34,7 @@ export interface FollowerSession {
   readonly leaderEpoch: LeaderEpoch
   /** Called when there are new records or a new log start offset. */
   wake(): void
-  /** Called when only the high watermark has moved. The update may wait briefly to be piggybacked on records. */
+  /** Called when the high watermark is the only change. The update may wait briefly to be piggybacked on records. */
   wakeForHighWatermark(): void
   /** Called when the leadership that the session belongs to has ended. */
   end(): void
@@ -53,7 +53,7 @@ export interface ReplicaFetcher {
 export interface FetchWatcher {
   /** Called when there may be more to read. */
   moved(partition: Partition): void
-  /** Called when this broker has left the role in which the fetch started waiting. */
+  /** Called when this broker has left the role that it had when the fetch started waiting. */
   lost(): void
 }
 
@@ -82,7 +82,7 @@ export interface LeaderAppend {
   readonly preparedFor: LogConfig | undefined
 }
 
-/** A replica on this broker. It manages its role, appends and the ISR, and no other code moves the high watermark. */
+/** A replica on this broker. It manages its role, appends and the ISR. No other code moves the high watermark. */
 export class Partition {
   readonly #ports: PartitionPorts
   readonly identity: LogIdentity
@@ -109,11 +109,11 @@ export class Partition {
   leadingSinceEpoch = 0
   /** The partition was deleted, or its replica moved to another broker. */
   removed = false
-  /** On the leader, the sessions that push to followers. */
+  /** The sessions through which the leader pushes records to its followers. */
   readonly sessions = new SparseMap<BrokerId, FollowerSession>()
-  /** Requests that wait for the high watermark. */
+  /** The requests that are waiting for the high watermark. */
   readonly committed = new OffsetWaits()
-  /** Requests that wait for this broker's own flush (acks=1). */
+  /** The requests that are waiting for this broker's own flush (acks=1). */
   readonly flushed = new OffsetWaits()
   /** DeleteRecords requests that are waiting for the low watermark, if any. */
   deletions: OffsetWaits | undefined
@@ -227,7 +227,7 @@ export class Partition {
     this.#endRole(role)
   }
 
-  /** Called after the state has changed, so that the requests that are failed here already see the new role. */
+  /** Called after the state has changed, so that the requests that fail here already see the new role. */
   #endRole(role: PartitionState['role']): void {
     for (const fetch of this.fetches) fetch.lost()
     if (role.kind === 'follower') return this.#ports.fetcher.unfollow(this)
@@ -247,7 +247,7 @@ export class Partition {
 
   // --- records
 
-  /** Appends as leader and pushes to the followers. The high watermark may pass the batch before this returns. */
+  /** Appends as leader and pushes to the followers. The high watermark may move past the batch before this returns. */
   append({ request, entry, preparedFor }: LeaderAppend): Result<AppendedBatch, AppendRefusal> {
     const { leader, openLog: log } = this
     if (leader === undefined) invariant(false, 'only a leader can append', { partition: this.name })
@@ -300,7 +300,7 @@ export class Partition {
     })
   }
 
-  /** Adopts the leader's tier end offset, capped at what this replica has. */
+  /** Adopts the leader's tier end offset, but never goes beyond the records that this replica has. */
   learnTierEndOffset(leaderTierEndOffset: number): void {
     const log = this.openLog
     const offset = Offset(Math.min(leaderTierEndOffset, log.highWatermark))
@@ -361,13 +361,13 @@ export class Partition {
     this.completeDeletions()
   }
 
-  /** Hands over leadership if records are stuck on a full disk. Other replicas have them, so they can still commit. */
+  /** Hands over leadership if records are stuck on a full disk. Other replicas have them and can commit them. */
   #diskSpaceChanged(log: PartitionLog): void {
     if (this.state.role.kind === 'follower') this.#ports.fetcher.acknowledge(this)
     if (log.room === 'full' && this.committed.size + this.flushed.size > 0) this.#handOver()
   }
 
-  /** Requests another leader, because this broker's disk is too full to accept produced records. */
+  /** Requests another leader, because this broker's disk is too full to accept records from producers. */
   #handOver(): void {
     const { leader } = this
     if (leader === undefined || leader.replicas.length === 1 || this.#handingOver?.isOver === false) return
@@ -382,7 +382,7 @@ export class Partition {
     this.advanceHighWatermark()
   }
 
-  /** Called when a follower's flushed or log start offset advances. `pushMs` is how long its acknowledgements take. */
+  /** Called when a follower's flushed offset or log start offset advances. `pushMs` is its acknowledgement latency. */
   followerProgressed(follower: BrokerId, pushMs = 0): void {
     this.advanceHighWatermark()
     const { leader } = this
@@ -397,7 +397,7 @@ export class Partition {
     this.sessions.get(follower)?.wake()
   }
 
-  /** A follower without disk space blocks the other replicas until it leaves the ISR. */
+  /** A follower that has no disk space blocks the other replicas until it leaves the ISR. */
   followerIsLowOnSpace(): void {
     if (this.hasLaggingFollowers) this.maybeShrinkIsr()
   }
@@ -450,12 +450,12 @@ export class Partition {
     return `${this.name}: the in-sync replicas [${lost.join(', ')}] are not connected, and no controller is reachable to remove them from the ISR`
   }
 
-  /** Whether another broker may have taken over as leader without this broker knowing. Only set on a leader. */
+  /** Whether another broker may have taken over as leader without this broker's knowledge. Set only on a leader. */
   get isolation(): Isolation | undefined {
     return isolationOf(this.#ports.context, this)
   }
 
-  /** Keeps reviewing the ISR while records wait for a disconnected follower. Idle partitions are left alone. */
+  /** Keeps reviewing the ISR while records are waiting for a disconnected follower. Idle partitions are skipped. */
   watchAbsentFollowers(): void {
     const { leader, log } = this
     if (leader === undefined || log === undefined || log.highWatermark === log.logEndOffset) return

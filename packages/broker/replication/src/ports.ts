@@ -18,13 +18,13 @@ export interface IsrAuthority {
 
 /** Tracks whether the active controller responds to this broker. */
 export interface ControllerContact {
-  /** The monotonic time since which the controller has owed a response to a heartbeat or registration, if any. */
+  /** The monotonic time since which a heartbeat or registration has been waiting for a response, if one is waiting. */
   silentSinceMs(): number | undefined
   /** Sends a heartbeat now. */
   probe(): void
 }
 
-/** Runs the protocol package's `prepareBatch` off the event loop. A rejected promise never means a bad batch. */
+/** Runs the protocol package's `prepareBatch` off the event loop. A rejection never means that the batch is invalid. */
 export type PrepareBatch = (batch: Buffer, rules: BatchRules) => Promise<Result<Buffer, RecordsFault>>
 
 /** The follower's end of a Follow stream. */

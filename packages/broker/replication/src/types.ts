@@ -160,8 +160,8 @@ export interface EpochEndOutcome {
 }
 
 /**
- * How a leader has lost contact with both the controller and an electable replica. Such a leader may have been replaced
- * without knowing it.
+ * Describes the way in which a leader has lost contact with both the controller and an electable replica. Such a leader
+ * may have been replaced without knowing it.
  *
  * - 'cut-off': messages are being dropped, so the other nodes are probably running.
  * - 'alone': connections were reset or closed, so the other nodes have probably stopped. A firewall or proxy can have
@@ -212,12 +212,12 @@ export interface Replicas {
    * state. `onRecords` receives complete batches in order. Rejects if the leadership is lost.
    */
   scan(topicId: TopicId, partition: PartitionIndex, onRecords: (records: Buffer) => void): Promise<void>
-  /** Whether this broker, or a leader that it follows, may have been replaced without knowing. The call is cheap. */
+  /** Whether this broker, or a leader that it follows, may have been replaced without knowing it. The call is cheap. */
   isolation(): Isolation | undefined
   onLeadership(listener: (event: LeadershipEvent) => void): void
 }
 
-/** A leader's log, for a long-lived reader such as a share group. It is valid until its watchers get `lost`. */
+/** A leader's log, for a long-lived reader such as a share group. It is valid until `lost` is called. */
 export interface LedLog {
   readonly topic: string
   /** The epoch in which the log was obtained. The log stays valid in later epochs while this broker keeps leading. */
@@ -255,7 +255,7 @@ export interface LedPartition {
   readonly leaderEpoch: LeaderEpoch
   /** The last ISR that the leader received from the controller. */
   readonly isr: readonly BrokerId[]
-  /** The ISR plus the replicas that the leader has since proposed to add. */
+  /** The ISR plus any replicas that the leader has proposed to add since that ISR was committed. */
   readonly maximalIsr: readonly BrokerId[]
   readonly minInsyncReplicas: number
   /** The effective replication factor for `min.insync.replicas`. */

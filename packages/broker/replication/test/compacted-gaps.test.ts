@@ -3,7 +3,7 @@ import { buildRecordBatch } from '@gregor/protocol'
 import { expect, test } from '@jest/globals'
 import { SimCluster, topic, topicId, valuesOf } from './support/sim-cluster.ts'
 
-test('a new replica copies the gaps of a formerly compacted topic, even from a replica that never compacted it', async () => {
+test('a new replica copies the gaps of a formerly compacted topic, even from a replica that never ran compaction', async () => {
   const cluster = await SimCluster.start({ brokers: 3, replicas: [1] })
   cluster.setSettings(topic, { 'cleanup.policy': ['compact'], 'segment.bytes': 200, 'min.cleanable.dirty.ratio': 0 })
   await cluster.settle()

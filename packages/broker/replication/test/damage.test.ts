@@ -81,7 +81,7 @@ describe('a damaged replica', () => {
     expect(next.outcome).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 5 })
   })
 
-  test('a damaged follower leaves the ISR in a new leader epoch, so that its old progress cannot bring it back', async () => {
+  test('a damaged follower leaves the ISR in a new leader epoch, so that it cannot rejoin based on its old progress', async () => {
     const cluster = await filled()
     const { leaderEpoch } = cluster.image
     await flip(cluster.node(2).disk)
@@ -124,7 +124,7 @@ describe('a damaged replica', () => {
     expect(await valuesOf(cluster.log(3))).toEqual(await valuesOf(cluster.log(2)))
   })
 
-  test('gives up the leadership to an intact replica if it is elected before it has reported the damage', async () => {
+  test('hands over leadership to an intact replica if it is elected before it has reported the damage', async () => {
     const cluster = await filled()
     for (const id of [3, 2, 1]) await cluster.kill(id)
     expect(cluster.image).toMatchObject({ leader: -1 })

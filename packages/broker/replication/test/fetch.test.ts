@@ -46,7 +46,7 @@ class TestRoom implements FetchMemory {
 describe('fetch memory', () => {
   const values = Array.from({ length: 10 }, (_, index) => `${index}`.padEnd(1000, '.'))
 
-  test('is requested once and limits the size of the response, and any unused memory is reported', async () => {
+  test('a fetch requests memory once, limits its response to that amount, and reports any unused memory', async () => {
     const cluster = await withRecords(values)
     const room = new TestRoom(3500)
     const fetched = cluster.fetch(1, 0, { maxBytes: 100_000, room })
@@ -58,7 +58,7 @@ describe('fetch memory', () => {
     expect(room.read).toEqual([fetched.outcome!.records.length])
   })
 
-  test('can be granted late, in which case the fetch returns at least one batch and is counted once', async () => {
+  test('a fetch that gets its memory late returns at least one batch and is counted once', async () => {
     const recorded = recordingMetrics()
     const cluster = await withRecords(values, { metrics: recorded.metrics })
     const room = new TestRoom(0)
@@ -217,7 +217,7 @@ describe('a fetch', () => {
     expect(cluster.fetch(1, 1).outcome).toMatchObject({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset: 2 })
   })
 
-  test('beyond the log end does not get OFFSET_OUT_OF_RANGE while a former ISR member might have become leader', async () => {
+  test('a fetch beyond the log end does not get OFFSET_OUT_OF_RANGE if a former ISR member might have become leader', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     await cluster.kill(2)
     await cluster.kill(3)
@@ -225,7 +225,7 @@ describe('a fetch', () => {
     expect(cluster.fetch(1, 1).outcome?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
   })
 
-  test('beyond the log end gets OFFSET_OUT_OF_RANGE only if the leader is sure that it has not been replaced', async () => {
+  test('a fetch beyond the log end gets OFFSET_OUT_OF_RANGE only if the leader is sure that it has not been replaced', async () => {
     const cluster = await withRecords(['a'])
     expect(cluster.fetch(1, 2).outcome?.errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)
     cluster.link(3, 1).end('broken')

@@ -35,7 +35,7 @@ describe("a leader's preferred read replica", () => {
   const preferred = (cluster: SimCluster, from: number, ...ids: number[]): number | undefined =>
     cluster.fetch(1, from, { ...near(...ids), maxWaitMs: 60_000 }).outcome?.preferredReplica
 
-  test('is a follower near the consumer, and the leader returns it immediately instead of records', async () => {
+  test('is a follower near the consumer, and is returned immediately in a response with no records', async () => {
     const cluster = await withRecords(['a', 'b'])
     const fetched = cluster.fetch(1, 0, near(3))
     expect(fetched.outcome).toMatchObject({ errorCode: ErrorCode.NONE, preferredReplica: 3, highWatermark: 2 })
@@ -230,7 +230,7 @@ describe('a follower that is asked for data that only the leader has', () => {
     expect(newer).toMatchObject({ ...refusal, divergingEpoch: undefined })
   })
 
-  test('while it is cut off, serves the records that it has and redirects to the leader for newer ones', async () => {
+  test('serves the records that it has while it is cut off, and redirects to the leader for newer ones', async () => {
     const cluster = await withRecords(['a'])
     expect(cluster.fetch(3, 1, anywhere).outcome?.errorCode).toBe(ErrorCode.NONE)
     cluster.cut.add('3>1')

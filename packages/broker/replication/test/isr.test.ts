@@ -23,7 +23,7 @@ describe('the ISR', () => {
     expect(cluster.image.isr).toEqual([1, 2, 3])
   })
 
-  test('keeps all its members and needs no controller requests while nothing is written', async () => {
+  test('keeps all its members while the partition is idle, without any controller requests', async () => {
     const cluster = await SimCluster.start()
     cluster.append(1, ['a'])
     await cluster.advance(120_000)
@@ -167,7 +167,7 @@ describe('when the controller does not respond', () => {
 test('a rejected change is dropped, and is requested again once it can succeed', async () => {
   const cluster = await SimCluster.start({ minIsr: 2 })
   await dropByLag(cluster, 3)
-  // The controller has fenced 3, and the leader does not know yet.
+  // The controller has fenced broker 3, but the leader does not know yet.
   const { controller } = cluster
   controller.fence(BrokerId(3))
   const held = controller.log.splice(-1)

@@ -24,8 +24,8 @@ async function bytesOf(cluster: SimCluster, broker: number, partition = 0): Prom
   return Buffer.concat(pieces).toString('hex')
 }
 
-describe('a batch that is larger than a message', () => {
-  test('arrives in parts, and does not block other partitions', async () => {
+describe('a record batch that is too large for one replication message', () => {
+  test('arrives in parts and does not block other partitions', async () => {
     const cluster = await SimCluster.start({ partitions: 2, replicas: [1, 2], config })
     const large = cluster.append(1, ['v'.repeat(100_000)])
     await cluster.pump()
@@ -115,7 +115,7 @@ describe('a batch that is larger than a message', () => {
   })
 })
 
-/** A client request, or an event on the follower. */
+/** Either a client request or an event on the follower. */
 const step = fc.oneof(
   {
     weight: 8,

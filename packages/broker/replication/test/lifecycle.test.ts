@@ -85,7 +85,7 @@ describe('topics', () => {
     expect(await valuesOf(cluster.node(3).log(again, p0)!)).toEqual(['0:new'])
   })
 
-  test('B8, B9: a log on disk that is missing from the metadata is kept and causes a warning', async () => {
+  test('B8, B9: a log that is on disk but not in the metadata is kept, and a warning is logged', async () => {
     const lines: string[] = []
     const cluster = await SimCluster.start({ logger: recordingLogger(lines) })
     cluster.append(1, ['a'])
@@ -216,7 +216,7 @@ describe('shutting down', () => {
   })
 })
 
-test('leadership events report which broker leads which partition in which epoch', async () => {
+test('a leadership event identifies the broker, the partition and the epoch', async () => {
   const cluster = await SimCluster.start()
   const events: string[] = []
   for (const id of [1, 2, 3]) {

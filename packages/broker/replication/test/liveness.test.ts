@@ -3,7 +3,7 @@ import { FailureDetector } from '@gregor/rpc'
 import { expect, test } from '@jest/globals'
 import { Liveness } from '../src/liveness.ts'
 
-/** A manual event loop: due timers run first, then incoming messages are read, then deferred tasks run. */
+/** A manually driven event loop. It runs the due timers, then reads incoming messages, and then runs deferred tasks. */
 class Loop {
   nowMs = 0
   #timers: { readonly atMs: number; readonly task: () => void }[] = []

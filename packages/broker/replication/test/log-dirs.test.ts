@@ -84,7 +84,7 @@ describe('a broker with one failed log dir', () => {
 })
 
 describe('a broker that starts without one of its log dirs', () => {
-  test('is withdrawn from the affected partitions before it recreates their logs, and keeps its other logs', async () => {
+  test('withdraws from the affected partitions before it recreates their logs, and keeps its other logs', async () => {
     const cluster = await filled()
     const [inA, inB] = [await partitionsIn(cluster, 3, '/a'), await partitionsIn(cluster, 3, '/b')]
     await cluster.kill(3)
@@ -128,7 +128,7 @@ describe('a broker that starts without one of its log dirs', () => {
     }
   })
 
-  test('does not discard partitions for which it has the only copy, and leads them again once the log dir is back', async () => {
+  test('keeps the partitions for which it has the only copy, and leads them again once the log dir is back', async () => {
     const lines: string[] = []
     const cluster = await filled({ replicas: [1], minIsr: 1, logger: recordingLogger(lines) })
     const inB = await partitionsIn(cluster, 1, '/b')
@@ -183,7 +183,7 @@ describe('a broker that starts without one of its log dirs', () => {
   })
 })
 
-test("gives a recreated log the leader's epoch", async () => {
+test("a recreated log gets the leader's epoch", async () => {
   const cluster = await filled()
   const [lost] = await partitionsIn(cluster, 3, '/b')
   cluster.failDirs(3, '/b')

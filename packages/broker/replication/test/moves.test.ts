@@ -70,7 +70,7 @@ test('pending writes fail if another broker led in between, even if this broker 
   expect(append.outcome).toMatchObject({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER })
 })
 
-test('a broker that was down while its partition moved away removes the log when it returns', async () => {
+test('a returning broker removes the log of a partition that was moved away while it was down', async () => {
   const cluster = await SimCluster.start({ brokers: 4, replicas: [1, 2, 3] })
   cluster.append(1, ['a'])
   await cluster.settle()
@@ -83,7 +83,7 @@ test('a broker that was down while its partition moved away removes the log when
   expect(await directories(cluster, 4)).toEqual(['orders-0'])
 })
 
-test('a returning broker keeps the log of a moved partition that has no leader, because it might be the only copy', async () => {
+test('a returning broker keeps the log of a reassigned partition while it has no leader, because the log might be the only copy', async () => {
   const cluster = await SimCluster.start({ brokers: 4, replicas: [1, 2, 3] })
   cluster.append(1, ['a'])
   await cluster.settle()

@@ -64,7 +64,7 @@ describe('acks=all', () => {
     expect(cluster.log(1).logEndOffset).toBe(0)
   })
 
-  test('B23: if a first batch is rejected, later batches wait until it is retried', async () => {
+  test('B23: if the first batch of a producer is rejected, its later batches wait for the retry', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.crash(2)
     cluster.crash(3)
@@ -100,7 +100,7 @@ describe('acks=all', () => {
     expect(cluster.log(1).logEndOffset).toBe(2)
   })
 
-  test('P4: a write is also rejected while ISR members are down and no controller is available to remove them', async () => {
+  test('P4: a write is rejected while ISR members are down, even if no controller is available to remove them', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.crash(2)
     cluster.crash(3)
@@ -237,7 +237,7 @@ test('flush.before.ack: writes do not wait for any disk if this config is false'
 })
 
 describe('a broker that cannot accept records', () => {
-  test('returns the leader and its epoch if it is a follower (KIP-951)', async () => {
+  test('responds with the current leader and leader epoch if it is a follower (KIP-951)', async () => {
     const cluster = await SimCluster.start()
     expect(cluster.append(2, ['a']).outcome).toMatchObject({
       errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -246,7 +246,7 @@ describe('a broker that cannot accept records', () => {
     })
   })
 
-  test('also returns the leader if it has no replica', async () => {
+  test('responds with the current leader even if it has no replica of the partition', async () => {
     const cluster = await SimCluster.start({ replicas: [1, 2] })
     expect(cluster.append(3, ['a']).outcome).toMatchObject({
       errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,

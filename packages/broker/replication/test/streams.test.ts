@@ -151,7 +151,7 @@ describe('pushes', () => {
     expect(cluster.log(2, 0).flushedOffset).toBe(100)
   })
 
-  test('carry the high watermark, but if there is no push, it is sent separately after a short delay', async () => {
+  test('the high watermark is sent with a push, or separately after a short delay if there is no push', async () => {
     const cluster = await SimCluster.start()
     cluster.append(1, ['a'])
     await cluster.settle()
@@ -197,7 +197,7 @@ describe('a stream', () => {
     expect(cluster.delivered - before).toBeGreaterThanOrEqual(4 * 0.9 * beats)
   })
 
-  test('if a stream breaks, both sides report it and it is reopened immediately', async () => {
+  test('is reopened immediately after a break, which both sides report', async () => {
     const cluster = await SimCluster.start()
     cluster.link(2, 1).end('broken')
     expect(cluster.peersDown).toEqual(['2>1', '1>2'])
@@ -298,8 +298,8 @@ describe('a stream', () => {
   })
 })
 
-describe('when leader and follower learn of a new leadership in any order', () => {
-  test('a follower that is ahead waits until the leader has caught up on the metadata', async () => {
+describe('when the leader and a follower learn of a leader change in any order', () => {
+  test('a follower with newer metadata waits until the leader has caught up', async () => {
     const cluster = await SimCluster.start()
     cluster.controller.moveLeader(topicId, 0, BrokerId(2))
     cluster.deliverMetadata(cluster.node(3))
@@ -312,7 +312,7 @@ describe('when leader and follower learn of a new leadership in any order', () =
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('records still count as replicated if a follower flushes them while it waits', async () => {
+  test('the records that a follower flushes while it waits still count as replicated', async () => {
     const cluster = await SimCluster.start({ minIsr: 3 })
     cluster.stickDisk(3)
     cluster.append(1, ['a'])

@@ -150,7 +150,7 @@ test("a broker reports a producer's transaction only for partitions that it lead
   expect(ask(2)).toMatchObject({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, open: false })
 })
 
-test('leader and followers each report the producers of their own log', async () => {
+test('the leader and each follower report the producers in their own logs', async () => {
   const cluster = await SimCluster.start({ minIsr: 2 })
   cluster.append(1, ['a'])
   write(cluster, 1, { producer: 7, value: 'b' })

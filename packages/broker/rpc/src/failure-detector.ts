@@ -1,6 +1,6 @@
 import type { BrokerEpoch, BrokerId } from '@gregor/base'
 
-/** Live peers send a message at least this often. Heartbeats are due every 200 ms but may wait for a timer batch. */
+/** Live peers send a message at least this often. Heartbeats are due every 200 ms, but timers are batched. */
 const USUAL_GAP_MS = 300
 /** When timers fire this late on average, all timeouts are doubled. */
 const DOUBLING_DELAY_MS = 25
@@ -12,7 +12,7 @@ const SLOWNESS_MAX = 10
 const MEMORY_MS = 30_000
 /** A longer silence means that the peer's process was stopped, so it is not a measure of the peer's speed. */
 const GAP_MS_MAX = 10_000
-/** A gap of this length or more counts as an outage, unless the time since the previous gap is shorter than this. */
+/** A gap of at least this length counts as an outage, unless the previous gap ended less than this long before. */
 const OUTAGE_MS = 3_000
 
 /**
@@ -39,7 +39,7 @@ export class FailureDetector {
     if (gap > USUAL_GAP_MS && gap < GAP_MS_MAX) known.gaps.note(gap, nowMs)
   }
 
-  /** Records that the peer responded to a message from this node. This shows that the peer is alive and reachable. */
+  /** Notes that the peer responded to a message from this node. This shows that the peer is alive and reachable. */
   answered(peer: BrokerId, nowMs: number): void {
     this.#peer(peer).respondedMs = nowMs
   }
@@ -49,7 +49,7 @@ export class FailureDetector {
   }
 
   /**
-   * Records that the peer was declared dead because it was silent on a channel. Only a message on that channel ends the
+   * Notes that the peer was declared dead because it was silent on a channel. Only a message on that channel ends the
    * silence. Otherwise, if one channel were cut and another still worked, each retry would count as a new gap.
    */
   gaveUp(peer: BrokerId, sinceMs: number, channel = ''): void {
@@ -57,7 +57,7 @@ export class FailureDetector {
     if (!silentSinceMs.has(channel)) silentSinceMs.set(channel, sinceMs)
   }
 
-  /** Records the peer's registration epoch, and discards what was learned about an earlier process with the same id. */
+  /** Stores the peer's registration epoch. Discards what was learned about an earlier process with the same id. */
   registered(peer: BrokerId, epoch: BrokerEpoch): void {
     if (this.#peer(peer).epoch === epoch) return
     this.#peers.set(peer, { ...unknownPeer(), epoch })
@@ -113,7 +113,7 @@ class LongestGap {
   #sinceMs = -Infinity
   #now = 0
   #before = 0
-  /** The end of the latest gap, how long the peer had been on time before that gap, and the longest earlier gap. */
+  /** When the latest gap ended, how long the peer had been responsive before it, and the longest earlier gap. */
   #latest = { endMs: -Infinity, punctualMs: Infinity, longestMs: 0 }
 
   note(gapMs: number, nowMs: number): void {

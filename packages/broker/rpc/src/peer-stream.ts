@@ -10,9 +10,9 @@ export interface StreamEnd {
  */
 export interface PeerStream<Outgoing, Incoming> {
   /**
-   * Queues a message of about `bytes` bytes, and returns false if the window is now full. Ignored after the stream has
-   * ended. The caller must not change the message or its buffers afterwards, because they are encoded later without a
-   * copy.
+   * Queues a message of about `bytes` bytes, and returns false if the window is now full. The call is ignored after the
+   * stream has ended. The caller must not change the message or its buffers afterwards, because they are encoded later
+   * without a copy.
    */
   send(message: Outgoing, bytes?: number): boolean
   readonly writable: boolean

@@ -68,13 +68,13 @@ export interface PeerConnection {
   relay(): PeerStream<RelayRequestInput, RelayResponse>
   /** Rejects with a PeerError. If the error is 'deadline' or 'broken', the request may still have taken effect. */
   call(request: CallRequestInput, options: { readonly deadlineMs: number }): Promise<CallResponse>
-  /** Checks that the peer is alive and returns its incarnation id. Uses a new connection, in case others are broken. */
+  /** Checks that the peer is alive and returns its incarnation id. Uses a new connection, as others may be broken. */
   ping(options: { readonly deadlineMs: number }): Promise<PingResponse>
   /** Ends the connection's streams gracefully and rejects its pending calls. */
   close(): void
 }
 
-/** Creates connections. The real adapter is `createPeers` in `io/`, and the simulator has its own. */
+/** Creates connections. Production code uses `createPeers` in `io/`. The simulator has its own implementation. */
 export interface Peers {
   connect(address: PeerAddress): PeerConnection
 }

@@ -35,7 +35,7 @@ describe('the liveness timeout of a peer', () => {
     expect(detector.slowness(other, 0)).toBeGreaterThan(4)
   })
 
-  test('grows after a false alarm, that is, if the peer responds again on a new stream', () => {
+  test('grows after a false alarm, in which the peer responds again on a new stream', () => {
     const detector = new FailureDetector()
     detector.gaveUp(peer, 1_000)
     detector.heard(peer, { gapMs: 5, nowMs: 2_500 })
@@ -51,7 +51,7 @@ describe('the liveness timeout of a peer', () => {
     expect(slowness).toEqual([2, 4, 8, 2_900 / 300])
   })
 
-  test('doubles only once across several outages if the peer was on time between them', () => {
+  test('doubles only once across several outages if the peer responded promptly between the outages', () => {
     const detector = new FailureDetector()
     for (const nowMs of [10_000, 25_000, 40_000]) detector.heard(peer, { gapMs: 9_000, nowMs })
     expect(detector.slowness(peer, 40_000)).toBe(2)

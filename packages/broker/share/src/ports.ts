@@ -5,7 +5,7 @@ import type { MetadataDelta, MetadataImage, TopicImage } from '@gregor/metadata'
 import type { Replicas } from '@gregor/replication'
 import type { Refusal } from './core/acknowledgements.ts'
 
-/** Access to dead-letter topics. The methods never reject. On success, they resolve with undefined. */
+/** Provides access to dead-letter topics. The methods never reject. On success, they resolve with undefined. */
 export interface DeadLetterTopics {
   /** Creates a topic that share groups may write to. */
   create(name: string): Promise<Refusal | undefined>

@@ -8,7 +8,7 @@ import type { SharePartition } from './share-partition.ts'
 
 const NO_RECORDS = { acquired: 0, available: 0, scheduled: 0, backoff: 0, blocked: 0, archiving: 0 }
 
-/** Returns undefined while the partition is loading normally. */
+/** Returns undefined while the partition is still loading and no error has occurred. */
 export function reportPartition(
   partition: SharePartition,
   { offset, rules, clock }: { readonly offset: number | undefined; readonly rules: GroupRules; readonly clock: Clock }

@@ -35,7 +35,7 @@ export interface ShareFetchOptions {
   readonly onGone: (task: () => void) => () => void
 }
 
-/** The time allowed for loading partitions and scanning past waiting records, even if the fetch has no wait time. */
+/** The time allowed to load partitions and to skip over waiting records, even if the fetch has no wait time. */
 const LOAD_MS = 500
 
 /** The fetch part of a ShareFetch. It acquires records from the session's partitions, and waits if there are none. */
@@ -167,7 +167,7 @@ export class ShareFetch implements Waiter {
         delivered,
         maxBytes,
         isFirst: this.#bytes === 0,
-        // A fetch waits for a slow bucket at most once in total. It never waits while it holds record locks.
+        // A fetch waits for a slow bucket only once. It never waits while it holds record locks.
         waitsForTier: this.#bytes === 0 && this.#exhausted.size === 0,
         room,
         isWanted
@@ -180,7 +180,7 @@ export class ShareFetch implements Waiter {
     if (delivered.acquired.length > 0) this.#delivered.set(partition, delivered)
   }
 
-  /** Waits for records. If there is more to scan, such as scheduled records, it yields instead of waiting. */
+  /** Waits for records. Only yields to the event loop if there is more to scan, such as scheduled records. */
   #wait(untilMs: number): Promise<void> {
     const { clock, scheduler } = this.#options.ports
     const partitions = [...this.#entries.keys()]

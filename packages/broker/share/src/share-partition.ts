@@ -55,7 +55,7 @@ const stillLoading: Refusal = {
   errorMessage: "The partition leader is still loading the group's locks. Try again"
 }
 
-/** The error that fetches get for each kind of fencing. Undefined means that the fetch reloads the state instead. */
+/** The error that a fetch gets for each kind of fencing. Undefined means that the fetch reloads the state instead. */
 const FETCH_REFUSALS: Readonly<Record<Fencing, Refusal | undefined>> = {
   'other-leader': notLeader('This broker no longer leads the partition'),
   'state-replaced': undefined,
@@ -65,7 +65,7 @@ const FETCH_REFUSALS: Readonly<Record<Fencing, Refusal | undefined>> = {
   }
 }
 
-/** One share group's partition, on the leader. Connects the record states to the log, the coordinator and timers. */
+/** A share partition on its leader. Connects the record states to the log, the coordinator and the timers. */
 export class SharePartition implements LogWatcher {
   readonly key: SharePartitionKey
   readonly topic: string
@@ -348,7 +348,7 @@ export class SharePartition implements LogWatcher {
     this.wakeNext()
   }
 
-  /** An obsolete timer keeps running, because a spurious wakeup is cheaper than resetting the timer for every lock. */
+  /** An obsolete timer is left running. A spurious wakeup is cheaper than resetting the timer for every lock. */
   #setTimer(state: ShareState): void {
     const { clock, scheduler } = this.#options.ports
     const now = nowOf(clock)

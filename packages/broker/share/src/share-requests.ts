@@ -167,7 +167,7 @@ function acknowledgeOne(
 function openForInheritedLocks(manager: SharePartitionManager, key: SharePartitionKey): SharePartition | undefined {
   const opened = ordersByKey(manager.rulesOf(key.groupId)) ? manager.open(key) : undefined
   if (opened?.ok !== true) return undefined
-  // Join and immediately leave, to start the partition's idle timer.
+  // Join and then leave immediately, which starts the partition's idle timer.
   opened.value.join()
   opened.value.leave()
   return opened.value

@@ -73,7 +73,7 @@ export class StatePersister {
     return startOffset === undefined ? undefined : { saved, startOffset }
   }
 
-  /** Returns whether the loaded state is still current. Altering or deleting offsets does not notify the leader. */
+  /** Returns whether the loaded state is current. The leader is not notified when offsets are altered or deleted. */
   async confirm(): Promise<boolean> {
     const { ports, key, leaderEpoch, onFenced } = this.#options
     const summary = await this.#retryUntilDone(() => ports.shareStates.readSummary(key))
@@ -95,7 +95,7 @@ export class StatePersister {
     return outcome
   }
 
-  /** Fails the callers that await the next write. Callers that await the current write still get its outcome. */
+  /** Fails the callers that are waiting for the next write. Callers of the current write still get its outcome. */
   close(refusal: Refusal): void {
     this.#closedBy = refusal
     for (const response of this.#waiting.splice(0)) response(refusal)

@@ -23,7 +23,7 @@ const headersOf = ({ headers }: KafkaRecord): string[] => headers.map(({ key, va
 const fieldOf = (letter: KafkaRecord, name: string): string | undefined =>
   letter.headers.find(({ key }) => key === `__dlq.errors.${name}`)?.value?.toString()
 
-test('errors.deadletterqueue.topic.name: a record is written to the topic with a cause if it is rejected, expires or fails repeatedly', async () => {
+test('errors.deadletterqueue.topic.name: a record that is rejected, expires or fails repeatedly is written to the topic with the cause', async () => {
   const leader = withDeadLetters({ configs: { 'share.delivery.count.limit': 2 } })
   leader.produce([{ key: 'k' }, {}, { headers: { 'expires-at': 1 } }, {}])
   const worker = leader.worker()
@@ -96,7 +96,7 @@ test('thousands of dead letters arrive exactly once, in order, with their cause'
   )
 })
 
-test('kafka#22502: a dead letter does not block its key while the topic is unavailable, and the next leader sends it', async () => {
+test('kafka#22502: a dead letter does not block its key while the topic is unavailable, and is sent by the next leader', async () => {
   const leader = withDeadLetters({ configs: { 'share.ordering': 'key' } })
   leader.letterCode = ErrorCode.NOT_ENOUGH_REPLICAS
   leader.produce([{ key: 'a' }, { key: 'a' }])
@@ -203,8 +203,8 @@ test.each(['deliver-at', 'expires-at'])(
 )
 
 /**
- * Creates jobs that are due in 30 days and in 6 days, in a topic with 7 days of retention. Their worker has fetched
- * once and then left.
+ * Creates a topic with 7 days of retention and jobs that are due in 30 and 6 days. A worker fetches once and then
+ * leaves.
  */
 async function withDelays(leader = withDeadLetters({ configs: copying })): Promise<Leader> {
   leader.produce([30, 6].map((days) => ({ headers: { 'deliver-at': leader.time.nowMs + days * dayMs } })))
@@ -214,7 +214,7 @@ async function withDelays(leader = withDeadLetters({ configs: copying })): Promi
   return leader
 }
 
-test('a record that is scheduled beyond its retention time is dead-lettered an hour before retention ends', async () => {
+test('a record that is scheduled beyond its retention time is dead-lettered an hour before it would be deleted', async () => {
   const leader = await withDelays()
   await leader.pass(7 * dayMs - 3_600_001)
   expect(leader.letters).toEqual([])
@@ -225,7 +225,7 @@ test('a record that is scheduled beyond its retention time is dead-lettered an h
   expect(await leader.worker('b').take()).toBe('1')
 })
 
-test('a scheduled record is kept if retention is raised, but is dead-lettered if lower retention would delete it', async () => {
+test('a scheduled record is kept if retention is increased, but is dead-lettered if a shorter retention would delete it', async () => {
   const leader = await withDelays()
   const retain = async (days: number): Promise<void> => {
     leader.log.retentionMs = days * dayMs
@@ -242,7 +242,7 @@ test('a scheduled record is kept if retention is raised, but is dead-lettered if
   ])
 })
 
-test('records are counted if they are deleted before completion, and are also dead-lettered if they were scheduled', async () => {
+test('records that are deleted before completion are counted, and any scheduled ones are also dead-lettered', async () => {
   const leader = await withDelays()
   leader.produce(3)
   const worker = leader.worker('b')
@@ -259,7 +259,7 @@ test('records are counted if they are deleted before completion, and are also de
   expect(leader.states.of(leader.key).startOffset).toBe(14)
 })
 
-test('a new leader counts the records that were deleted while no leader had loaded the group', async () => {
+test('a new leader counts the records that were deleted while the group was not loaded on any leader', async () => {
   const leader = await withDelays(new Leader())
   leader.log.changeLeader()
   leader.log.startOffset = 2

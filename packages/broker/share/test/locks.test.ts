@@ -97,7 +97,7 @@ describe('acquiring', () => {
 })
 
 describe('acknowledging', () => {
-  test('the start offset advances past completed records, and a write omits the state below the start offset', async () => {
+  test('the start offset advances past completed records, and the state below it is no longer written', async () => {
     const leader = new Leader()
     leader.produce(5)
     const worker = leader.worker()

@@ -63,7 +63,10 @@ describe('ordering by key', () => {
     expect(await worker.take()).toBe('4')
   })
 
-  /** When the leader changes, worker `a` holds one record that has no key and the first record of each of two keys. */
+  /**
+   * At the time of the leader change, worker `a` holds one record without a key. It also holds the first record for
+   * each of two keys.
+   */
   async function afterLeaderChange() {
     const leader = new Leader({ configs: byKey })
     leader.produce(keyed('ab-ab'))
@@ -102,7 +105,7 @@ describe('ordering by key', () => {
     expect(await b.take()).toBe('0-1#2')
   })
 
-  test('a record is delivered only after the delivery is saved, so it is not delivered if the leader changes first', async () => {
+  test('a delivery is saved first, so the record is not delivered if the leader changes before the save', async () => {
     const leader = new Leader({ configs: byKey })
     const [a, b] = [leader.worker('a'), leader.worker('b')]
     await Promise.all([a.take(), b.take()])

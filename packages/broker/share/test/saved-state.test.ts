@@ -28,7 +28,7 @@ describe("a group's start offset", () => {
     expect(await worker.take()).toBe('5-6')
   })
 
-  test('kafka#19861: fails to load if the state is uninitialized, and the load is retried', async () => {
+  test('kafka#19861: the load fails and is retried if the state is uninitialized', async () => {
     const leader = new Leader()
     leader.produce(1)
     const request = { groupId: 'strangers' }

@@ -26,7 +26,7 @@ export class ConditionRefusedError extends BucketError {
   }
 }
 
-/** How long an upload may take to reach the bucket after it appeared to fail or its leader was replaced. */
+/** How much later an upload can still reach the bucket, after it appeared to fail or its leader was replaced. */
 export const LATE_UPLOAD_MS = 15 * 60_000
 
 export interface ObjectBody {

@@ -62,9 +62,9 @@ export async function expireObjects(expiring: Expiring, startOffset: Offset): Pr
 }
 
 /**
- * After an unclean election, the new leader's log may start at records that a previous leader has deleted. The new
- * leader skips those records only if the start offset stored in the bucket confirms the deletion. Missing objects are
- * not enough evidence, because the wrong bucket may be configured.
+ * After an unclean election, the new leader's log may start with records that a previous leader has deleted. The new
+ * leader skips those records only if the start offset in the bucket confirms the deletion. Missing objects are not
+ * enough evidence, because the wrong bucket may be configured.
  */
 export async function skipDeleted(expiring: Expiring): Promise<void> {
   const { services, log, catalog } = expiring

@@ -4,7 +4,7 @@ import type { Stamp } from './core/object-keys.ts'
 import type { TierPorts } from './ports.ts'
 import { noteHistory } from './topics/history-notes.ts'
 
-/** Topic histories from this broker's metadata, and their copies in the bucket. */
+/** Manages the topic histories in this broker's metadata and their copies in the bucket. */
 export class Histories {
   readonly #ports: Pick<TierPorts, 'bucket' | 'image'>
   /** The partitions of a topic share one write. */

@@ -1,10 +1,10 @@
 import { bodyOf, type Bucket, BucketError, ConditionRefusedError, getIfExists } from './bucket.ts'
 
-/** Records which cluster owns a prefix. Two clusters sharing a prefix would delete each other's objects. */
+/** Identifies the cluster that owns a prefix. Two clusters with one prefix would delete each other's objects. */
 export interface Marker {
   /** The id of the cluster that may write and delete under the prefix. */
   readonly owner: string
-  /** The directory that holds the objects. It is named after the first owner's id. A takeover does not rename it. */
+  /** The directory that holds the objects. It is named after the id of its first owner, even after a takeover. */
   readonly root: string
 }
 

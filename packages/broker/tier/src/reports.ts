@@ -46,7 +46,7 @@ export interface TierReport extends LogIdentity {
     readonly sinceMs: number | undefined
   }
   readonly toDelete: Backlog
-  /** The size as a fraction of retention.bytes and local.retention.bytes. Undefined if the limit is not set. */
+  /** The size as a fraction of retention.bytes and of local.retention.bytes. Each is undefined without a limit. */
   readonly retentionUsed: { readonly total: number | undefined; readonly local: number | undefined }
   /** When this leader last uploaded a segment. */
   readonly uploadedMs: number | undefined

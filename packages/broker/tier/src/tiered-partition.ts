@@ -130,7 +130,7 @@ export class TieredPartition {
       if (this.#isDue) {
         mayUpload = (await this.#attempt('list', () => maintenance.run(() => this.#catchUp()))) === true
         if (mayUpload) await this.#attempt('delete', () => maintenance.run(() => this.#expire()))
-        // Do not clear the flag earlier, or rounds that outlast their interval would leave no time for uploads.
+        // Do not clear the flag earlier. Otherwise, a round that outlasts its interval would leave no time for uploads.
         this.#isDue = false
       } else mayUpload = (await this.#attempt('upload', () => uploads.run(() => this.#uploadNext()))) === true
     }

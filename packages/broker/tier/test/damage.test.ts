@@ -17,7 +17,7 @@ async function twoObjects(options: LeaderOptions = {}) {
   return { leader, bytes, object: parseObject({ key, sizeBytes: bytes.length })! }
 }
 
-test('no flipped bit makes a read skip, repeat or change a record', async () => {
+test('a flipped bit never causes a read to skip, repeat or change a record', async () => {
   const { bytes, object } = await twoObjects()
   const intact = bytes.subarray(0, object.recordBytes)
   const footer = decodeFooter(bytes.subarray(object.recordBytes), object.key)

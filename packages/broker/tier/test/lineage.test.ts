@@ -21,7 +21,7 @@ function lineageIn(image: MetadataStore, term: string, index: number): string {
 
 test.each([
   [first, 49, 'own'],
-  // The backup was taken while the cluster was running, so its last term continued in the discarded history.
+  // The backup was taken from a running cluster, so the last term in the backup continued in the discarded history.
   [first, 50, 'discarded'],
   [second, 2 ** 41, 'own'],
   [other, 20, 'discarded']
@@ -29,7 +29,7 @@ test.each([
   expect(lineageIn(twoTerms(), term, index)).toBe(lineage)
 })
 
-test('after a recovery from a stale copy, the quorum keeps the objects from terms that it no longer knows', () => {
+test('a quorum that was recovered from a stale copy keeps the objects from terms that it no longer knows', () => {
   const image = twoTerms()
   image.replay(1000, recoveryRecords(image, 1000))
   expect([lineageIn(image, other, 70), lineageIn(image, other, 1001)]).toEqual(['unknown', 'discarded'])

@@ -55,7 +55,7 @@ describe('reads from the bucket', () => {
     })
   })
 
-  test('need only one object to identify an aborted transaction, even if its marker is in another object', async () => {
+  test('need only one object to identify an aborted transaction, even if the abort marker is in another object', async () => {
     const leader = await TieredLeader.start()
     const producer = { producerId: 7, producerEpoch: 0 }
     await leader.write(1)
@@ -151,7 +151,7 @@ describe('reads from the bucket', () => {
     }
   })
 
-  test('a batch that spans chunks is not ready until it is fully cached, so reading it never blocks a fetch', async () => {
+  test('a batch that spans chunks is not ready until it is fully cached, so a fetch never blocks on it', async () => {
     const leader = await TieredLeader.start({ config: { 'segment.bytes': 11 * MIB, 'max.message.bytes': 6 * MIB } })
     await leader.write(3, { bytes: 5 * MIB })
     await leader.round()

@@ -94,7 +94,7 @@ describe('uploads', () => {
     expect([leader.objects, leader.logger.lines]).toEqual([['0-0', '1-1'], []])
   })
 
-  test('a rate-limited upload sends small pieces, so that the store does not close the connection as idle', async () => {
+  test('a rate-limited upload sends small pieces, so that the store does not consider the connection idle and close it', async () => {
     const settings = { 'remote.log.manager.copy.max.bytes.per.second': 10_000 }
     const leader = await TieredLeader.start({ settings, config: { 'segment.bytes': 60_000 } })
     await leader.write(2, { bytes: 50_000 })
@@ -161,7 +161,7 @@ describe('a failing bucket', () => {
     expect(leader.objects).toEqual(['0-0'])
   })
 
-  test('kafka#16959: an upload counts exactly once if it reached the bucket, even if its response was lost', async () => {
+  test('kafka#16959: an upload that reached the bucket is counted exactly once, even if its response was lost', async () => {
     const leader = await TieredLeader.start({ config: { 'retention.bytes': 450 } })
     await leader.write(3)
     const { intercept } = leader.bucket

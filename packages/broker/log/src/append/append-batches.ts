@@ -87,7 +87,7 @@ export function appendAsFollower(
   return ok({ nextOffset: state.logEndOffset })
 }
 
-/** Lowers the base offset of an empty log's only segment to fit a batch that starts before the log start offset. */
+/** Lowers the base offset of an empty log's segment, so that a batch can start before the log start offset. */
 function rebase(state: LogState, services: LogServices, baseOffset: Offset): void {
   const createdMs = TimestampMs(services.clock.wallMs())
   const [empty] = state.segments.splice(0, 1, new Segment({ directory: state.directory, baseOffset, createdMs }))

@@ -72,7 +72,7 @@ async function claim(
   return lock
 }
 
-/** Earlier versions take only a pid lock, which other containers cannot see. This checks their LevelDB lock. */
+/** Checks the LevelDB lock of earlier versions, because their pid lock is invisible to other containers. */
 async function rejectEarlierVersion({ metadataDirectory, locks, fileSystem }: ClaimDirectoriesOptions): Promise<void> {
   const path = join(metadataDirectory, METADATA_LOG_LOCK)
   if ((await fileSystem.stat(path)) === undefined || !(await locks.isHeld(path))) return

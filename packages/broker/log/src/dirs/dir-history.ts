@@ -12,8 +12,8 @@ type Mark =
   | 'lost'
 
 /**
- * Keeps a persistent record of which log dirs were used and which were offline. A log that cannot be found may be in a
- * missing dir, and a dir that was offline may hold outdated copies. A single log dir cannot show that a copy is
+ * Keeps a persistent record of which log dirs were used and which were offline. If a log cannot be found, it may be in
+ * a missing dir. If a dir was offline, it may hold outdated copies. A single log dir cannot show that a copy is
  * outdated, because the newer copy may be in a missing dir. The history is therefore stored next to the metadata log,
  * which the broker always needs. The file has one line per mark, such as `used /path`. An operator may delete lines.
  */
@@ -72,7 +72,7 @@ export class DirHistory {
     })
   }
 
-  /** Call this when all dirs are online and no log has two copies. Errors are just logged, as stale marks are safe. */
+  /** Call this when all dirs are online and no log has two copies. Only logs errors, as stale marks are harmless. */
   forgetMissed(logger: Logger): Promise<void> {
     const changing = this.#change((marks) => {
       for (const dir of this.dirsWith('missed')) marks.delete(lineOf('missed', dir))

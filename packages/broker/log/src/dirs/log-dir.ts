@@ -52,7 +52,7 @@ const WRITERS_BEHIND = 2
 const behindFactor = (logs: number): number => Math.min(4, Math.max(1, Math.floor(logs / 32)))
 const BEHIND_MS = 500
 const BEHIND_BYTES = 4 * 1024 * 1024
-/** Delay between erasing records and purging the journal. It lets erasures share a purge, which syncs many logs. */
+/** The delay between erasing records and purging the journal. A purge syncs many logs, so erasures share one. */
 const PURGE_DELAY_MS = 30_000
 
 /** Shared by all log dirs of a broker. */
@@ -98,7 +98,7 @@ export class LogDir implements LogHost {
   readonly lock: DirectoryLock
   readonly diskSpace: DiskSpace
   readonly cleanEpoch: number | undefined
-  /** Moves into this dir that the previous run did not finish, by partition directory name. */
+  /** The moves into this dir that were unfinished when the previous run ended, by partition directory name. */
   readonly futures: Map<string, FutureDirectory>
   readonly flusher: FlushScheduler
   readonly journal: Journal
@@ -114,7 +114,7 @@ export class LogDir implements LogHost {
   readonly #unidentified: Set<string>
   readonly #missing: Map<string, number>
   readonly #removing = new Mutex()
-  /** Logs that are about to be created here. Counting them spreads concurrent creations across the dirs. */
+  /** Logs that are about to be created here. They are counted so that concurrent creations spread across the dirs. */
   readonly #expected = new Set<string>()
   /** The open logs, by partition directory name. */
   readonly #logs = new Map<string, FilePartitionLog>()
@@ -344,7 +344,7 @@ export class LogDir implements LogHost {
     return log
   }
 
-  /** Renames a partition directory and drops its checkpoints. It is deleted after `delayMs`, if that is set. */
+  /** Renames a partition directory and drops its checkpoints. With `delayMs`, deletes the directory later. */
   async setAside(
     name: string,
     options: {

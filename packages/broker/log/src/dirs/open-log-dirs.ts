@@ -146,7 +146,7 @@ async function listFutures(fileSystem: FileSystem, dir: string): Promise<Map<str
   return futures
 }
 
-/** Returns the log dirs that are now empty or missing from `log.dirs`, if they may have held required logs. */
+/** Returns the log dirs that may have held required logs but are now empty or no longer listed in `log.dirs`. */
 function goneDirs(history: DirHistory, { directories, logger }: LogSettings): LogDirOfflineError[] {
   const lost = history
     .dirsWith('lost')

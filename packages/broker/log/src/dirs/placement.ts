@@ -14,7 +14,7 @@ export class Placement {
     return this.cordoned.includes(ALL) || this.cordoned.includes(path)
   }
 
-  /** Records where to create the log of a partition that is not on this broker yet. */
+  /** Remembers where to create the log of a partition that is not on this broker yet. */
   want(name: string, path: string): void {
     this.#wanted.set(name, path)
   }
@@ -24,7 +24,7 @@ export class Placement {
     this.#wanted.delete(name)
   }
 
-  /** Picks the requested or least used dir. Cordoned dirs remain a last resort so that manual assignments work. */
+  /** Picks the requested dir or the least used one. Cordoned dirs are a last resort, for manual assignments. */
   choose(dirs: readonly LogDir[], name: string): LogDir | undefined {
     const wanted = this.#wanted.get(name)
     this.#wanted.delete(name)

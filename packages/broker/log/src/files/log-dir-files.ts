@@ -67,7 +67,7 @@ export function logDirFinder(dirs: readonly string[]): LogDirFiles['dirOf'] {
   return (path) => prefixes.find(({ dir, prefix }) => path === dir || path.startsWith(prefix))?.dir
 }
 
-/** Operations that make records durable. Without reserved slots, they could wait behind thousands of others. */
+/** The operations that make records durable. Their reserved slots let them bypass thousands of other operations. */
 const RECORD_WRITES: ReadonlySet<FileOperation['kind']> = new Set(['write', 'sync', 'truncate'])
 
 /** Number of concurrent operations reserved for `RECORD_WRITES`, no matter how many other operations are waiting. */

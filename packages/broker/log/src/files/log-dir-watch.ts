@@ -29,9 +29,9 @@ export function fatalFailure(failure: LogDirOfflineError, why: 'metadata' | 'las
 }
 
 /**
- * Takes a log dir offline as soon as a change, such as a write, sync or rename, fails with a disk error. Changes that
- * are in progress then fail, and later ones are rejected. Nothing is retried, because a disk may drop data after a
- * failed sync and still report success for the next sync. Reads are still allowed.
+ * Takes a log dir offline as soon as a write, sync, rename or other change fails with a disk error. Any changes in
+ * progress fail too, and later changes are rejected. Nothing is retried, because a disk may drop data after a failed
+ * sync and still report success for the next sync. Reads are still allowed.
  */
 export class LogDirWatch {
   readonly fileSystem: FileSystem

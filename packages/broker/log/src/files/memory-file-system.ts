@@ -76,7 +76,7 @@ class SimulatedDisk implements MemoryFileSystem {
   readonly #names: Names
   /** The directory entries that survive a power failure. */
   readonly #durable: Names
-  /** The old and new names of each unsynced rename. A rename is atomic, so either both changes survive or neither. */
+  /** The old and new names of each unsynced rename. A rename is atomic, so both changes survive or neither does. */
   readonly #renamed = new Map<string, object>()
 
   constructor(names: Names, durable: Names, before?: MemoryFileSystemOptions['before']) {

@@ -16,7 +16,7 @@ export type SurveyedDirectory = ReadonlyMap<string, SurveyedFile>
 export interface DirectorySurvey {
   /** Returns undefined for a directory that cannot be read completely. All directories must be in the same log dir. */
   readonly read: (directories: readonly string[]) => Promise<readonly (SurveyedDirectory | undefined)[]>
-  /** In a log dir with fewer logs than this, prefetching costs more than it saves. */
+  /** If a log dir has fewer logs than this, prefetching costs more than it saves. */
   readonly logsMin: number
 }
 

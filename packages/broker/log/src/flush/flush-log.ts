@@ -10,7 +10,7 @@ import { syncSegment, rewriteSegment } from './rewrite-segment.ts'
 
 /** Pending index entries are written once this many have accumulated, so that little is rebuilt after a crash. */
 const INDEX_ENTRIES_PENDING_MAX = 1024
-/** A log counts as having readers for this long after a read from its files. */
+/** After a read from its files, a log is considered to have readers for this long. */
 const READER_IDLE_MS = 60_000
 
 export interface FlushOptions {
@@ -47,7 +47,7 @@ export async function flushBeforeClose(state: LogState, services: LogServices, o
   const active = activeSegment(state)
   indexMaxTimestamp(active)
   await persistIndexes(active, services, { sync: true })
-  // A log that never had a batch has no segment file, so its snapshot would be removed at the next startup.
+  // An empty log that was never written to has no segment file, so the next startup would remove its snapshot.
   if (state.snapshotOffset !== state.logEndOffset && active.nameDurable) {
     const snapshot = encodeProducerSnapshot([...state.producers.entries()])
     await writeSnapshot(state, services, { endOffset: state.logEndOffset, snapshot })

@@ -63,7 +63,7 @@ export class FlushScheduler {
     if (ticket.state === 'running') return void (ticket.isDueAgain = true)
     if (ticket.state === 'idle') this.#active++
     if (ticket.state !== 'waiting') this.#waiting.push(ticket)
-    // A log that is waiting for its files keeps its place in that queue, and also gets another chance at the journal.
+    // A log that is queued for a flush to its own files keeps its place. It may also try the journal again.
     ticket.state = 'waiting'
     const { scheduler, delay } = this.#options
     if (this.#deferred) return
@@ -73,7 +73,7 @@ export class FlushScheduler {
     } else if (this.#delay === undefined) this.#wait(0, delay.ms)
   }
 
-  /** The delay is extended if it has grown because more logs have joined. */
+  /** Keeps waiting if the delay has increased because more logs have joined. */
   #wait(waitedMs: number, delayMs: (logs: number) => number): void {
     const totalMs = delayMs(this.#active)
     if (totalMs <= waitedMs) return this.#assign()

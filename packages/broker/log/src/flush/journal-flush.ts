@@ -37,7 +37,7 @@ export interface JournaledLog {
   readonly files: LogFiles
   /** Returns the journal of the log dir that currently holds the log. */
   readonly journal: () => Journal
-  /** The name of the log's directory, and the same name with the topic id as the journal stores them. */
+  /** The name of the log's directory. `label` encodes this name and the topic id for the journal. */
   readonly name: string
   readonly label: Buffer
   /** Called when a flush that started at `startMs` has made its data durable. */
@@ -80,7 +80,7 @@ export class JournalFlush implements JournalWriter {
   written(error: Error | undefined): void {
     const { state, files, onFlushed } = this.#log
     if (error !== undefined) {
-      // After a shortage, the flush to the log's own files takes care of retrying.
+      // After a resource shortage, the retry is left to the flush that writes the log's own files.
       if (transientErrorCode(error) === undefined) files.fail(error)
       return this.#end(false)
     }

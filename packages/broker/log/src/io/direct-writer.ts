@@ -8,7 +8,7 @@ const BLOCK_BYTES = 4096
 /** Below this size, the two extra writes for the unaligned ends cost more than direct I/O saves. */
 const DIRECT_BYTES_MIN = 192 * 1024
 const STAGE_BYTES = HUGE_PAGE_BYTES / 2
-/** Each file needs a second descriptor. The limit keeps these within the descriptors that a broker holds in reserve. */
+/** Each file needs a second descriptor. With this limit, they all fit into the broker's descriptor reserve. */
 const FILES_MAX = 16
 /** ext4 and XFS keep direct and buffered access to one file coherent. The values are from statfs(2). */
 const FILE_SYSTEM_TYPES: ReadonlySet<number> = new Set([0xef53, 0x58465342])
@@ -30,7 +30,7 @@ const [open, write, close] = [promisify(fs.open), promisify(fs.write), promisify
 
 let openFiles = 0
 
-/** Aligned buffers for direct writes. They are huge pages, because scattered pages can halve a virtual disk's speed. */
+/** Aligned buffers for direct writes. They use huge pages, because scattered pages can halve a virtual disk's speed. */
 export class Stages {
   readonly #allocate: () => Uint8Array | undefined
   readonly #unused: Uint8Array[] = []
@@ -54,9 +54,9 @@ export class Stages {
 const sharedStages = new Stages()
 
 /**
- * Writes to a file with O_DIRECT, which takes a third of the CPU time of a write through the page cache, and leaves that
- * cache to data that is read. Falls back to buffered writes wherever direct I/O is unavailable. A direct write is not
- * durable until the file is synced, like any other write (ADR 0024).
+ * Writes to a file with O_DIRECT. This takes a third of the CPU time of a buffered write, and leaves the page cache
+ * free for data that is being read. Falls back to buffered writes wherever direct I/O is unavailable. Like any other
+ * write, a direct write is not durable until the file is synced (ADR 0024).
  */
 export class DirectWriter {
   readonly #path: string

@@ -32,7 +32,7 @@ export function allocateHugePage(): Buffer | undefined {
   const bytes = BigInt(HUGE_PAGE_BYTES)
   const pointer = native.libc.functions.aligned_alloc(bytes, bytes)
   if (pointer === 0n) return undefined
-  // If the kernel has no huge page to give, ordinary pages are slower but still correct.
+  // If the kernel has no huge page available, ordinary pages are used. They are slower but still correct.
   native.libc.functions.madvise(pointer, bytes, MADV_HUGEPAGE)
   return native.ffi.toBuffer(pointer, HUGE_PAGE_BYTES, false)
 }

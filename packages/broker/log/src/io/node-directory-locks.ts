@@ -6,7 +6,7 @@ import { LOCK_FILE, LOCK_HOLDER_FILE, SYSTEM_LOCK_FILE } from '../layout.ts'
 import { lockFile } from './file-lock.ts'
 import { lockedBy, takePidLock } from './pid-lock.ts'
 
-/** The directories that this process has locked, keyed by device and inode. The OS allows a process to relock them. */
+/** The directories that this process has locked, by device and inode. The OS would let the process lock them again. */
 const held = new Set<string>()
 
 /** Takes an OS lock on each directory, as well as the pid lock that earlier versions use. */

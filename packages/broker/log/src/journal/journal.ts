@@ -9,9 +9,8 @@ const BLOCK_BYTES_MAX = 32 * 1024 * 1024
 /** Number of logs that are synced concurrently to release a journal file. */
 const CHECKPOINT_CONCURRENCY = 2
 /**
- * A new file is preallocated with zeros, in steps of this size or of a fraction of the maximum file size, whichever is
- * smaller. A sync after overwriting bytes costs less than half as much as a sync that must also persist a new file
- * size.
+ * A new file is preallocated with zeros in steps. A step is this size or a fraction of the maximum file size, whichever
+ * is smaller. A sync after an overwrite costs less than half as much as a sync that must also persist a new file size.
  */
 const GROWTH_BYTES_MAX = 1024 * 1024
 const GROWTHS_PER_FILE = 64
@@ -91,7 +90,7 @@ export class Journal {
     return (this.#file?.sizeBytes ?? 0) < 2 * this.#options.fileBytesMax
   }
 
-  /** Resolves when the entry is durable. A rejection can be retried after a resource shortage, but not a disk error. */
+  /** Resolves when the entry is durable. The caller may retry after a shortage, but not after a disk error. */
   append(entry: JournalEntry): Promise<void> {
     return new Promise((resolve, reject) => {
       this.add(entry, { written: (error) => (error === undefined ? resolve() : reject(error)) })
@@ -105,7 +104,7 @@ export class Journal {
     this.#running ??= this.#run()
   }
 
-  /** Durably voids the entries of a log. Call this before its files are truncated or replaced. */
+  /** Durably invalidates the entries of a log. Call this before its files are truncated or replaced. */
   async forget(log: { readonly name: string; readonly topicId: JournalEntry['topicId'] }): Promise<void> {
     if (![this.#full, this.#file].some((file) => file?.logs.has(log.name) === true)) return
     await this.#options.repeat(() => this.append({ kind: 'void', ...log }))
@@ -132,8 +131,8 @@ export class Journal {
   }
 
   async #run(): Promise<void> {
-    // Logs whose flushes started together share a block. They all get here within one microtask, so there is no need to
-    // delay the write until the next event-loop iteration.
+    // Logs share a block if their flushes started together. They all get here within one microtask, so there is no need
+    // to delay the write until the next event-loop iteration.
     await Promise.resolve()
     while (this.#waiting.length > 0) {
       const group = takeBlock(this.#waiting)
@@ -152,7 +151,7 @@ export class Journal {
     this.#running = undefined
   }
 
-  /** A purge only starts between two blocks, and while no earlier file is being released. */
+  /** A purge can start only between two blocks, and only if no earlier file is being released. */
   #beginPurge(): void {
     const file = this.#file
     if (!this.#isPurgeDue || this.#full !== undefined || this.#failure !== undefined || this.#closed) return
@@ -201,7 +200,7 @@ export class Journal {
     return Math.min(GROWTH_BYTES_MAX, Math.floor(this.#options.fileBytesMax / GROWTHS_PER_FILE))
   }
 
-  /** The current file, unless a new one is due. A full file stays in use until the previous one has been released. */
+  /** The current file, unless a new one is needed. A full file stays in use until the previous file is released. */
   get #usableFile(): JournalFile | undefined {
     const isFull = (this.#file?.sizeBytes ?? 0) >= this.#options.fileBytesMax
     return isFull && this.#full === undefined ? undefined : this.#file
@@ -235,7 +234,7 @@ export class Journal {
       if (!settled || this.#closed) return
       await repeat(() => fileSystem.rename(file.path, join(directory, JOURNAL_SPARE_FILE)))
       if (!keepsSpare) await fileSystem.remove(join(directory, JOURNAL_SPARE_FILE))
-      // Sync before forgetting the file. Until its removal is durable, a truncation must still void the entries in it.
+      // Sync before forgetting the file. Until the removal is durable, a truncation must still invalidate its entries.
       await fileSystem.syncDirectory(directory)
       this.#hasSpare = keepsSpare
       this.#full = undefined

@@ -26,7 +26,7 @@ interface JournalSurvey {
   readonly files: readonly string[]
   /** Sequence number of the last block. Only this block can be torn, and a torn block was never acknowledged. */
   readonly tornSequence: number | undefined
-  /** For each log name, the index of the last entry that voided earlier entries. */
+  /** For each log name, the index of the last entry that invalidated earlier entries. */
   readonly voids: ReadonlyMap<string, number>
   /** Set if blocks are missing from the middle of the journal. Their contents are unknown. */
   readonly damagedAt: string | undefined

@@ -21,7 +21,7 @@ export function cachedAborted(state: LogState, from: Offset, to: Offset): Aborte
   return found
 }
 
-/** Like `cachedAborted`, but loads missing indexes one at a time. Retry if the files changed during the call. */
+/** Like `cachedAborted`, but loads missing indexes one at a time. The caller must retry if the files changed. */
 export async function abortedBetween(
   state: LogState,
   services: LogServices,

@@ -63,9 +63,9 @@ export function checkEpoch(
 
 /**
  * Checks whether an end marker may be appended. Starting with transaction.version 2, a marker carries the transaction's
- * epoch plus one. A marker that only has the producer's current epoch is late, and would end the next transaction. Such
- * a marker is harmless if no transaction is open: it is a retry by the coordinator, and writing a marker twice is
- * allowed.
+ * epoch plus one. A marker that carries the producer's current epoch has therefore arrived late, and would end the next
+ * transaction. Such a marker is harmless if no transaction is open. It is then a retry by the coordinator, which may
+ * write a marker twice.
  */
 export function checkMarker(
   entry: ProducerEntry,

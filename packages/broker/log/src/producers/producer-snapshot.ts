@@ -93,7 +93,7 @@ function writeOlderBatches(
   }
 }
 
-/** Snapshots written by Kafka contain no older batches. */
+/** Kafka does not write the older batches to its snapshots. */
 function readOlderBatches(bytes: Buffer, start: number, entries: readonly ProducerEntry[]): void {
   if (bytes.length < start + OLDER_HEADER_BYTES || bytes.readInt32BE(start) !== OLDER_MAGIC) return
   const count = bytes.readInt32BE(start + 4)

@@ -39,7 +39,7 @@ export class ProducerStateManager {
   readonly #postponed = new SparseMap<ProducerId, PostponedBatch & { seenMs?: number }>()
   readonly #unknownGuard: Offset
 
-  /** `reloads` counts reloads of the state. Each one invalidates all guards, since marker offsets are not persisted. */
+  /** `reloads` is the number of reloads so far. A reload invalidates all guards, as marker offsets are not saved. */
   constructor(reloads = 0) {
     this.#unknownGuard = Offset(-1 - reloads)
   }
@@ -59,7 +59,7 @@ export class ProducerStateManager {
   }
 
   /**
-   * Records that a client's batch was rejected and will be retried. Later batches may already be in flight. If one of
+   * Remembers that a client's batch was rejected and will be retried. Later batches may already be in flight. If one of
    * them were accepted as the producer's first batch, the retried batch would be out of order forever.
    */
   postpone({ producerId, producerEpoch, baseSequence }: ProducedBatch): void {

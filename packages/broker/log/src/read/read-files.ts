@@ -18,7 +18,7 @@ const NOTHING = Buffer.alloc(0)
 /** Number of sequential readers per log whose next position is cached. */
 const READ_AHEAD_MAX = 16
 
-/** Reads complete batches from the first segment with data at or after `from`. May race with file changes. */
+/** Reads complete batches from the first segment with data at or after `from`. The files may change meanwhile. */
 export async function readFiles(
   state: LogState,
   services: LogServices,

@@ -110,7 +110,7 @@ export class TailCache {
     return chunks.toReversed()
   }
 
-  /** Drops the oldest slabs that are fully written and end at or below `upTo`, until `keepBytes` are left. */
+  /** Drops the oldest slabs until `keepBytes` are left. A slab must be fully written and end at or below `upTo`. */
   evict(keepBytes: number, upTo = Infinity): void {
     while (this.#memoryBytes > keepBytes && isEvictable(this.#slabs[0]!, upTo)) this.#dropFirst()
     if (this.#slabs.length === 0) this.#nextSlabBytes = FIRST_SLAB_BYTES
@@ -164,7 +164,7 @@ export class TailCache {
   }
 }
 
-/** The source of such a large batch is never reused, so the cache can keep the source instead of a copy. */
+/** The source buffer of such a large batch is never reused, so the cache can keep it instead of making a copy. */
 function isWorthAdopting(batch: CachedBatch): boolean {
   return batch.sizeBytes > POOLED_BYTES_MAX && batch.sizeBytes * 2 >= batch.source.buffer.byteLength
 }
@@ -188,7 +188,7 @@ function takeBatches(
   if (first >= ended) return undefined
   const start = slab.positions[first]!
   const fitting = countWhile(slab.positions, (position) => position <= start + wanted.maxBytes)
-  // The last of these batches starts within the limit, but only fits if the entire rest of the slab fits.
+  // The last of these batches starts within the limit, but it fits only if the rest of the slab fits.
   const whole = slab.usedBytes <= start + wanted.maxBytes ? fitting : fitting - 1
   const end = Math.min(ended, wanted.must ? Math.max(whole, first + 1) : whole)
   if (end <= first) return undefined

@@ -188,7 +188,7 @@ async function rebuildEpochs(
   for (const segment of segments) await scanEpochs(services, segment, options.epochs)
 }
 
-/** Records before the first segment are tiered. Without a checkpoint, the log starts at its oldest epoch. */
+/** Records before the first segment are in tiered storage. Without a checkpoint, the log starts at its oldest epoch. */
 function tieredStart(options: LoadOptions & { readonly epochs: LeaderEpochCache }, localStartOffset: Offset): Offset {
   return Offset(
     Math.min(options.logStartOffset ?? options.epochs.entries[0]?.startOffset ?? Infinity, localStartOffset)

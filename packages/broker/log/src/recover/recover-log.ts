@@ -57,7 +57,7 @@ export async function recoverSegments(
   return recovered
 }
 
-/** Returns where the check of the segment starts, which is its last recovery mark below the recovery point. */
+/** Returns where to start checking the segment. This is the last recovery mark below the recovery point. */
 async function resume(
   services: LogServices,
   segment: Segment,

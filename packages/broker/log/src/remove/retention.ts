@@ -78,7 +78,7 @@ export async function deleteOldSegments(
   await createFileOf(state.segments[count]!, services)
   await flushLog(state, services, { sync: false, onProgress: options.onProgress })
   if (count === 0) return 0
-  // The following steps cannot be retried as a whole, so let each operation wait for disk space.
+  // The following steps cannot be retried as a whole, so each operation must wait for disk space.
   services.impatient.delete(state.directory)
   const removed = state.segments.splice(0, count)
   uncacheThrough(state, services, removed.at(-1)!)
@@ -129,7 +129,7 @@ function plan(state: LogState, ages: readonly SegmentAge[], nowMs: TimestampMs):
   return { count, rolls: isActiveDue || count === segments.length }
 }
 
-/** Creates the file of an empty first segment, because its name records the log end offset. */
+/** Creates the file of an empty first segment, because the file name stores the log end offset. */
 async function createFileOf(segment: Segment, services: LogServices): Promise<void> {
   if (segment.sizeBytes > 0 || segment.nameDurable) return
   await services.files.use(segment.path, 'create', (file) => file.sync())

@@ -93,7 +93,7 @@ export class LogScrub {
     return { segment, endBytes, generation, swaps, position: 0, nextOffset, partial: undefined }
   }
 
-  /** Whether the file is unchanged since the check started. */
+  /** Whether the file has not changed since the check started. */
   #isStable({ segment, generation, swaps }: ScrubCursor): boolean {
     const state = this.#state
     const isSame = state.generation === generation && state.swaps === swaps && state.segments.includes(segment)

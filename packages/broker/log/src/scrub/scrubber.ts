@@ -15,7 +15,7 @@ export interface ScrubberOptions {
   readonly logger: Logger
   /** `log.scrub.bytes.per.second` */
   readonly bytesPerSecond: number
-  /** The first round starts after `delayMs`, which is repeated until a log is open. `pauseMs` separates the rounds. */
+  /** The delay before the first round. It repeats until a log is open. `pauseMs` is the time between rounds. */
   readonly delayMs: number
   readonly pauseMs: number
   readonly scrubbedBytes: Counter

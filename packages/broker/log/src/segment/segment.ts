@@ -58,7 +58,7 @@ export class Segment {
   sizeBytes: number
   /** Bytes in the file. */
   writtenBytes: number
-  /** Bytes that survive a power cut: in the file, or in the journal of the log dir. */
+  /** The bytes that would survive a power cut, because they are durable in the file or in the log dir's journal. */
   durableBytes: number
   /** Position of the first byte written since the last successful sync, or undefined if there is none. */
   unsyncedFrom: number | undefined

@@ -12,8 +12,8 @@ import type { LogPrefix } from './types.ts'
 
 /**
  * Empties a log and restarts it at the end of a prefix that is in tiered storage. A single rename is the commit point.
- * If the broker crashes before the rename, recovery finds an empty log. It then drops any epochs and snapshot beyond
- * the log end.
+ * If the broker crashes before the rename, recovery finds an empty log and drops any epochs or snapshots beyond the log
+ * end.
  */
 export async function restartAfter(
   state: LogState,

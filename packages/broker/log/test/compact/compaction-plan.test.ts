@@ -65,7 +65,11 @@ describe('the compaction plan', () => {
       { cleanedOffset: at(30), maxLagMs: 59_999 },
       { endOffset: at(40), isDue: true }
     ],
-    ['is not due before records are overdue', { cleanedOffset: at(30), maxLagMs: 60_000 }, { isDue: false, waitMs: 1 }]
+    [
+      'is not due until some records are overdue',
+      { cleanedOffset: at(30), maxLagMs: 60_000 },
+      { isDue: false, waitMs: 1 }
+    ]
   ])('%s', (_, given, expected) => {
     expect(plan(given)).toMatchObject(expected)
   })

@@ -25,7 +25,7 @@ const directories = ['/a', '/b']
 const claim = (locks: DirectoryLocks, fileSystem = memoryFileSystem(), logger: Logger = silentLogger) =>
   claimDirectories({ directories, metadataDirectory: '/a', locks, fileSystem, logger })
 
-test('all directories are locked up front, and the locks can be handed out and released', async () => {
+test('all directories are locked up front, and their locks can be handed over or released', async () => {
   const { locks, taken } = locksWith()
   const claimed = await claim(locks)
   expect([...taken]).toEqual(directories)
@@ -53,7 +53,7 @@ test('a full disk aborts startup', async () => {
   expect([...taken]).toEqual([])
 })
 
-test('the metadata log lock reveals that an earlier version is running in another container', async () => {
+test('an earlier version that runs in another container is detected through its lock on the metadata log', async () => {
   const { locks, taken } = locksWith({ held: ['/a/metadata/LOCK'] })
   const fileSystem = memoryFileSystem()
   await (await claim(locks, fileSystem)).release()

@@ -6,8 +6,8 @@ import { type DirectorySurvey, memoryFileSystem, surveyBy } from '../../src/inde
 const logs = 1
 
 /**
- * Runs `work` on a prefetched directory with one small and one large file. `asked` lists the operations that reach the
- * disk.
+ * Runs `work` on a prefetched directory that holds a small file and a large file. `asked` lists the operations that
+ * reach the disk.
  */
 async function during(
   work: (files: FileSystem, disk: FileSystem, asked: readonly string[]) => Promise<void>

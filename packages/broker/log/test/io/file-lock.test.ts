@@ -41,7 +41,7 @@ async function lockWithout(...forbidden: readonly ('symlink' | 'link')[]) {
 /** Simulates another container, from which the pid in this file cannot be checked. */
 const hidePid = (): Promise<void> => rm(join(directory, '.lock'))
 
-test('the lock excludes other processes even if the pid file is missing and only some of them can use symbolic links', async () => {
+test('the lock excludes other processes even without the pid file, and even if only some processes can use symbolic links', async () => {
   const first = await lockWithout('symlink')
   expect(first.result).toBe('taken')
   await hidePid()
@@ -53,7 +53,7 @@ test('the lock excludes other processes even if the pid file is missing and only
   expect((await lockWithout('symlink')).result).toContain('is in use by process')
 })
 
-test('if links are not supported, the lock reports that it is weak but still uses the pid to exclude other processes', async () => {
+test('if links are not supported, the lock reports that it is weak, but it still excludes other processes by pid', async () => {
   expect((await lockWithout('symlink', 'link')).result).toBe('weak')
   expect((await lockWithout('symlink', 'link')).result).toContain('is in use by process')
 })

@@ -209,7 +209,7 @@ describe('a log with transactions', () => {
       write(stopped, 1)
       end(stopped, 1, ABORT)
     }
-    // Closing writes a producer snapshot, which implies that the index has all of these entries.
+    // Closing the log writes a producer snapshot, which implies that the index has all of these entries.
     await logs.close()
     const killed = await (await openLogs(disk)).open(orders, oneSegment)
     write(killed, 2)
@@ -223,7 +223,7 @@ describe('a log with transactions', () => {
     expect(await everyResponse(again)).toEqual(wanted)
   })
 
-  test("lists the same aborted transactions after the rebuild of a segment's indexes is interrupted", async () => {
+  test("lists the same aborted transactions after an interrupted rebuild of a segment's indexes", async () => {
     const oneSegment = { ...smallLog, 'index.interval.bytes': 100 }
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)

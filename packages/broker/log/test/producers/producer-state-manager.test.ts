@@ -86,7 +86,7 @@ describe('a producer', () => {
       expect(verdict(states, batch(sequence))).toBe(`repeat of ${100 + sequence}`)
   })
 
-  test('has a batch treated as a duplicate only if both its first and last sequence numbers match', () => {
+  test('a batch is treated as a duplicate only if both its first and last sequence numbers match', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { count: 4 }), at(0))
     expect(verdict(states, batch(0, { count: 4 }))).toBe('repeat of 0')
@@ -102,7 +102,7 @@ describe('a producer', () => {
     expect(verdict(states, batch(SEQUENCE_MODULUS - 1, { count: 3, id: 2 }))).toBe('repeat of 2')
   })
 
-  test('is fenced by a newer epoch, which starts at sequence 0', () => {
+  test('is fenced by a newer epoch, in which the sequence restarts at 0', () => {
     const states = new ProducerStateManager()
     states.append(batch(5, { epoch: 3 }), at(0))
     expect(verdict(states, batch(6, { epoch: 2 }))).toBe('INVALID_PRODUCER_EPOCH')
@@ -157,7 +157,7 @@ describe('a transaction', () => {
     expect(states.firstUnstableOffset(at(15))).toBe(NONE_UNSTABLE)
   })
 
-  test('rejects non-transactional batches from the same producer', () => {
+  test('a producer cannot append non-transactional batches while its transaction is open', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { transactional: true }), at(0))
     expect(verdict(states, batch(1))).toBe('INVALID_TXN_STATE')
@@ -201,7 +201,7 @@ describe('a transaction', () => {
     expect(refusal(states, ending, 2)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH)
   })
 
-  test('with the maximum epoch is ended by a marker with that same epoch', () => {
+  test('a transaction that has the maximum epoch is ended by a marker with the same epoch', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { epoch: 32_767, transactional: true }), at(0))
     expect(refusal(states, { producerEpoch: ProducerEpoch(32_767) }, 2)).toBeUndefined()
@@ -215,7 +215,7 @@ describe('a transaction', () => {
     expect(verdict(states, batch(0, { epoch: 2, transactional: true }))).toBe('INVALID_PRODUCER_EPOCH')
   })
 
-  test('returns an aborted-transaction entry only when it is aborted', () => {
+  test('produces an aborted-transaction entry only if it is aborted', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { transactional: true }), at(5))
     states.append(batch(0, { id: 2, transactional: true }), at(7))
@@ -234,7 +234,7 @@ describe('a transaction', () => {
     expect(states.active()).toMatchObject([{ coordinatorEpoch: 4, currentTransactionStartOffset: -1 }])
   })
 
-  test('is reported as open in its epoch, and the verification guard changes when it ends', () => {
+  test('is reported as open in its epoch, and gets a new verification guard when it ends', () => {
     const states = new ProducerStateManager()
     const [producerId, producerEpoch] = [ProducerId(1), ProducerEpoch(0)]
     expect(states.transactionOf({ producerId, producerEpoch })).toEqual({ open: false, guard: -1 })
@@ -274,7 +274,7 @@ describe('a producer snapshot', () => {
     expect(decodeProducerSnapshot(encodeProducerSnapshot(entries))).toEqual(entries)
   })
 
-  test("restores one batch per producer if it is in Kafka's format, which omits the older batches", () => {
+  test("restores only one batch per producer from Kafka's format, which omits the older batches", () => {
     const entries = [...someStates().entries()].map((entry) => ({ ...entry, batches: entry.batches.slice(-1) }))
     const bytes = encodeProducerSnapshot(entries)
     expect(bytes.length).toBe(10 + 2 * 46)

@@ -60,14 +60,17 @@ describe('the records of a read', () => {
 })
 
 describe('the tail cache', () => {
-  test.each([100, 70 * KIBIBYTE, 900 * KIBIBYTE])("does not keep the caller's buffer of %i bytes", async (bytes) => {
-    const log = await openLog()
-    const batch = batchOf(['x'.repeat(bytes)])
-    log.appendAsLeader(batch, { leaderEpoch: 0 as never, origin: 'client' })
-    const stamped = Buffer.from(batch)
-    batch.fill(0)
-    expect(log.readCached(Offset(0), optionsOf(log))!.records.equals(stamped)).toBe(true)
-  })
+  test.each([100, 70 * KIBIBYTE, 900 * KIBIBYTE])(
+    "does not keep a reference to the caller's buffer of %i bytes",
+    async (bytes) => {
+      const log = await openLog()
+      const batch = batchOf(['x'.repeat(bytes)])
+      log.appendAsLeader(batch, { leaderEpoch: 0 as never, origin: 'client' })
+      const stamped = Buffer.from(batch)
+      batch.fill(0)
+      expect(log.readCached(Offset(0), optionsOf(log))!.records.equals(stamped)).toBe(true)
+    }
+  )
 
   test('keeps up to 8 MiB above the high watermark for followers, and 1 MiB below it', async () => {
     const log = await openLog()

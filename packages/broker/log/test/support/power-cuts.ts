@@ -25,7 +25,7 @@ import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 
 const PRODUCERS_MAX = 4
 
-/** The power cuts that preserve the most and the least data. */
+/** Two power cuts: one preserves the most data and the other the least. */
 export const EXTREMES = [
   { bytes: 'lost', names: 'lost' },
   { bytes: 'kept', names: 'kept' },
@@ -114,8 +114,8 @@ interface Again {
 }
 
 /**
- * Starts from the disk contents, checks the log and appends to it. On every third cut, it also shuts down cleanly and
- * restarts. Resolves with the records that it found.
+ * Starts from the disk contents, checks the log and appends to it. For every third power cut, it also shuts down
+ * cleanly and restarts. Resolves with the records that it found.
  */
 async function checkStart(
   content: DiskContent,
@@ -170,7 +170,7 @@ async function checkCutRecovery(
 }
 
 /**
- * Like `checkStart`, but caches the result. The depth and the seed identify the power cut. The cut determines the
+ * Like `checkStart`, but caches the result. The depth and the seed identify the power cut. The power cut determines the
  * expected state, except that a completed recovery makes more records durable.
  */
 async function checkOnce(
@@ -276,8 +276,8 @@ function checkBeginning(log: PartitionLog, batches: readonly Buffer[], expected:
 }
 
 /**
- * Checks that the newest record of each key within the log's range is present, and that no record has changed its
- * offset.
+ * Checks that the log has the newest record of each key within its offset range, and that no record's offset has
+ * changed.
  */
 function checkCompacted(log: PartitionLog, batches: readonly Buffer[], expected: Expected): void {
   const written = entriesOf(expected.batches)

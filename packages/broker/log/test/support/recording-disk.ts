@@ -28,9 +28,10 @@ export type DiskOperation =
 type Kind = 'file' | 'folder'
 
 /**
- * Specifies which unsynced changes survive a power cut. Data can survive fully, not at all, or as any subset of sectors
- * with the last one torn. A file can also keep just its new size, with zeros as the new data. Any subset of the
- * directory changes (creations, renames and removals) can survive, including all or none.
+ * Specifies which unsynced changes survive a power cut. Data can survive fully or not at all. Alternatively, any subset
+ * of its sectors can survive, with the last sector torn. A file can also keep its new size but contain zeros instead of
+ * the new data. Any subset of the directory changes (creations, renames and removals) can survive, including all or
+ * none.
  */
 export interface Fate {
   readonly bytes: 'lost' | 'kept' | 'zeros' | Random
@@ -329,7 +330,7 @@ function bytesLeft({ current, synced }: File, fate: Fate['bytes']): Buffer {
   return left
 }
 
-/** A lost sector holds what it held before, or zeros where the file was shorter. */
+/** A lost sector keeps its old contents. Any part beyond the old end of the file is filled with zeros. */
 function loseSector(left: Buffer, synced: Buffer, start: number): void {
   const end = Math.min(start + SECTOR_BYTES, left.length)
   left.fill(0, start, end)

@@ -1,7 +1,7 @@
 import { ControlRecordType } from '@gregor/protocol'
 import { RecordedLog } from './recorded-log.ts'
 
-/** Few keys, many values. */
+/** Many values share a few keys. */
 export const value = (index: number): string => `key${index % 5}=value ${index}`
 
 async function fill(recorded: RecordedLog, batches: number): Promise<void> {

@@ -24,7 +24,7 @@ export class DeadlineWheel<Wait> {
 
   /** Returns false if the wait has already expired. */
   remove(wait: Wait, ticket: number): boolean {
-    // Keep an emptied bucket, because its tick is still in the heap and would otherwise be added twice.
+    // Keep the bucket even when it is empty. Its tick is still in the heap and would otherwise be added twice.
     return this.#buckets.get(ticket)?.delete(wait) ?? false
   }
 

@@ -19,7 +19,7 @@ interface Loss {
   readonly isCut: boolean
 }
 
-/** Scales the timeouts that start when a stream ends. The unscaled timeouts already tolerate a peer at half speed. */
+/** The factor for timeouts that start when a stream ends. Unscaled timeouts already tolerate a half-speed peer. */
 export function graceFactor(slowness: number): number {
   return Math.max(1, slowness / 2)
 }
@@ -36,7 +36,7 @@ export class FollowerContacts {
     return this.#connected.has(follower)
   }
 
-  /** Records the follower's confirmation that it receives this broker's messages. */
+  /** Notes that the follower has confirmed receiving this broker's messages. */
   confirm(follower: BrokerId): void {
     this.#connected.add(follower)
     this.#losses.delete(follower)
@@ -63,7 +63,7 @@ export class FollowerContacts {
     return nowMs - Math.max(confirmedMs, expectedMs) >= LOST_MS * factor && nowMs - endedMs >= RECONNECT_MS * factor
   }
 
-  /** Whether messages to or from the follower were dropped. A reset does not count: it suggests a dead process. */
+  /** Whether messages to or from the follower were dropped. A reset does not count, as it suggests a dead process. */
   isCut(follower: BrokerId): boolean {
     return this.#losses.get(follower)?.isCut === true
   }

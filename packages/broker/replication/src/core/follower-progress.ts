@@ -30,7 +30,7 @@ export class FollowerProgress {
   attached = false
   /** When the last session ended. The value has no meaning while a session is attached. */
   detachedMs: number
-  /** When the broker became a follower of this leader. */
+  /** The time when the broker became a follower of this leader. */
   readonly expectedMs: number
   /** Created lazily, because most followers never have to catch up. */
   #joinWait: JoinWait | undefined
@@ -38,7 +38,7 @@ export class FollowerProgress {
   #caughtUpMs: number
   /**
    * The leader's log end offset at time `atMs`. A follower that reaches this offset counts as caught up as of `atMs`.
-   * Keeping only one mark delays that detection by at most one round.
+   * Only one mark is kept, which delays the detection by at most one round.
    */
   #mark: EndMark
 

@@ -1,10 +1,10 @@
 /** A follower counts as close if its lag is at most this long. */
 const CLOSE_MS = 1000
-/** How long a close follower gets to catch up on its own. After that, writes start to wait for it. */
+/** How long a follower that is close gets to catch up on its own. After that, writes start to wait for it. */
 const UNAIDED_MS = 3000
 /** Extra time to account for the delay before records are pushed. */
 const SLACK_MS = 20
-/** If a follower fails to catch up during a wait, writes do not wait for it again until this backoff has passed. */
+/** If a follower fails to catch up while writes wait for it, they do not wait again until this backoff has passed. */
 const RETRY_MS = 5000
 
 export interface FollowerLag {
@@ -29,11 +29,11 @@ export class JoinWait {
     return this.#untilMs !== undefined
   }
 
-  /** Starts the wait if the follower is as close as it can get on its own. Returns whether the wait started. */
+  /** Starts the wait if the follower cannot get any closer without help. Returns whether the wait started. */
   begin({ lagMs, pushMs, waitMsMax, nowMs }: FollowerLag): boolean {
     if (this.isActive) return false
     this.#closeSinceMs = lagMs <= CLOSE_MS ? (this.#closeSinceMs ?? nowMs) : undefined
-    // Even without a backlog, a record arrives only after two pushes: the push already in flight and its own push.
+    // Even without a backlog, a new record needs two pushes to arrive: the one already in flight and the next one.
     const hasNoBacklog = lagMs <= 2 * pushMs + SLACK_MS
     const staysClose = nowMs - (this.#closeSinceMs ?? nowMs) >= UNAIDED_MS
     if (nowMs < this.#notBeforeMs || lagMs > waitMsMax || !(hasNoBacklog || staysClose)) return false
@@ -41,7 +41,7 @@ export class JoinWait {
     return true
   }
 
-  /** Ends the wait if it has timed out. */
+  /** Ends the wait if its deadline has passed. */
   expire(nowMs: number): void {
     if (this.#untilMs === undefined || nowMs < this.#untilMs) return
     this.end()

@@ -11,7 +11,7 @@ export interface Leadership {
   readonly partitionEpoch: PartitionEpoch
   readonly replicas: readonly BrokerId[]
   readonly isr: readonly BrokerId[]
-  /** The replication factor, which caps `min.insync.replicas`. During a reassignment it is below `replicas.length`. */
+  /** The replication factor, which caps `min.insync.replicas`. It is below `replicas.length` in a reassignment. */
   readonly requiredReplicas?: number
 }
 
@@ -195,7 +195,7 @@ export class LeaderState {
     return this.#propose('shrink', staying, this.#membersOf(staying, brokers, self))
   }
 
-  /** Whether the leader has lost contact with all in-sync followers, and they could accept writes on their own. */
+  /** Whether the leader has lost contact with all in-sync followers, and they could accept writes without it. */
   isOutnumbered(lost: readonly BrokerId[], minInsyncReplicas: number): boolean {
     const needed = this.neededInSync(minInsyncReplicas)
     return needed > 1 && lost.length >= needed && lost.length === this.isr.current.length - 1

@@ -1,6 +1,6 @@
 import type { Offset } from '@gregor/base'
 
-/** A waiter for a log position to reach an offset. The wait also ends if this broker loses leadership. */
+/** Waits until a log position reaches an offset. The wait also ends if this broker loses leadership. */
 export interface OffsetWait {
   /** True if the wait has ended for another reason, such as a timeout. */
   readonly over: boolean

@@ -66,7 +66,7 @@ export class PartitionState {
     if (role.kind === 'leader' && metadata.leaderEpoch === role.leaderEpoch) {
       return metadata.partitionEpoch > role.isr.partitionEpoch ? 'isr' : 'unchanged'
     }
-    // An epoch has one leader, so within an epoch nothing changes for a follower.
+    // An epoch has only one leader, so nothing changes for a follower within an epoch.
     if (metadata.leaderEpoch === role.leaderEpoch && role.kind !== 'none') return 'unchanged'
     return metadata.leader === this.self ? 'become leader' : 'become follower'
   }

@@ -6,7 +6,7 @@ interface Sent {
   bytes: number
   readonly catchUp: boolean
   readonly atMs: number
-  /** Released on acknowledgement, which proves that the connection has finished with the records. */
+  /** Released when the acknowledgement arrives, which proves that the connection has finished with the records. */
   readonly lease: Lease | undefined
 }
 
@@ -45,7 +45,7 @@ export class PushWindow {
     if (catchUp) this.#catchUp += bytes
   }
 
-  /** Records that the follower has flushed everything below this offset. Returns the bytes freed. */
+  /** Notes that the follower has flushed everything below this offset. Returns the number of bytes freed. */
   acknowledge(flushedOffset: Offset): WindowBytes {
     const before = this.bytes
     while (this.#head < this.#sent.length && this.#sent[this.#head]!.endOffset <= flushedOffset) {
@@ -70,7 +70,7 @@ export class PushWindow {
     return { total: before.total - this.#total, catchUp: before.catchUp - this.#catchUp }
   }
 
-  /** Frees the entire window when the session ends. The leases are kept, as the connection may still be sending. */
+  /** Frees the entire window when the session ends. Keeps the leases, because the connection may still be sending. */
   clear(): WindowBytes {
     const freed = this.bytes
     this.#sent = []

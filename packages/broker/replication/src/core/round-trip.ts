@@ -1,6 +1,6 @@
 /** The length of a measurement period. The estimate is the shortest round trip in the current or previous period. */
 const PERIOD_MS = 1500
-/** Queueing under load can delay all messages in a period by this much. */
+/** Under load, queueing can delay all messages in a period by this much. */
 const QUEUEING_MS = 20
 
 /** Estimates the network round-trip time to a peer from samples that also include queueing time. */

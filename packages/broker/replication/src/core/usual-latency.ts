@@ -9,7 +9,7 @@ const WEIGHT_MAX = 20_000
 const WEIGHT_MIN = 100
 /** The fraction of requests that may be slower than usual. */
 const SLOW_SHARE = 0.01
-/** The unused allowance for slow requests accumulates over this many checks, so that normal spikes are tolerated. */
+/** The unused allowance for slow requests accumulates over this many checks. This absorbs normal spikes. */
 const SPARE_VERDICTS = 10
 
 /** Detects when the 99th percentile of produce latency is more than twice its baseline. */

@@ -28,7 +28,7 @@ export interface FollowerStreamHost {
 /** Maximum number of follow requests per message. */
 const FOLLOWS_PER_MESSAGE_MAX = 1000
 
-/** One stream to a leader, shared by all partitions that it leads. It is reopened as long as any partition needs it. */
+/** The stream to one leader. All partitions of that leader share it. It is reopened while any of them needs it. */
 export class FollowerStream {
   readonly leader: BrokerId
   readonly #host: FollowerStreamHost
@@ -45,7 +45,7 @@ export class FollowerStream {
   #attempts = 0
   #nextHandle = 1
   #mustSendBrokerEpoch = false
-  /** The leader's clock minus the local clock, as of the leader's last message. Undefined once it has been echoed. */
+  /** The leader's clock minus the local clock, as of the leader's last message. Undefined after the echo is sent. */
   #leaderClockOffsetMs: number | undefined
   /** The first echo is sent immediately, since the leader is waiting for it. Later echoes are piggybacked. */
   #echoPhase: 'none' | 'due' | 'sent' = 'none'
@@ -114,7 +114,7 @@ export class FollowerStream {
     })
   }
 
-  /** Called when the leader has changed its address or restarted, which makes the open stream useless. */
+  /** Called when the leader has restarted or changed its address. In both cases, the open stream is useless. */
   reconnect(): void {
     const stream = this.#stream
     this.#attempts = 0
@@ -249,7 +249,7 @@ export class FollowerStream {
     const { partition } = following
     if (push.resetTo !== undefined) return this.#truncate(following, { kind: 'reset', offset: Offset(push.resetTo) })
     if (push.afterTier !== undefined) {
-      // Wait until the local metadata shows the topic as tiered, or the log would treat the skipped records as deleted.
+      // Wait until the local metadata shows the topic as tiered. Otherwise skipped records would count as deleted.
       if (!isTiered(partition.settings))
         return this.#fail(following, 'tiered storage is not yet enabled for the topic on this broker')
       return this.#truncate(following, {

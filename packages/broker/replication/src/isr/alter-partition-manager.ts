@@ -30,7 +30,7 @@ export class AlterPartitionManager {
   readonly #queue = new Set<AlterPartitionItem>()
   /** Maps each item that is waiting for a retry to a function that cancels its backoff. */
   readonly #paused = new Map<AlterPartitionItem, () => void>()
-  /** Items that have an unanswered earlier attempt. That attempt may still reach the controller. */
+  /** The items for which an earlier attempt got no response. That attempt may still reach the controller. */
   readonly #unanswered = new WeakSet<AlterPartitionItem>()
   readonly #backoffs: Timeouts
   readonly #send: DeferredTask
@@ -118,7 +118,7 @@ export class AlterPartitionManager {
     if (item.change() === undefined) return
     if (outcome.errorCode !== ErrorCode.NONE) {
       meters.failedIsrUpdates.inc()
-      // Retry once more, because only a second rejection shows that no earlier attempt is still in flight.
+      // Retry once more, because it takes a second rejection to prove that no earlier attempt is still in flight.
       if (this.#unanswered.delete(item)) return this.#submitLater(item, limits.isrRetryMs)
     }
     const pauseMs = item.answered(outcome, level)

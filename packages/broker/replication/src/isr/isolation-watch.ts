@@ -5,7 +5,7 @@ import { hasLostController, isolationOf } from './lost-followers.ts'
 
 /** How long the result of scanning all partitions is cached. */
 const SEARCH_AGE_MS_MAX = 100
-/** How long a leader's report that it is cut off stays valid. The leader repeats the report with every heartbeat. */
+/** A leader reports that it is cut off with every heartbeat. Each report stays valid for this long. */
 const REPORT_AGE_MS_MAX = 1000
 
 /** Detects whether this broker is on the wrong side of a network partition. */
@@ -20,7 +20,7 @@ export class IsolationWatch {
     this.#partitions = partitions
   }
 
-  /** Set if this broker has lost contact with the controller, and it is an isolated leader or follows a cut-off one. */
+  /** Set if this broker cannot reach the controller, and is an isolated leader or follows one that is cut off. */
   get current(): Isolation | undefined {
     if (!hasLostController(this.#context)) return undefined
     const isReported = this.#context.clock.monotonicMs() - this.#reportedMs <= REPORT_AGE_MS_MAX

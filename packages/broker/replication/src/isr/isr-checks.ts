@@ -4,7 +4,7 @@ import type { ReplicationContext } from '../context.ts'
 export interface CheckedIsr {
   readonly hasLaggingFollowers: boolean
   maybeShrinkIsr(): void
-  /** Performs all due ISR work: removes followers, adds followers, and ends expired waits. */
+  /** Performs all ISR work that is due: removes followers, adds followers, and ends expired waits. */
   reviewIsr(): void
 }
 

@@ -44,7 +44,7 @@ export class CatchUpLimiter {
       this.#hold(throttle, session)
       return 0
     }
-    // Add the newly produced bytes. Without them, each round trip would carry less data than producers write.
+    // Add the newly produced bytes. Otherwise each round trip would carry less data than producers write in that time.
     const freshBytes = throttles.includes(this.#context.throttles.leader) ? 0 : session.freshBytes
     return Math.min(most, freshBytes + Math.max(PIECE_BYTES_MIN, Math.ceil((rate * PIECE_MS) / 1000)))
   }

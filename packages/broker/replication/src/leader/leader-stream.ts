@@ -30,7 +30,7 @@ export class LeaderStream {
   readonly #host: LeaderStreamHost
   readonly #stream: LeadStream
   readonly #sessions = new Map<number, PushSession>()
-  /** Requests that carry newer metadata than this broker has, by partition. `#parkedAt` maps handles to partitions. */
+  /** The requests whose metadata is newer than this broker's, by partition. `#parkedAt` maps handles to partitions. */
   readonly #parked = new Map<string, FollowPartition>()
   readonly #parkedAt = new Map<number, string>()
   readonly #pusher: Pusher
@@ -42,7 +42,7 @@ export class LeaderStream {
   #servesConsumers = false
   /** Whether the follower echoes the timestamps of this broker's messages. Earlier versions do not. */
   #echoes = false
-  /** When the follower last confirmed that it receives this broker's messages. */
+  /** When the follower last confirmed that it was receiving this broker's messages. */
   #confirmedMs: number | undefined
   /** Whether this is, or was, the follower's current stream. */
   #isIntroduced = false

@@ -14,8 +14,8 @@ import { type HeldRead, readBehind } from './read-behind.ts'
 import { restartFollower } from './restart-follower.ts'
 
 /**
- * A push that has been unacknowledged for this long no longer counts against the window. The follower may have a
- * hanging log dir or may be throttling some partitions, and neither must block its other partitions.
+ * If a push is unacknowledged for this long, it no longer counts against the window. The follower may have a hanging
+ * log dir or may be throttling some partitions. In both cases, its other partitions must not be blocked.
  */
 const OVERDUE_MS = 1000
 
@@ -70,7 +70,7 @@ export class Pusher implements SessionOwner {
   readonly #inFlight = new Set<PushSession>()
   /** Sessions that are sending a push in parts. They bypass the window, since only a complete push is acknowledged. */
   readonly #inParts = new Set<PushSession>()
-  /** Sessions that have nothing to send but a new high watermark. The update waits to be piggybacked on records. */
+  /** Sessions that have only a new high watermark to send. The update waits to be piggybacked on records. */
   readonly #lingering = new Set<PushSession>()
   /** Sessions whose next push would follow the last one too closely. */
   readonly #spaced = new Set<PushSession>()
@@ -96,7 +96,7 @@ export class Pusher implements SessionOwner {
     })
   }
 
-  /** Delays new records to batch them while the follower is busy, since they would wait for its next flush anyway. */
+  /** Delays and batches new records while the follower is busy, since they would wait for its next flush anyway. */
   wake(session: PushSession): void {
     this.#dirty.add(session)
     if (this.#inFlight.size === 0) this.#pump.scheduleNow()
@@ -177,7 +177,7 @@ export class Pusher implements SessionOwner {
     if (this.#inParts.size > 0 && this.#stream.writable) this.#pump.ask()
   }
 
-  /** Schedules a check for overdue pushes. Called when the window, or the half available for catch-up, is full. */
+  /** Schedules a check for overdue pushes. Called when either the whole window or its catch-up half is full. */
   #awaitOverdue(): void {
     if (this.#awaitsOverdue) return
     this.#awaitsOverdue = true
@@ -240,7 +240,7 @@ export class Pusher implements SessionOwner {
     return forDistance === 0 || this.#isPacedByFollower(session) ? pushesAheadMax : pushesAheadMax + forDistance
   }
 
-  /** A follower throttles by delaying acknowledgements, which only works with few pushes in flight (KIP-73). */
+  /** A follower throttles by delaying acknowledgements, which works only if few pushes are in flight (KIP-73). */
   #isPacedByFollower({ partition: { leader, settings, index } }: PushSession): boolean {
     const { follower } = this.#stream
     const throttled = settings['follower.replication.throttled.replicas']

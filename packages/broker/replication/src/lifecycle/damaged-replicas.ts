@@ -57,7 +57,7 @@ export class DamagedReplicas {
     this.#ports.alterPartition.submit(withdrawal)
   }
 
-  /** True if the replica was withdrawn and another broker leads in that epoch or later. It may then restart empty. */
+  /** Whether the replica may restart empty: it was withdrawn, and another broker leads in that epoch or later. */
   mayStartEmpty(partition: Partition): boolean {
     const damaged = this.#damaged.get(partition)
     const { leader, leaderEpoch } = partition.metadata

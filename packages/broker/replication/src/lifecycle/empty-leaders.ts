@@ -46,7 +46,7 @@ export class EmptyLeaders {
     else if (isr.length > 1 || leaderEpoch === firstEpoch) this.#complete.add(partition)
   }
 
-  /** Decides whether an elected replica can lead now, must wait for `onResponse`, or must prepare its log first. */
+  /** Decides whether an elected replica can lead now. If not, it must wait for `onResponse` or prepare its log. */
   nextStep(partition: Partition, log: PartitionLog): 'lead' | 'wait' | (() => Promise<void>) {
     const lookup = this.#lookups.get(partition)
     if (lookup === undefined) {

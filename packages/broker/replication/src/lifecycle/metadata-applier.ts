@@ -63,9 +63,9 @@ export class MetadataApplier {
   }
 
   /**
-   * Starts once the metadata contains this process's registration. Earlier metadata is outdated. By acting on it, the
-   * broker could resume an earlier process's leadership, or delete a replica that was moved away and then moved back.
-   * (B1, B8)
+   * Starts once the metadata contains this process's registration. Earlier metadata is outdated. If the broker acted on
+   * it, the broker could resume an earlier process's leadership, or delete a replica that was moved away and then moved
+   * back. (B1, B8)
    */
   #maybeBegin(): void {
     const { context, lifecycle } = this.#ports

@@ -156,7 +156,7 @@ export class PartitionLifecycle implements PartitionHost {
     this.#next.runNow(partition)
   }
 
-  /** Makes every partition leave its role. Resolves when no log operation is in progress. */
+  /** Makes all replicas stop leading or following. Resolves when no log operation is in progress. */
   async close(): Promise<void> {
     this.#closed = true
     const { partitions } = this.#ports

@@ -17,7 +17,7 @@ export function restartOf(image: MetadataImage, log: PartitionLog): (() => Promi
   return restartAt(log, start)
 }
 
-/** Empties a log and restarts it where the bucket's records end. Those records exist only in the bucket. */
+/** Empties a log and restarts it after the last record in the bucket. The earlier records exist only in the bucket. */
 export function restartAt(log: PartitionLog, { startOffset, endOffset, epochs }: PartitionOrigin): () => Promise<void> {
   const prefix = {
     endOffset: Offset(endOffset),

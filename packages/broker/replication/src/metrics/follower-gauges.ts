@@ -35,7 +35,7 @@ function lagsByFollower(partitions: HostedPartitions): Map<BrokerId, number> {
   return lags
 }
 
-/** Returns undefined for the leader. A follower that has not reported yet is assumed to lag by the entire log. */
+/** Returns undefined for the leader. If a follower has not reported yet, its lag is assumed to be the entire log. */
 function lagOf({ leader, log }: Partition, id: BrokerId): number | undefined {
   const follower = leader?.follower(id)
   if (follower === undefined || log === undefined) return undefined

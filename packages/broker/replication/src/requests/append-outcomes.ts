@@ -36,7 +36,7 @@ export function refusedAppend(
   }
 }
 
-/** The outcome if this leader has probably been replaced. Any record it accepted would be lost, even with acks=1. */
+/** The outcome if this leader has probably been replaced. Any new record would be lost, even with acks=1. */
 export function cutOffOutcome({ name }: Partition): AppendOutcome {
   const message = `This broker is cut off from the controller and from replicas of ${name}: refresh metadata from another broker`
   return refusedAppend(ErrorCode.NOT_LEADER_OR_FOLLOWER, message)

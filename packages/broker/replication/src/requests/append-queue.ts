@@ -27,7 +27,7 @@ export class AppendQueue<Append> {
     this.#waiting.set(partition, waiting)
     await preparation
     this.#waiting.delete(partition)
-    // If one of these appends also needs preparation, the rest wait again, in the same order.
+    // If one of these appends also needs preparation, the remaining appends wait again in the same order.
     for (const append of waiting) this.#append(append)
   }
 }

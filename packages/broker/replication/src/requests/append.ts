@@ -139,7 +139,7 @@ export class Appender {
     return this.#completeRejected(append, refusedAppend(code, message, { recordErrors }))
   }
 
-  /** Rejects an entry. If the producer will retry it, later batches are kept from overtaking it. */
+  /** Rejects an entry. If the producer will retry the entry, later batches are not allowed to overtake it. */
   #completeRejected({ request, entry, produce, index }: EntryAppend, outcome: AppendOutcome): undefined {
     if (request.origin === 'client' && errorInfo(outcome.errorCode).retriable) this.#partitions.postpone(entry)
     produce.answer(index, outcome)
@@ -212,7 +212,7 @@ export class DelayedProduce implements Expiring {
     this.#finish()
   }
 
-  /** Completes the entry when `queue` passes `offset`. */
+  /** Completes the entry when the position of `queue` passes `offset`. */
   wait(queue: OffsetWaits, offset: Offset, wait: AppendWait): void {
     this.#waits.push(wait)
     queue.add(offset, wait)
@@ -220,7 +220,7 @@ export class DelayedProduce implements Expiring {
     if (this.#expired) wait.expire()
   }
 
-  /** Called once all entries have been passed to their partitions. From now on, the request may complete. */
+  /** Called once all entries have been passed to their partitions. The request cannot complete before this call. */
   seal(): void {
     this.#sealed = true
     this.#finish()
@@ -247,7 +247,7 @@ interface AppendEnds {
   readonly expired: () => AppendOutcome
 }
 
-/** One entry of a produce request, which waits until its records are durable. */
+/** One entry of a produce request. The entry waits until its records are durable. */
 export class AppendWait implements OffsetWait {
   readonly #produce: DelayedProduce
   readonly #index: number
@@ -283,7 +283,7 @@ export class AppendWait implements OffsetWait {
     this.#queue.noteOver()
   }
 
-  /** Ends the wait, because a producer with pending requests sends nothing more and does not look for a new leader. */
+  /** Ends the wait. While a producer has pending requests, it neither sends more nor looks for a new leader. */
   stalled(): void {
     if (this.#isFromClient) this.expire()
   }

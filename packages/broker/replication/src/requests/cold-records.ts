@@ -26,7 +26,7 @@ export type ColdRecordsOf = (log: PartitionLog) => ColdRecords | undefined
 /**
  * Looks up a partition's tiered records that predate a leader epoch. Returns undefined if there are none. A required
  * lookup is retried until it succeeds or is aborted. An optional lookup returns undefined if tiered storage fails or is
- * slow. Never rejects.
+ * slow. The promise never rejects.
  */
 export type TierRemainsOf = (
   log: PartitionLog,

@@ -36,7 +36,7 @@ export function planFetch(
     if (divergingEpoch !== undefined) return answer(fetched(log, noRecords, divergingEpoch))
     if (!isInRange) return answer(outOfRange(partitions, found, entry.fetchOffset))
     if (entry.fetchOffset < log.localStartOffset) return { kind: 'cold', found, limit: readableEnd(log, readCommitted) }
-    // Do not redirect for tiered offsets, because a follower may already have deleted its local copy.
+    // Do not redirect a fetch for a tiered offset, because the follower may already have deleted its local copy.
     const mayRedirect = entry.fetchOffset >= log.tierEndOffset
     const nearest =
       followerReads && mayRedirect ? nearestFollower(role, entry.fetchOffset, followerReads.isNear) : undefined
@@ -55,10 +55,10 @@ export function planFetch(
 const answer = (outcome: FetchOutcome): FetchPlan => ({ kind: 'answer', outcome })
 
 /**
- * A follower's response when only the leader knows whether there is more data. Kafka returns OFFSET_OUT_OF_RANGE for an
- * offset that the follower does not have, but clients handle that error badly. kafkajs resets to the earliest or latest
- * offset, librdkafka does the same below the log start offset, and sarama stops the consumer. The error code used here
- * sends all of them back to the leader, like the Java consumer.
+ * Returns a follower's response when only the leader knows whether there is more data. Kafka returns
+ * OFFSET_OUT_OF_RANGE for an offset that the follower does not have, but clients handle that error badly. kafkajs
+ * resets to the earliest or latest offset, librdkafka does the same below the log start offset, and sarama stops the
+ * consumer. The error code used here makes all of them return to the leader, as the Java consumer does.
  */
 function askLeader(partitions: HostedPartitions, { partition }: Readable): FetchOutcome {
   return refusedFetch(partitions.refuse(partition, ErrorCode.NOT_LEADER_OR_FOLLOWER))

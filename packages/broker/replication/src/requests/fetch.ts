@@ -35,14 +35,14 @@ export class Fetcher {
     return () => fetch.stop()
   }
 
-  /** Completes a satisfied fetch at the end of the event-loop iteration, to include records that arrive by then. */
+  /** Completes a satisfied fetch at the end of the event-loop iteration. Records that arrive by then are included. */
   completeSoon(fetch: DelayedFetch): void {
     this.#ready.add(fetch)
     this.#completeReady.ask()
   }
 
   /**
-   * Returns the set of fetches to complete when these records arrive. If each fetch chained on the promise instead, the
+   * Returns the set of fetches that are waiting for these records. If each fetch chained on the promise instead, the
    * fetch and its response would stay in memory until the records arrived.
    */
   waitingFor(coming: Promise<void>): Set<DelayedFetch> {
@@ -103,7 +103,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
     this.#coming?.forEach((coming) => this.#fetcher.waitingFor(coming).add(this))
   }
 
-  /** Whether there is too little to read, and no error to report. */
+  /** Whether the fetch has too little to read and has no error to report. */
   #mustWait(): boolean {
     const { maxWaitMs, minBytes, entries } = this.#request
     if (entries.length === 0 || (maxWaitMs <= 0 && this.#fetcher.context.coldRecordsOf === undefined)) return false
@@ -122,7 +122,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
       : this.#available < Math.max(1, minBytes)
   }
 
-  /** Records still loading from tiered storage count as unavailable, so that they do not delay other partitions. */
+  /** Records that are still loading from tiered storage count as unavailable, so they do not delay other partitions. */
   #waitsForTier({ fetchOffset }: FetchEntry, { log }: Readable): boolean {
     const cold = this.#fetcher.context.coldRecordsOf?.(log)
     const coming = cold?.prepare(fetchOffset)

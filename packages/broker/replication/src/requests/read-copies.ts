@@ -35,7 +35,7 @@ async function readCopy(partitions: HostedPartitions, entry: FetchEntry, bytesLe
     const options = { maxBytes: Math.min(entry.maxBytes, bytesLeft), upTo, minOneBatch: true }
     return fetched(log, (await log.read(fetchOffset, options)).records)
   } catch {
-    // Either retention or a truncation removed the records, or the disk failed. The log reports disk failures.
+    // Either the disk failed, which the log reports, or the records were removed by retention or truncation.
     return refusedFetch({ errorCode: ErrorCode.KAFKA_STORAGE_ERROR, leaderHint: undefined })
   }
 }

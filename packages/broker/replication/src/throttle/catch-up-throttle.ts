@@ -6,7 +6,7 @@ import { Throttle } from './throttle.ts'
 const INTERVAL_MS = 1000
 /** Catch-up is considered finished after this many intervals without traffic. */
 const IDLE_INTERVALS = 10
-/** How often the latency baseline is renewed. Otherwise an earlier latency peak would mask the impact of catch-up. */
+/** How often the latency baseline is renewed. An old latency peak would otherwise mask the impact of catch-up. */
 const USUAL_MS = 15_000
 
 /** Limits the rate at which this broker sends to followers that are catching up. This protects producers. */
@@ -44,7 +44,7 @@ export class CatchUpThrottle extends Throttle {
     super.spend(bytes)
     this.#sentBytes += bytes
     if (this.#interval !== undefined) return
-    // Use the requests before this catch-up as the baseline.
+    // The baseline comes from the requests that preceded this catch-up.
     this.#latency.judge({ learn: true })
     this.#idleIntervals = 0
     this.#measure()

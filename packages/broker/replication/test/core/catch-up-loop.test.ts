@@ -46,7 +46,7 @@ test.each([
   ['a slow disk', 60 * MB, 1000],
   ['few producers', 200 * MB, 50]
 ])(
-  'with %s, catch-up makes progress and at most roughly doubles the produce latency',
+  'with %s, catch-up makes progress, and produce latency rises to no more than about twice its usual value',
   (_, capacity, requestsPerSecond) => {
     for (let seed = 1; seed <= 2; seed++) {
       const { slower, bytesPerSecond } = copyBeside({ capacity, requestsPerSecond, seconds: 120, seed })

@@ -22,9 +22,9 @@ describe('the latency baseline', () => {
   })
 
   test.each([
-    ['is not exceeded if one request in a hundred takes more than twice as long', 1, 25, false],
-    ['is exceeded if two requests in a hundred take more than twice as long', 2, 25, true],
-    ['is not exceeded if many requests take almost twice as long', 30, 18, false]
+    ['is not exceeded if only one request in a hundred takes more than twice the usual time', 1, 25, false],
+    ['is exceeded if two requests in a hundred take more than twice the usual time', 2, 25, true],
+    ['is not exceeded if many requests take almost twice the usual time', 30, 18, false]
   ])('%s', (_, count, ms, isSlow) => {
     const latency = quiet()
     observe(latency, 100 - count, 2)
@@ -73,7 +73,7 @@ describe('the latency baseline', () => {
 })
 
 describe('the catch-up rate', () => {
-  test('is halved while produce latency is high, and grows by 10 percent while catch-up uses all of it', () => {
+  test('is halved while produce latency is high, and grows by 10 percent while the full rate is in use', () => {
     const pace = new CatchUpPace(2 ** 63)
     const first = pace.bytesPerSecond
     pace.adjust(true, first)
@@ -99,7 +99,7 @@ describe('the catch-up rate', () => {
     expect(pace.isLeast).toBe(false)
   })
 
-  test('is capped at the configured limit and returns to its previous value when the limit is raised', () => {
+  test('is capped at the configured limit, and returns to its previous value when the limit is raised', () => {
     const pace = new CatchUpPace(2 ** 63)
     const first = pace.bytesPerSecond
     pace.bytesPerSecondMax = MB

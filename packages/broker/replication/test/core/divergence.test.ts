@@ -89,7 +89,7 @@ describe('compareLogs handles', () => {
       { kind: 'reset', startOffset: 50 }
     ],
     [
-      "a follower that has older epochs and ends at the leader's log start offset, possibly inside a batch",
+      "a follower that has older epochs and ends at the leader's log start offset, even in the middle of a batch",
       log([[4, 50]], 90, 50),
       follower(1, 50),
       { kind: 'reset', startOffset: 50 }

@@ -86,7 +86,7 @@ describe('a follower that is about to join the ISR', () => {
     expect(leader.awaitJoin(three, lag(16_100, 100), allActive)).toBe(true)
   })
 
-  test('may have a backlog, but then holds back the high watermark only after its lag has stayed below 1 s for 3 s', () => {
+  test('holds back the high watermark despite a backlog, but only after its lag has stayed below 1 s for 3 s', () => {
     const leader = leaderWithLaggard()
     const begun = [1, 2, 3, 4, 5, 6, 7].map((step) => {
       const nowMs = 10_100 + 500 * step
@@ -216,7 +216,7 @@ describe('joining the ISR', () => {
     })
   })
 
-  test("P12, B20: reaching a new leader's high watermark is not enough to join, because that value may be stale", () => {
+  test("P12, B20: a follower cannot join just by reaching a new leader's high watermark, which may be stale", () => {
     const leader = leaderOf([one, two], { end: 8 })
     attach(leader, three, 7)
     expect(leader.proposeExpand(below(6), allActive, self)).toBeUndefined()

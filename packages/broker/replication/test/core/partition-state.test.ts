@@ -35,7 +35,7 @@ describe('the role of a replica', () => {
     expect(leading(5).classify(metadata(one, 5, 5))).toBe('unchanged')
   })
 
-  test('is a new leadership in each new epoch, even if the leader stays the same', () => {
+  test('a leader starts a new leadership in each new epoch, even if it was already the leader', () => {
     expect(leading(5).classify(metadata(one, 6))).toBe('become leader')
     expect(leading(5).classify(metadata(NO_BROKER, 6))).toBe('become follower')
   })

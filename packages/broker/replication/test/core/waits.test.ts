@@ -44,7 +44,7 @@ describe('offset waits', () => {
     expect(story).toEqual(['3 reached'])
   })
 
-  test('a wait that has ended early is neither notified nor retained', () => {
+  test('a wait that ends early gets no notification and is not kept in memory', () => {
     const story: string[] = []
     const waits = new OffsetWaits()
     for (let offset = 1; offset <= 1000; offset++) {

@@ -4,7 +4,7 @@ import { replicationMetrics } from '../../src/index.ts'
 import { recordingMetrics } from '../support/recording-metrics.ts'
 import { p0, SimCluster, topic, topicId } from '../support/sim-cluster.ts'
 
-test('a partition being reassigned is not under-replicated, and its copy traffic is counted separately', async () => {
+test('a partition does not count as under-replicated during a reassignment, and its copy traffic is counted separately', async () => {
   const { metrics, values, scrape } = recordingMetrics()
   // All brokers write their gauges to the same registry, so the leader must be the broker that writes last.
   const cluster = await SimCluster.start({ brokers: 3, replicas: [3, 1], metrics })

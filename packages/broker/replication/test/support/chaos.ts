@@ -72,7 +72,7 @@ export class Chaos {
     ]
   }
 
-  /** Each seed gets its own mix of faults. Most are rare or disabled, so that the others hit a healthy cluster. */
+  /** Each seed gets its own mix of faults. Most faults are rare or disabled, so that the rest hit a healthy cluster. */
   #someFaults(): Happening[] {
     const faults: Happening[] = [
       { weight: 5, name: 'crash', run: () => this.#crash() },
@@ -98,7 +98,7 @@ export class Chaos {
     return [...this.cluster.nodes.values()].filter((node) => node.alive && node.booted)
   }
 
-  /** Tasks of one process run in order, while tasks of different processes interleave arbitrarily. */
+  /** The tasks of one process run in order. The tasks of different processes interleave arbitrarily. */
   #runTask(): void {
     const { deferred } = this.cluster.time
     const owners = [...new Set(deferred.map(({ owner }) => owner))]

@@ -1,6 +1,6 @@
 import type { MetricDefinition, Metrics } from '@gregor/base'
 
-/** Records metrics by name. Counters are summed over all brokers, and gauges keep their last value. */
+/** Collects metrics by name. Counters are summed over all brokers, and gauges keep their last value. */
 export function recordingMetrics(): { metrics: Metrics; values: Map<string, number>; scrape: () => void } {
   const values = new Map<string, number>()
   const scrapers: (() => void)[] = []

@@ -69,7 +69,7 @@ export class SimNode {
   #manager: ReplicaManager | undefined
   brokerEpoch = BrokerEpoch(-1)
   alive = true
-  /** The metadata indexes at which every partition had taken its role. */
+  /** Each metadata index at which all partitions had assumed their roles. */
   readonly settledAt: number[] = []
 
   constructor(id: BrokerId, world: NodeWorld, fileSystem: MemoryFileSystem = memoryFileSystem()) {

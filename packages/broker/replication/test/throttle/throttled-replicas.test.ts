@@ -34,13 +34,13 @@ async function expectThrottled(cluster: SimCluster): Promise<void> {
   expect(cluster.log(3).logEndOffset).toBe(RECORDS)
 }
 
-test('leader.replication.throttled.rate, leader.replication.throttled.replicas: limit what a leader sends', async () => {
+test('leader.replication.throttled.rate, leader.replication.throttled.replicas: limit the rate at which a leader sends records', async () => {
   const cluster = await behind({ 'leader.replication.throttled.rate': 200_000 })
   cluster.setSettings(topic, { 'leader.replication.throttled.replicas': ['0:1'] })
   await expectThrottled(cluster)
 })
 
-test('follower.replication.throttled.rate, follower.replication.throttled.replicas: limit what a follower copies', async () => {
+test('follower.replication.throttled.rate, follower.replication.throttled.replicas: limit the rate at which a follower copies records', async () => {
   const cluster = await behind({ 'follower.replication.throttled.rate': 200_000 })
   cluster.setSettings(topic, { 'follower.replication.throttled.replicas': ['0:3'] })
   await expectThrottled(cluster)

@@ -78,7 +78,7 @@ export class MessagePipe {
     this.#direct?.resume()
   }
 
-  /** Discards further messages. They must still be read, or the stream would never close. */
+  /** Discards further messages. They must still be read, because otherwise the stream would never close. */
   discard(): void {
     this.#discards = true
     this.#call.resume()
@@ -101,7 +101,7 @@ export class MessagePipe {
   }
 }
 
-/** The private fields through which a grpc-js call refers to the layer below it, on clients and servers. */
+/** The private fields that link a grpc-js call to the layer below it. They exist on both clients and servers. */
 interface Layer {
   readonly http2Stream?: object
   readonly stream?: object

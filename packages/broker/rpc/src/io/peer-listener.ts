@@ -42,7 +42,7 @@ export interface PeerListener {
 }
 
 /**
- * Accepts connections, and hands over those whose first bytes match a peer protocol. Only these bytes are read here.
+ * Accepts connections and hands over each one whose first bytes match a peer protocol. Only these bytes are read here.
  * The new owner reads the rest from the socket.
  *
  * If none of the host's addresses can be bound, the promise rejects with the error for the first address.

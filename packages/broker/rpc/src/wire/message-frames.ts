@@ -66,7 +66,7 @@ class ChunkWriter extends WireWriter {
   }
 }
 
-/** Splits a byte stream into messages. A message is copied only if it spans chunks, and is otherwise a view. */
+/** Splits a byte stream into messages. A message that spans chunks is copied. Any other message is a view. */
 export class MessageSplitter {
   /** If true, a message is valid only until `onMessage` returns, and its buffer is then reused. */
   reusesBuffers = false
@@ -83,7 +83,7 @@ export class MessageSplitter {
     this.#messageBytesMax = messageBytesMax
   }
 
-  /** Emits the messages that `chunk` completes. Returns an error description if the stream has become unreadable. */
+  /** Emits each message that ends in `chunk`. Returns an error description if the stream has become unreadable. */
   push(chunk: Buffer, onMessage: (message: Buffer) => void): string | undefined {
     let at = 0
     while (chunk.length - at >= this.#missingBytes) {
@@ -131,5 +131,5 @@ export class MessageSplitter {
   }
 }
 
-/** What `MessageSplitter` reports for a compressed message. Nodes do not compress. */
+/** The error that `MessageSplitter` reports for a compressed message. Nodes never compress messages. */
 export const compressedMessage = 'a compressed message'

@@ -134,7 +134,7 @@ describe('nodes with certificates', () => {
       () => securedBy(authority.issue('/CN=node', { usage: 'serverAuth' }).file),
       /is not valid for client authentication/
     ]
-  ])('reject %s for every service, and log the reason', async (_, stranger, why) => {
+  ])('all services reject %s and log the reason', async (_, stranger, why) => {
     const used: string[] = []
     const handlers = Object.fromEntries(
       ['raft', 'session', 'follow', 'call'].map((name) => [name, () => void used.push(name)])

@@ -6,7 +6,7 @@ import { cleanUp, collect, connectTo, deferred, startMute, startNode, startProxy
 // All timeouts are far longer than the test timeout, so that only the event under test can end a stream.
 const patient = { keepaliveTimeMs: 600_000, keepaliveTimeoutMs: 600_000, connectTimeoutMs: 600_000 }
 
-/** Returns handlers that send a greeting on each stream. Also returns a record of how those streams ended. */
+/** Returns handlers that send a greeting on each stream. Also reports how those streams ended. */
 function greeter() {
   const ends: Promise<StreamEnd>[] = []
   const greet = (stream: PeerStream<{ heartbeat?: never }, unknown>): void => {
@@ -57,7 +57,7 @@ describe('the loss of a peer', () => {
     await before.arrived(1)
     await first.server.close()
     await before.ended
-    // Enough failures to drive an exponential backoff to several seconds.
+    // These failures would be enough to increase an exponential backoff to several seconds.
     for (let attempt = 0; attempt < 12; attempt++) {
       expect(await collect(connection.session()).ended).toMatchObject({ kind: 'broken' })
     }
@@ -92,7 +92,7 @@ describe('the loss of a peer', () => {
     expect(failure).toMatchObject({ kind: 'deadline' })
   })
 
-  test('takes longer to declare on an established connection, because the peer might just be busy', async () => {
+  test('takes longer to detect on an established connection, because the peer might just be busy', async () => {
     const { handlers } = greeter()
     const { port } = await startNode({ nodeId: 1, limits: patient, handlers })
     const proxy = await startProxy(port)

@@ -64,7 +64,7 @@ describe('a stream between two nodes', () => {
     expect((await atLeader.arrived(300)).map(({ brokerEpoch }) => brokerEpoch)).toEqual(epochs)
   })
 
-  test('breaks if the peer has a higher size limit and sends a message that exceeds ours', async () => {
+  test('breaks if the peer sends a message that is within its own size limit but exceeds ours', async () => {
     const follow = (stream: LeaderEnd) => void stream.send(push(1, Buffer.alloc(2000)))
     const { port } = await startNode({ nodeId: 1, handlers: { follow } })
     const follower = connectTo({ from: 2, to: 1, port, limits: { messageBytesMax: 1000 } }).follow()
@@ -139,7 +139,7 @@ describe('a stream between two nodes', () => {
     expect(await collect(leader).ended).toMatchObject({ kind: 'closed' })
   })
 
-  test('breaks without affecting anything else if a message exceeds the limit', async () => {
+  test('breaks if a message exceeds the limit, but nothing else is affected', async () => {
     const { follower, leader } = await followStream({ messageBytesMax: 1000 })
     const [atLeader, atFollower] = [collect(leader), collect(follower)]
     expect(leader.send(push(1, Buffer.alloc(1001)))).toBe(false)
@@ -166,7 +166,7 @@ describe('a stream between two nodes', () => {
     expect(trailers['grpc-status']).toBe('12')
   })
 
-  test('ends immediately when its connection is closed, and a closed connection opens no new streams', async () => {
+  test('ends immediately when its connection is closed, and cannot be reopened on that connection', async () => {
     const { connection, follower, leader } = await followStream()
     const atLeader = collect(leader)
     connection.close()

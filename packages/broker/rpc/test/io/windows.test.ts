@@ -70,7 +70,7 @@ describe('calls and Raft messages', () => {
     ['a request', (connection) => void connection.call({ forward: { body } }, patience).catch(() => {})],
     ['a snapshot', (connection) => void connection.raft({ large: true }).send(chunk(body))]
   ]
-  test.each(large)('are not blocked by %s that is stuck', async (_, send) => {
+  test.each(large)('are not blocked when %s is stuck', async (_, send) => {
     const accepted: PeerStream<RaftBatch, RaftBatch>[] = []
     const call = async () => ({ leaderId: 3 })
     const { port } = await startNode({ nodeId: 1, handlers: { call, raft: (stream) => void accepted.push(stream) } })

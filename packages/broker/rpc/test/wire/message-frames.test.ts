@@ -33,7 +33,7 @@ describe('frameMessage', () => {
 
 describe('MessageSplitter', () => {
   test.each([false, true])(
-    'with reusesBuffers=%s, delivers large messages intact and reuses only as allowed',
+    'with reusesBuffers=%s, delivers large messages intact and reuses buffers only if allowed',
     (reuses) => {
       const messages = [70_000, 16_384, 1, 300_000].map((size) => Buffer.alloc(size, `${size} `))
       const bytes = Buffer.concat(messages.map(prefixed))

@@ -48,7 +48,7 @@ describe('WireWriter', () => {
     )
   })
 
-  test('encodes any safe integer as sint64 as protobufjs does, and predicts its size', () => {
+  test('encodes any safe integer as a sint64 in the same way as protobufjs, and predicts its size', () => {
     fc.assert(
       fc.property(long, (value) => {
         const bytes = written(sizeSint64(value), (w) => w.sint64(value))

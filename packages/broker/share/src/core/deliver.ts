@@ -7,7 +7,7 @@ import type { Now } from './now.ts'
 import type { ShareState } from './share-state.ts'
 
 export interface Delivered {
-  /** Runs of consecutive, complete batches. Each has some acquired records. The client skips the other records. */
+  /** Runs of consecutive, complete batches. Each batch has some acquired records. The client skips the rest. */
   readonly batches: Buffer[]
   readonly acquired: AcquiredRange[]
   bytes: number
@@ -24,7 +24,7 @@ export interface Read extends Pick<FetchOutcome, 'records' | 'aborted'> {
 /** The maximum uncompressed bytes inspected per step, unless a single batch is larger. */
 const INSPECTED_BYTES_MAX = 1024 * 1024
 
-/** Why the leader is not reading new records. `isLowOnMemory` means the windows have used up their budget. */
+/** Returns why the leader is not reading new records. `isLowOnMemory` means that the window budget is used up. */
 export function stallOf(state: ShareState, isLowOnMemory: boolean): SharePartitionReport['stall'] {
   const { window, rules } = state
   if (state.locksLeft <= 0) return 'locks'

@@ -18,7 +18,7 @@ export class Delivery {
   readonly holder: Holder
   #limits: DeliveryLimits
   #records = 0
-  /** If the records have failed so often that they are delivered in small groups, this is their delivery count. */
+  /** The delivery count of the records, if they have failed so often that they are delivered in small groups. */
   #suspectCount: number | undefined
 
   constructor(holder: Holder, limits: DeliveryLimits) {

@@ -45,7 +45,7 @@ export class RecordRange implements OffsetRange {
   lock: Lock | undefined = undefined
   /** The value of the `expires-at` header. */
   expiresWallMs: number | undefined = undefined
-  /** For a scheduled record, the time from which retention measures the record's age. */
+  /** For a scheduled record, the time from which its age is measured for retention. */
   writtenWallMs: number | undefined = undefined
   /** The hash of the record's key. Set only on single-record ranges, while the record is in that key's queue. */
   key: number | undefined = undefined

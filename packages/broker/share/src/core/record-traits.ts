@@ -37,7 +37,7 @@ export const UNPACKED_BYTES_MAX = 32 * 1024 * 1024
 
 const DELIVER_AT = Buffer.from('deliver-at')
 const EXPIRES_AT = Buffer.from('expires-at')
-/** This header marks a dead letter. Its time headers are ignored, because they may have caused the original failure. */
+/** Marks a dead letter. A dead letter's time headers are ignored, as they may have caused the original failure. */
 const DEAD_LETTER_OFFSET = Buffer.from('__dlq.errors.offset')
 
 /**

@@ -1,6 +1,6 @@
 import type { RecordRange } from './record-range.ts'
 
-/** How long before its possible deletion a record is abandoned. The margin is capped at half the retention time. */
+/** A record is abandoned this long before it could be deleted. The margin is at most half the retention time. */
 const MARGIN_MS = 3_600_000
 
 /**
@@ -18,12 +18,12 @@ export class RetentionWatch {
     this.#retentionMs = retentionMs
   }
 
-  /** Returns whether a record must be abandoned now. If it must be abandoned later, schedules a check for that time. */
+  /** Returns whether a record must be abandoned now. If that time is still in the future, schedules a check. */
   isLost({ writtenWallMs }: RecordRange, dueWallMs: number, nowWallMs: number): boolean {
     const deletedWallMs = writtenWallMs! + this.#retentionMs
     if (dueWallMs <= deletedWallMs) return false
     const marginMs = Math.min(MARGIN_MS, this.#retentionMs / 2)
-    // Each check scans all scheduled records, so also abandon those that would soon need another check.
+    // Each check scans all scheduled records, so also abandon the records that would soon need another check.
     if (deletedWallMs - 1.5 * marginMs <= nowWallMs) return true
     this.nextWallMs = Math.min(this.nextWallMs, deletedWallMs - marginMs)
     return false

@@ -111,7 +111,7 @@ export class ShareState {
     return deleted
   }
 
-  /** Deleted records get an empty dead letter if they were scheduled. The rest, possibly millions, are only counted. */
+  /** Scheduled records get an empty dead letter when deleted. The others, possibly millions, are only counted. */
   #dropBelow(logStartOffset: number): number {
     const { window, position } = this
     this.#logStartOffset = logStartOffset
@@ -125,7 +125,7 @@ export class ShareState {
     return scheduled + others
   }
 
-  /** If there is no dead-letter topic, a scheduled record keeps waiting, because it might never be deleted. */
+  /** If there is no dead-letter topic, a scheduled record keeps waiting, because retention might never delete it. */
   setRetention(retentionMs: number): void {
     this.retention.setRetention(this.rules.deadLetterTopic === undefined ? Infinity : retentionMs)
   }
@@ -168,14 +168,14 @@ export class ShareState {
     return { holder, sinceWallMs: now.wallMs, endMs: this.#endOfLock(now), records: 0 }
   }
 
-  /** Whether an unread record at or after `offset` may be locked by a previous leader. */
+  /** Whether an unread record at or after `offset` may still have a lock that a previous leader granted. */
   mayInheritLocks(now: Now, offset = this.position.offset): boolean {
     const { endMs, lastOffset } = this.#inherited
     const isUnread = offset >= this.position.offset && offset <= lastOffset
     return isUnread && now.monotonicMs < endMs && ordersByKey(this.rules)
   }
 
-  /** Locks a newly read record if a lock granted by a previous leader may still be held. Returns true if it does so. */
+  /** Locks a newly read record if a member may still hold a previous leader's lock. Returns true if it does so. */
   inheritLock(range: RecordRange, now: Now): boolean {
     const { endMs } = this.#inherited
     const isNext = range.key !== undefined && this.window.keys.oldest(range.key) === range

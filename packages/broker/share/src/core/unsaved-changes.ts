@@ -31,7 +31,7 @@ export class UnsavedChanges {
     this.#afterwards.push({ range, next })
   }
 
-  /** Re-adds the changes from a failed write. */
+  /** Marks the changes from a failed write as unsaved again. */
   takeBack(failed: UnsavedChanges): void {
     this.#batches = failed.#batches.concat(this.#batches)
     this.#afterwards = failed.#afterwards.concat(this.#afterwards)

@@ -4,7 +4,7 @@ import type { ShareSessions } from '../share-sessions.ts'
 import { QueueMeters } from './queue-meters.ts'
 import { shareMetrics } from './share-metrics.ts'
 
-/** A topic has metric series only while this broker serves one of its partitions to the group. */
+/** A topic has metric series only while this broker serves one of the topic's partitions to the group. */
 export class ShareMeters {
   readonly #metrics: Metrics
   readonly #queues = new Map<string, QueueMeters>()

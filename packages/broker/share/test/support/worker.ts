@@ -42,7 +42,9 @@ export class Worker {
     return response.value.partitions
   }
 
-  /** Fetches and returns the acquired offsets, such as `0-4` or `7`, with `#2` for a second delivery. */
+  /**
+   * Fetches records and returns the acquired offsets, such as `0-4` or `7`. The suffix `#2` marks a second delivery.
+   */
   async take(fetch?: Fetch): Promise<string> {
     const ranges = (await this.answers(fetch)).flatMap(({ acquired = [] }) => acquired)
     return ranges

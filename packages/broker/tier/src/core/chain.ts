@@ -2,7 +2,7 @@ import { LeaderEpoch } from '@gregor/base'
 import type { LogPrefix, PartitionLog } from '@gregor/log'
 import type { TierObject } from './object-keys.ts'
 
-/** The part of an object that a log uses. */
+/** The part of an object that belongs to a log. */
 export interface Link {
   readonly object: TierObject
   readonly fromOffset: number
@@ -32,7 +32,7 @@ export function agreesUpTo(object: TierObject, log: History, epochs?: LogPrefix[
   return Math.min(endOfEpoch(epochs[shared]!.epoch)!, epochs[shared + 1]?.startOffset ?? object.endOffset)
 }
 
-/** Chains objects to cover as many offsets from `startOffset` as possible. Duplicate uploads are skipped. */
+/** Chains objects together to cover as many offsets as possible, starting at `startOffset`. Skips duplicate uploads. */
 export function chainOf(objects: readonly Omit<Link, 'fromOffset'>[], startOffset: number): Link[] {
   const byBase = objects.toSorted(
     (left, right) => left.object.baseOffset - right.object.baseOffset || right.endOffset - left.endOffset

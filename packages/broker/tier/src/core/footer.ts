@@ -13,7 +13,7 @@ export interface IndexEntry {
 export interface Footer extends Omit<LogPrefix, 'endOffset'> {
   /** Sorted by offset. The first batch always has an entry. */
   readonly index: readonly IndexEntry[]
-  /** All aborted transactions that overlap this object, even if they end later. A read thus needs only one object. */
+  /** All aborted transactions that overlap this object, even if they end later. A read then needs no other object. */
   readonly aborted: readonly AbortedTransaction[]
 }
 

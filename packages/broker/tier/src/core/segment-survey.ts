@@ -39,7 +39,7 @@ export class SegmentSurvey {
   maxTimestampMs = -1
   readonly #fromOffset: number
   #position = 0
-  /** The batch being scanned. For `combinedBytes` of its bytes, the upload checksum reuses the batch's own CRC. */
+  /** The batch being scanned. The upload checksum reuses the batch's own CRC for `combinedBytes` bytes. */
   #batch = { offset: 0, leftBytes: 0, crc: 0, wantedCrc: 0, combinedBytes: 0 }
   #nextOffset: number
 

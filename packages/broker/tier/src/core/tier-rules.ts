@@ -31,7 +31,7 @@ export function onlyLocal({ segments, tierEndOffset }: Pick<TwoTiers, 'segments'
     })
 }
 
-/** Returns the log start offset after applying retention. A record that is in both tiers counts once (kafka#22661). */
+/** Returns the log start offset after applying retention. A record in both tiers is counted only once (kafka#22661). */
 export function retainedFrom(
   log: TwoTiers,
   bounds: { readonly logStartOffset: Offset; readonly highWatermark: Offset }

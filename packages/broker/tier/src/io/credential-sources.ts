@@ -74,7 +74,7 @@ async function ofWebIdentity(sources: CredentialSources): Promise<Fields> {
     Version: '2011-06-15',
     RoleArn: required(sources, 'AWS_ROLE_ARN'),
     RoleSessionName: environment['AWS_ROLE_SESSION_NAME'] ?? 'gregor',
-    // Kubernetes replaces the file before its token expires.
+    // Kubernetes replaces the token file before the token expires.
     WebIdentityToken: await readToken(required(sources, 'AWS_WEB_IDENTITY_TOKEN_FILE'))
   })
   const domain = region.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com'

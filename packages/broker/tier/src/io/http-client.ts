@@ -74,7 +74,7 @@ class Exchange {
   /** Wakes the body writer if it is waiting. */
   #wake = (): void => {}
   #isOver = false
-  /** Waiting for the next chunk does not count towards the deadline, because the body may be rate limited. */
+  /** Time spent waiting for a chunk does not count towards the deadline, because the body may be rate limited. */
   #waitsForChunk = false
 
   constructor(outgoing: ClientRequest, request: HttpRequest, timeoutMs: number) {

@@ -78,7 +78,7 @@ export class ChunkCache {
     await Promise.all(chunksOf(object, position, length).map((number) => this.#load(object, number)))
   }
 
-  /** Starts prefetching the range, as far as request slots and cache space allow. */
+  /** Starts prefetching the range, within the limits of the free request slots and cache space. */
   loadAhead(object: TierObject, position: number, length: number): void {
     for (const number of chunksOf(object, position, length)) {
       if (this.#loading.size >= Math.min(AHEAD_FETCHES_MAX, this.bytesMax / CHUNK_BYTES / 4)) return
@@ -172,7 +172,7 @@ export class ChunkCache {
     await this.#open.use(path, 'create', (file) => file.write([bytes], 0))
   }
 
-  /** Evicts unused chunks until the cache is within its size limit and has few enough memory-only chunks. */
+  /** Evicts unused chunks until the cache is within its limits for total size and for memory-only chunks. */
   #evictToFit(): void {
     for (const [name, chunk] of this.#chunks) {
       if (this.#bytes <= this.bytesMax && this.#unwritten <= UNWRITTEN_MAX) return

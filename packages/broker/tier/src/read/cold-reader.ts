@@ -147,14 +147,14 @@ export class ColdReader implements ColdRecords {
     return this.#pause
   }
 
-  /** Backs off. If an object was missing, lists the bucket again, as another may hold its records (redpanda#15422). */
+  /** Backs off. If an object was missing, lists the bucket again to find a replacement (redpanda#15422). */
   async #backOff(listsAgain: boolean): Promise<void> {
     await new Promise<void>((resolve) => void this.#options.services.ports.scheduler.after(FAILURE_PAUSE_MS, resolve))
     if (listsAgain) await this.#list().catch(() => {})
     this.#pause = undefined
   }
 
-  /** Fetches damaged data again, because the object may have been repaired or only the cached copy may be corrupt. */
+  /** Fetches damaged data again. The object may have been repaired, or the damage may be only in the cached copy. */
   async #readIntact(from: number, options: Parameters<ColdRecords['read']>[1]): Promise<LogRead> {
     const { catalog, services } = this.#options
     try {

@@ -32,7 +32,7 @@ export async function findMaxTimestamp(chain: readonly Link[], open: OpenLink): 
   let best: TimestampedOffset | undefined
   for (const link of byTime) {
     if (best !== undefined && link.object.maxTimestampMs <= best.timestampMs) break
-    // The record with the object's largest timestamp may be before the log start offset.
+    // The record that has the largest timestamp in the object may be below the log start offset.
     const found = (await findTimestamp([link], open, link.object.maxTimestampMs)) ?? (await findMaxWithin(link, open))
     if (found !== undefined && found.timestampMs > (best?.timestampMs ?? -1)) best = found
   }

@@ -12,7 +12,7 @@ export class TransientError extends BucketError {
   }
 }
 
-/** The store rejected the credentials, but may accept renewed ones. */
+/** The store rejected the credentials, but it may accept them after they are renewed. */
 export class CredentialsError extends BucketError {
   constructor(message: string) {
     super('forbidden', message)

@@ -8,7 +8,7 @@ import type { TopicPorts } from './ports.ts'
 
 const DELETIONS_MAX = 8
 
-/** Deletes a topic's objects once it is deleted or no longer tiered. After a failover, it resumes from the metadata. */
+/** Deletes the objects of topics that are deleted or no longer tiered. Resumes from the metadata after a failover. */
 export class ObjectDeleter {
   readonly #ports: TopicPorts
   readonly #deletions = new Semaphore(DELETIONS_MAX)

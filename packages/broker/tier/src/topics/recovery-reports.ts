@@ -45,7 +45,7 @@ export interface RestoreReport {
   /** The time of that cluster's last heartbeat, or null if unknown. */
   readonly lastSeenMs: number | null
   readonly topics: readonly RecoveredTopic[]
-  /** That cluster's non-tiered topics: their count and the first few names. Null if unknown. */
+  /** The number of non-tiered topics in that cluster, and the first few of their names. Null if unknown. */
   readonly otherTopics: { readonly count: number; readonly names: readonly string[] } | null
 }
 

@@ -13,7 +13,7 @@ class RestoreRefusedError extends Error {
   override readonly name = 'RestoreRefusedError'
 }
 
-/** A heartbeat older than this means that the cluster is gone, even allowing for clock skew. */
+/** If the last heartbeat is older than this, the cluster is assumed to be gone, even allowing for clock skew. */
 const LONG_SILENT_MS = 5 * 60_000
 /** How long a cluster may take to elect a new controller. During that time, it may miss a heartbeat. */
 const FAILOVER_MS = 10_000

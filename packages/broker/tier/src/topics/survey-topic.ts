@@ -29,7 +29,7 @@ export interface SurveyOptions {
   readonly keepsGaps: boolean
 }
 
-/** Returns one survey per partition. The count exceeds `partitions` if the topic grew after its note was written. */
+/** Returns one survey per partition. There are more than `partitions` if the topic grew after its note was written. */
 export async function surveyTopic(
   bucket: Bucket,
   topicId: TopicId,

@@ -18,11 +18,11 @@ export interface Upload {
   readonly signal: AbortSignal
 }
 
-/** The size of an upload's only buffer (the footer is separate). It is large because each chunk wakes three threads. */
+/** The size of an upload's only buffer, apart from the footer. It is large, as each chunk wakes three threads. */
 const CHUNK_BYTES = 4 * 1024 * 1024
 /** How many bytes are verified per event-loop iteration. */
 const SURVEY_BYTES = 1024 * 1024
-/** Uploads that consume no chunk for this long are aborted. Otherwise disks would fill up unnoticed (aiven#820). */
+/** An upload is aborted if it consumes no chunk for this long. Otherwise disks would fill up unnoticed (aiven#820). */
 const STALL_MS = 120_000
 
 /** Uploads a closed segment as one object. The file is read twice, because the checksum must be sent first. */

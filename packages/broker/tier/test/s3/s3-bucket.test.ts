@@ -254,7 +254,7 @@ describe('failures', () => {
   })
 
   test.each<[string, Answer]>([
-    ['a missing response', silence],
+    ['no response', silence],
     [
       'a very slow response',
       (response) => {

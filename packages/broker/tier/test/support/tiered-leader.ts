@@ -151,7 +151,7 @@ export class TieredLeader {
     await this.log.applyRetention()
   }
 
-  /** Reads the way a fetch does. */
+  /** Reads in the same way as a fetch. */
   async read(from: number, options: Partial<Parameters<ColdRecords['read']>[1]> = {}): Promise<LogRead> {
     const { log } = this
     const wanted = { maxBytes: 1 << 20, upTo: log.highWatermark, minOneBatch: true, ...options }
