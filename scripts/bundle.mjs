@@ -25,7 +25,7 @@ const compiled = (path) => join(root, 'packages', path)
 
 /** These dependencies are not bundled, because their native code comes in a separate package per platform. */
 const beside = Object.keys(require('../package.json').dependencies)
-/** Needed only by grpc-js features that Gregor does not use. */
+/** These modules are needed only by grpc-js features that Gregor does not use. */
 const unused = ['@grpc/proto-loader']
 /** node-forge loads all its modules, but the following ones are not needed for reading key stores. */
 const unusedOfForge = /\/node-forge\/lib\/(?:aesCipherSuites|ed25519|kem|log|pkcs7|ssh|tls)\.js$/
@@ -91,11 +91,11 @@ async function merge(input) {
     sourcemap: true,
     // Strip comments from the bundle. The license texts are collected in licenses.txt instead.
     comments: false,
-    // Mangling variable names reduces the compressed size by a seventh. Line breaks are kept, so stack traces stay
-    // readable.
+    // Mangling variable names reduces the compressed size by one seventh. Line breaks are kept for readable stack
+    // traces.
     minify: { mangle: { keepNames: true }, compress: false, codegen: { removeWhitespace: false } },
-    // V8 keeps each file's source in memory. If a file has even one non-Latin-1 character, V8 uses two bytes for every
-    // character.
+    // V8 keeps each file's source in memory. A single non-Latin-1 character makes V8 use two bytes for every character
+    // in the file.
     charset: 'ascii',
     entryFileNames: '[name].cjs',
     chunkFileNames: '[name].cjs',

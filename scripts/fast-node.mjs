@@ -10,7 +10,7 @@ import { isFastNode } from '../packages/apps/server/dist/node-advice.js'
 
 const directory = fileURLToPath(new URL('node', import.meta.url))
 const modules = join(directory, 'node_modules')
-/** This file records which lock file was used to install Node. */
+/** This file records the lock file that was used to install Node. */
 const stamp = join(modules, '.installed')
 
 /** Returns the value to use for GREGOR_NODE. */
@@ -22,7 +22,7 @@ export function fastNode() {
   return installed() ?? process.execPath
 }
 
-/** Tries to install only once. Otherwise every start would be delayed on a machine that has no network access. */
+/** Attempts the installation only once. Otherwise every start would be delayed on a machine without network access. */
 function install(lock) {
   console.error('Installing a faster Node for the brokers (one time, 60 MB; set GREGOR_NODE=node to skip) …')
   const options = ['--ignore-scripts', '--no-bin-links', '--no-audit', '--no-fund', '--fetch-retries=0']

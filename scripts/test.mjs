@@ -90,7 +90,7 @@ for (const command of suite.before ?? []) run(...command)
 const config = { ...base, testMatch: [`<rootDir>/test/${name}/**/*.test.ts`], ...suite.config, rootDir: root }
 const jest = [
   '--experimental-vm-modules',
-  // Loading the modules of each test file allocates a lot, and the workers already use all cores.
+  // Loading the modules of each test file allocates a lot of memory, and the workers already use all cores.
   '--max-semi-space-size=64',
   '--single-threaded-gc',
   '--disable-warning=ExperimentalWarning',
@@ -108,7 +108,7 @@ function run(command, ...args) {
   if (status !== 0) process.exit(status ?? 1)
 }
 
-/** Returns the packages' randomized test files, and those that simulate a power cut at every point. */
+/** Returns the packages' test files that are randomized or that simulate a power failure at every point. */
 function searches() {
   const drawn = new RegExp(`'fast-check'|\\b(?:${Object.keys(fewSeeds).join('|')})\\b`)
   return readdirSync(join(root, 'packages'), { recursive: true, encoding: 'utf8' })

@@ -26,7 +26,7 @@ import { ProduceApi } from '../../packages/shared/protocol/dist/messages/produce
 import { readNodeConfig } from '../../packages/apps/server/dist/config/node-config.js'
 
 const PARTITIONS = 6
-/** How many times to try to connect while the other processes are starting. */
+/** The number of connection attempts to make while the other processes are starting. */
 const TRIES = 600
 
 const file = process.argv.at(-1)

@@ -109,7 +109,10 @@ export async function startCluster({
       for (const process of processes()) process.signal(signal)
       await Promise.all(processes().map(({ ended }) => ended))
     },
-    /** Restarts all stopped brokers but does not wait for them. Rejects after `stop`, so that no broker is leaked. */
+    /**
+     * Restarts all stopped brokers but does not wait for them. Rejects if it is called after `stop`, so that no broker
+     * is leaked.
+     */
     startAgain,
     /** Resolves when every broker reports ready. */
     ready: () => cluster.ready(READY_MS_MAX),

@@ -10,9 +10,12 @@ import { hasMoved, median, PAIRS_MIN } from './moved.mjs'
 import { produceLoop } from './produce.mjs'
 import { createTopic } from './topics.mjs'
 
-/** For each load, the builds run in this order, so that drift in machine speed affects both equally. */
+/** For each load, the builds run in this order, so that drift in machine speed affects both builds equally. */
 const TURNS = [0, 1, 1, 0]
-/** The duration of a pair, measured in turns. It includes the warm-ups and the startup of six brokers. */
+/**
+ * The duration of a pair of measurements, as a number of turns. It includes the warm-ups and the startup of six
+ * brokers.
+ */
 const TURNS_OF_PAIR = 60
 
 /**

@@ -13,8 +13,8 @@ const GIBIBYTES = 0.5
 /** The number of 16 KiB batches sent per second, evenly spaced. */
 const BATCHES_PER_SECOND = 100
 /**
- * Brokers throttle copying based on the latencies of the last 30 seconds. The writes that fill the topic must stay out
- * of that window.
+ * Brokers throttle copying based on the latencies of the last 30 seconds. That window must not include the writes that
+ * fill the topic.
  */
 const SETTLE_MS = 12_000
 const COPY_SECONDS_MAX = 900

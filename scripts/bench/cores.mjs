@@ -8,7 +8,7 @@ import { createTopic } from './topics.mjs'
 const HOSTS = 3
 const CORES_OF_HOST = [1, 2, 4]
 const PARTITIONS_OF_BROKER = 4
-/** Each broker does the same amount of work at any cluster size, so that its JIT is equally warm. */
+/** Each broker does the same amount of work at any cluster size, so that its JIT compiler is always equally warm. */
 const REQUESTS_OF_BROKER = 600
 
 /**

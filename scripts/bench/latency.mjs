@@ -5,13 +5,14 @@ import { costOf, rounded } from './measured.mjs'
 import { encodeProduce, sendProduce } from './produce.mjs'
 import { createTopic } from './topics.mjs'
 
-/** Latency is twice as high until the broker's hot paths are compiled. These warm-up records are pipelined. */
+/** The number of pipelined warm-up records. Latency is twice as high until the broker's hot paths are compiled. */
 const WARM_RECORDS = 10_000
 const WARM_AT_ONCE = 20
 const RECORDS = 3000
 
 /**
- * A rate-limited producer sends in bursts. One burst every 2 ms gives 2,000 requests per second, with ten records each.
+ * A rate-limited producer sends in bursts. One burst every 2 ms results in 2,000 requests per second, with ten records
+ * each.
  */
 const BURST_MS = 2
 const REQUESTS_PER_BURST = 4
@@ -40,7 +41,7 @@ export async function oneInFlight(cluster) {
   })
 }
 
-/** Sends 20,000 records per second, each of 100 B. Latency is measured from each request's scheduled time. */
+/** Sends 20,000 records of 100 B per second. Latency is measured from each request's scheduled time. */
 export async function steadyRate(cluster, seconds) {
   const { topicId, byLeader } = await createTopic(cluster, { name: 'steady-rate' })
   const connections = []

@@ -1,5 +1,5 @@
-// Preload this file into a process to measure its memory. On SIGUSR2, it runs garbage collection and prints the size of
-// live objects and buffers.
+// Preload this file into a process to measure the process's memory. On SIGUSR2, the file forces a garbage collection
+// and prints the size of live objects and buffers.
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
@@ -7,7 +7,7 @@ setFlagsFromString('--expose-gc')
 const collectGarbage = runInNewContext('gc')
 
 process.on('SIGUSR2', () => {
-  // Buffers are freed in the background. A second collection waits until that has finished.
+  // Buffers are freed in the background. A second garbage collection waits for that to finish.
   collectGarbage()
   collectGarbage()
   const { heapUsed, arrayBuffers } = process.memoryUsage()

@@ -10,8 +10,8 @@ import { createTopic } from './topics.mjs'
 
 /**
  * Measures the CPU time of three brokers that serve lightweight clients. The clients send pre-encoded acks=all requests
- * and keep five in flight per broker. Each request has one batch for each partition that the broker leads. Throughput
- * is also compared with a run of the same clients against no-op brokers.
+ * and keep five in flight per broker. Each request has one batch for each partition that the broker leads. For a
+ * throughput comparison, the clients also run against no-op brokers.
  */
 export async function runMacro({ seconds, profileDirectory }) {
   const results = await measureBrokers({ seconds, profileDirectory })

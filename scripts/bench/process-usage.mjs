@@ -39,7 +39,7 @@ async function usageByProc(pid) {
   }
 }
 
-/** `time` is [days-][hours:]minutes:seconds. */
+/** The format of `time` is [days-][hours:]minutes:seconds. */
 async function usageByPs(pid) {
   const { stdout } = await promisify(execFile)('ps', ['-o', 'rss=,time=', '-p', String(pid)])
   const [kibibytes, time] = stdout.trim().split(/\s+/)

@@ -2,7 +2,7 @@ import { decodeResponse, encodeRequest } from '../../packages/shared/protocol/di
 import { ProduceApi } from '../../packages/shared/protocol/dist/messages/produce.js'
 
 const PRODUCE_VERSION = 13
-/** The same limit as in the Java client and librdkafka. */
+/** The Java client and librdkafka use the same limit. */
 export const REQUESTS_AHEAD = 5
 /** The default of `max.request.size` in Kafka's producer. */
 const REQUEST_BYTES_MAX = 1 << 20

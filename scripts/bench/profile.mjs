@@ -1,5 +1,5 @@
-// Preload this file into a process to write a CPU profile to PROFILE_FOLDER on exit. It is needed because Node 20 does
-// not allow --cpu-prof in NODE_OPTIONS.
+// Preload this file into a process to write a CPU profile to PROFILE_FOLDER on exit. The file is needed because Node 20
+// does not allow --cpu-prof in NODE_OPTIONS.
 import { writeFileSync } from 'node:fs'
 import { Session } from 'node:inspector'
 import { join } from 'node:path'

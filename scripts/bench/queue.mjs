@@ -9,11 +9,11 @@ import { createTopic } from './topics.mjs'
 
 const PARTITIONS = 64
 const MEMBERS = 4
-/** The assumed consumption rate. The topic is filled with enough records to sustain it for the whole run. */
+/** The assumed consumption rate. The topic is filled with enough records to sustain that rate for the whole run. */
 const RECORDS_PER_SECOND = 100_000
 /** At 100 B each, this many records fill a 16 KiB batch. */
 const RECORDS_PER_BATCH = 125
-/** The number of keys per partition. They are used in rotation. */
+/** The number of keys per partition. The keys are used in rotation. */
 const KEYS = 1000
 
 /** Measures share group throughput with and without key ordering, and the cost of delayed records. */
@@ -27,7 +27,8 @@ export async function runQueue({ seconds, profileDirectory }) {
       'a share group': {},
       'in order by key': { 'share.ordering': 'key' }
     })) {
-      // The first group warms up the brokers' JIT. That takes thousands of requests, so the requests are small.
+      // The first group warms up the brokers' JIT compilers. The warm-up takes thousands of requests, so the requests
+      // are small.
       await drain(topic, await createShareGroup(cluster, topic, configs), { records: records / 20, maxRecords: 10 })
       const groupId = await createShareGroup(cluster, topic, configs)
       figures[name] = await costOf(cluster, () => drain(topic, groupId, { records }))

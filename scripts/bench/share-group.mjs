@@ -14,7 +14,7 @@ const FINAL_EPOCH = -1
 /** The default of Java's `max.poll.records`. */
 const RECORDS_PER_FETCH = 500
 
-/** Creates a share group that starts at the beginning of a topic. Call it in advance, so that it is not measured. */
+/** Creates a share group that starts at the beginning of a topic. Call this function before the measurement starts. */
 export async function createShareGroup({ ports }, topic, configs = {}) {
   const groupId = `workers-${randomUUID()}`
   if (Object.keys(configs).length > 0) await configure(ports, groupId, configs)
@@ -69,7 +69,7 @@ export async function openShareSession(port, { groupId, topicId, partitions, max
   return {
     /** Resolves with the number of records that the fetch acquired. */
     fetch: (maxWaitMs = 100) => fetch(epoch++, maxWaitMs),
-    /** Accepts the last records. */
+    /** Acknowledges the last records as accepted. */
     close: () => fetch(FINAL_EPOCH, 0).finally(connection.close)
   }
 }

@@ -16,11 +16,11 @@ import { createTopic } from './topics.mjs'
 
 const SEGMENT_BYTES = 128 * 2 ** 20
 const UPLOAD_BYTES_PER_SECOND = 20e6
-/** This many polls take about as long as the uploads. */
+/** The number of polls that take about as long as the uploads do. */
 const IDLE_LOOKS = 30
 const FULL_CACHE_BYTES = 96 * 2 ** 20
 const brokers = { resourceType: 4, resourceName: '' }
-/** The special timestamps of ListOffsets. */
+/** The special timestamp values that ListOffsets accepts. */
 const specs = { localStart: -4, lastTiered: -5 }
 
 /**
@@ -58,7 +58,7 @@ export async function runTier({ profileDirectory }) {
     const cold = await readCold(small).then(() => readCold(large))
     const cached = await large.read()
     await setConfig(connection, brokers, 'remote.log.index.file.cache.total.size.bytes', String(FULL_CACHE_BYTES))
-    // A sequential read gets no hits from a cache that is smaller than the partition.
+    // A sequential read gets no cache hits if the cache is smaller than the partition.
     const coldWhenFull = await large.read()
     return {
       'uploads, MB a second': rounded(large.bytes / busy.seconds / 1e6),

@@ -37,7 +37,7 @@ export function createTopic(
     const asked = { topics: [topic], timeoutMs: 60_000, validateOnly: false }
     const { errorCode, errorMessage } = (await connection.request(CreateTopicsApi, 7, asked)).topics[0]
     // Even if the topic already exists, this request may have created it. A broker resends the request to the next
-    // controller if the first one dies.
+    // controller if the first controller dies.
     const exists = errorCode === 0 || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS
     if (!exists) throw new Error(`cannot create ${name}: ${errorMessage}`)
     for (const deadline = performance.now() + LEADERS_MS_MAX; performance.now() < deadline; await pause(50)) {
@@ -61,7 +61,10 @@ export function deleteTopic({ ports }, { topicId, name }) {
 export const leadersOf = ({ byLeader }) =>
   Array.from(byLeader).flatMap(([port, partitions]) => partitions.map((partition) => ({ port, partition })))
 
-/** Returns whether every leader serves its partitions. A broker may be the last to learn that it is the leader. */
+/**
+ * Returns whether every leader serves its partitions. A broker may learn of its own leadership after the other brokers
+ * do.
+ */
 async function allLead(name, byLeader) {
   const responses = await Promise.all(
     Array.from(byLeader, ([port, partitions]) =>
@@ -86,7 +89,7 @@ async function topicOf(connection, name) {
   return { topicId, byLeader }
 }
 
-/** Whether all replicas of all partitions are in sync. */
+/** Returns whether all replicas of all partitions are in sync. */
 export function isInSync({ ports }, { name }) {
   return withConnection(ports[0], async (connection) => {
     const asked = { topics: [{ topicId: ZERO_TOPIC_ID, name }], allowAutoTopicCreation: false }

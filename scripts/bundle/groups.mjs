@@ -15,26 +15,27 @@ const core = compiled(
 )
 
 /**
- * The chunks that several entry points share. Without these groups there would be dozens of chunks. Each chunk contains
- * the matching modules and their imports, except for modules that are already in an earlier chunk.
+ * The chunks that several entry points share. Without these groups, there would be dozens of chunks. Each chunk
+ * contains the matching modules and their imports, except for modules that are already in an earlier chunk.
  */
 export const groups = [
   { name: 're2js', test: /node_modules\/re2js\//, priority: 1 },
   // Everything needed to parse options, and everything that `gregor dev` needs before it starts brokers.
   { name: 'basics', test: compiled('base/(?:address|format/)', 'server/dev/(?:layout|io/broker-process)') },
-  // Used by brokers, their threads and the commands. The schema workers share the Protobuf reader with gRPC.
+  // This chunk is used by brokers, their threads and the commands. The schema workers share the Protobuf reader with
+  // gRPC.
   { name: 'core', test: new RegExp(`${core.source}|protobufjs/minimal`) },
-  // The code of the supervisor process. That process starts brokers but is not a broker itself.
+  // The code of the supervisor process, which starts brokers but is not a broker itself.
   { name: 'host', test: compiled('server/(?:host|server-command)') },
   // The Parquet library is excluded, so that only the export command loads it.
   { name: 'operator', test: compiled('(?:cli|client|admin)/(?!program/|index|commands/export/)') },
-  // The code of a node, minus gRPC, LevelDB and Prometheus. In-process test clusters need only this chunk, so they load
-  // in half the time.
+  // The code of a node, without gRPC, LevelDB and Prometheus. In-process test clusters need only this chunk, so they
+  // load in half the time.
   {
     name: 'node',
     test: compiled('server/node/node.js', 'kafka-api/io/kafka-listener', 'rpc/(?:generated|raft-codec)')
   },
-  // Shared by the `gregor` command and by applications that embed a broker.
+  // This chunk is shared by the `gregor` command and by applications that embed a broker.
   { name: 'broker', test: compiled('server/(?:node/start-node|run-broker)') },
   // Keep the entry file small. When an ES module imports a CommonJS file, Node scans that file for exports, which is
   // slow for large files.

@@ -2,8 +2,8 @@ import { minifySync } from 'rolldown/utils'
 
 /**
  * Minifies the chunks that consist mostly of third-party code, to keep the package small. Minified chunks lose their
- * source maps. The chunks in `except` are not minified, because Node prints the whole source line when an error is
- * uncaught.
+ * source maps. The chunks in `except` are not minified, because Node prints the whole source line for an uncaught
+ * error.
  */
 export function shrinkLibraries({ except }) {
   return {

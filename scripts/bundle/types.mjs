@@ -13,7 +13,7 @@ export async function mergeTypes({ input, ...output }) {
   await bundle.close()
 }
 
-/** Adds each setting's description from the config key table, so that editors can display the descriptions. */
+/** Copies each setting's description from the config key table, so that editors can display it. */
 const describedSettings = {
   name: 'described-settings',
   load: (id) => (id.endsWith('/embed/broker-settings.d.ts') ? settingsType(Object.values(brokerKeys)) : null)

@@ -83,7 +83,7 @@ describe('with min.insync.replicas=2', () => {
     await checkHistory(cluster.layout, topic, load)
   })
 
-  test('the cluster survives when the current leader is killed five times in a row under load', async () => {
+  test('the cluster survives five consecutive leader kills under load', async () => {
     load = startLoad(kafka, cluster.layout, topic)
     for (let round = 0; round < 5; round++) {
       const before = load.acknowledged.size

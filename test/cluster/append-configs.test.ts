@@ -99,7 +99,7 @@ async function stored(topic: string, fetchOffset: number): Promise<{ header: Bat
   return { header: [...batchesOf(records)][0]!, records }
 }
 
-/** Jest compares long strings much faster than long buffers. */
+/** Jest is much faster at comparing long strings than at comparing long buffers. */
 const textOf = ({ key, value }: Pick<NewRecord, 'key' | 'value'>): string => `${key?.toString()}=${value?.toString()}`
 
 /** Writes a batch and returns its stored codec and size. The batch is uncompressed unless `batch` sets a codec. */

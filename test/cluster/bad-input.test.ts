@@ -61,7 +61,7 @@ async function produceOne(topic: string, records: Buffer) {
 }
 
 describe('bad input', () => {
-  test('garbage closes the connection', async () => {
+  test('the connection is closed if the client sends garbage', async () => {
     const client = await dial()
     client.write(Buffer.from('no such protocol, but many bytes of something else entirely'))
     await client.closed
@@ -92,7 +92,7 @@ describe('bad input', () => {
     await logged(/999/)
   })
 
-  test('an unknown version of a known key closes the connection', async () => {
+  test('an unknown version of a known API closes the connection', async () => {
     const client = await dial()
     client.write(frame(MetadataApi.key, 99))
     await client.closed

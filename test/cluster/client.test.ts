@@ -81,7 +81,7 @@ async function startEmbedded(): Promise<Caller> {
 describe.each(['socket', 'in-broker'])('the client over the %s transport', (transport) => {
   let topics = 0
 
-  /** Creates a topic in which each broker, including broker 4, leads one partition. */
+  /** Creates a topic with one partition led by each broker, including broker 4. */
   async function setUp() {
     const context = contexts.get(transport)!
     const topic = `${transport}-${topics++}`
@@ -191,7 +191,7 @@ describe.each(['socket', 'in-broker'])('the client over the %s transport', (tran
     expect(await committed()).toEqual([7])
   })
 
-  test('must abort after a record is rejected before it can start a new transaction', async () => {
+  test('must abort the transaction after a record is rejected, and can then start a new one', async () => {
     const { send, transactional, read, everywhere } = await setUp()
     const producer = await transactional()
     await send(producer, 'aborted')
@@ -206,7 +206,7 @@ describe.each(['socket', 'in-broker'])('the client over the %s transport', (tran
     expect(await read()).toEqual(everywhere('a'))
   })
 
-  test('fences the previous producer that used the same transactional id', async () => {
+  test('fences the previous producer with the same transactional id', async () => {
     const { send, transactional, read, everywhere } = await setUp()
     const zombie = await transactional()
     await send(zombie, 'zombie')

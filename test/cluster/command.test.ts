@@ -74,7 +74,7 @@ describe('gregor dev', () => {
     for (const server of held.splice(0)) server.close()
   })
 
-  test('reports which port is in use and how to select a different one', async () => {
+  test('reports that the port is in use and explains how to choose another', async () => {
     const [port, rpc, admin] = await freePorts(3)
     const server = createServer()
     held.push(server)

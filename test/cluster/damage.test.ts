@@ -84,7 +84,7 @@ async function isRepaired(id: number, damaged: Buffer): Promise<void> {
 }
 
 describe('a flipped bit', () => {
-  test('is repaired at the next start if the journal still has the batch', async () => {
+  test('is repaired at the next startup if the journal still has the batch', async () => {
     const id = (cluster.leaderOf(topic).id % 3) + 1
     const whole = await readFile(logOf(id))
     await cluster.broker(id).kill()
@@ -103,7 +103,7 @@ describe('a flipped bit', () => {
     await isRepaired(id, damaged)
   }, 120_000)
 
-  test("the scrubber detects it in a leader's cleanly closed log, and another replica becomes leader", async () => {
+  test("the scrubber detects the bit flip in a leader's cleanly closed log, and another replica becomes leader", async () => {
     const { id } = cluster.leaderOf(topic)
     await cluster.broker(id).stop()
     const damaged = await flip(id, 2)

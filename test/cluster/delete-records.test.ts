@@ -1,4 +1,5 @@
-// DeleteRecords must free disk space on all brokers, and the records must stay deleted after all brokers are killed.
+// Tests that DeleteRecords frees disk space on all brokers, and that the records stay deleted after all brokers are
+// killed.
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'

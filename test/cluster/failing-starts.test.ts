@@ -177,7 +177,7 @@ describe('on the directories of a killed broker', () => {
   })
 
   test.each(['PLAINTEXT', 'CONTROLLER', 'admin'])(
-    'a start that fails because a port is in use changes nothing: %s',
+    'if startup fails because a port is in use, nothing is changed: %s',
     async (listener) => {
       const port = listener === 'admin' ? Number(settings['admin.port']) : portOf(listener)
       const other = createServer()

@@ -191,7 +191,7 @@ describe('with a running broker', () => {
     })
   })
 
-  test('a browser on the Kafka port is pointed to the metrics URL', async () => {
+  test('a browser that connects to the Kafka port is directed to the metrics URL', async () => {
     const { kafkaPort, adminPort } = cluster.layout.brokers[0]!
     const response = await fetch(`http://127.0.0.1:${kafkaPort}/`)
     expect(response.status).toBe(400)

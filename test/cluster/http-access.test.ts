@@ -155,7 +155,7 @@ test("removing a user closes that user's Kafka connections and HTTP streams on e
   expect(await write(login)).toBe(401)
 })
 
-test('an HTTPS client on the same port gets the permissions of the user that its certificate names', async () => {
+test('an HTTPS client on the same port gets the permissions of the user named in its certificate', async () => {
   expect([await write(byCertificate('alice')), await write(byCertificate('bob'))]).toEqual([200, 403])
   await expect(write({ tls: { ca } })).rejects.toThrow()
 })
@@ -174,7 +174,7 @@ test("the leader's quota applies across HTTP requests", async () => {
   await admin.request(AlterClientQuotasApi, { entries: [{ entity, ops }], validateOnly: false })
   const alice = await byToken({ sub: 'alice' })
   const startMs = performance.now()
-  // A client can use ten seconds' worth of quota before it is throttled.
+  // A client can use ten seconds' worth of its quota before it is throttled.
   expect([await write({ ...alice, json: 'a'.repeat(12_500) }), await write(alice)]).toEqual([200, 200])
   expect(performance.now() - startMs).toBeGreaterThan(1000)
 })
@@ -198,7 +198,7 @@ test('the metrics page is served for any host name and counts requests by route'
   expect(text).toContain('gregor_http_requests_total{route="POST /v1/topics/{topic}",status="200"}')
 })
 
-test('the root path redirects only browsers to the console, which serves only its own files', async () => {
+test('the root path redirects only browsers to the console, and the console serves only its own files', async () => {
   const get = (path: string, headers = {}) => http(urlOf(cluster) + path, { headers })
   expect((await get('/', { accept: 'text/html' })).json).toEqual({})
   expect((await get('/', { accept: 'application/xhtml+xml' })).headers.location).toBe('console/')

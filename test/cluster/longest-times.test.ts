@@ -22,7 +22,7 @@ beforeAll(async () => {
 }, 90_000)
 afterAll(() => cluster?.dispose(), 60_000)
 
-test('the broker serves clients, does not spin on its timers, and shuts down on request', async () => {
+test('the broker serves clients, does not busy-loop on its timers, and shuts down on request', async () => {
   const kafka = kafkaClient(cluster.bootstrap)
   const configEntries = Object.values(topicKeys)
     .filter(({ name }) => name.endsWith('.ms'))

@@ -1,4 +1,4 @@
-// Puts a broker under memory pressure with full-speed producers, consumers that never read, and a frozen follower.
+// Puts a broker under memory pressure, using full-speed producers, consumers that never read, and a frozen follower.
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { type Socket, connect } from 'node:net'

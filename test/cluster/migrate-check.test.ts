@@ -91,7 +91,7 @@ test(
 )
 
 test(
-  'fails with a list of the groups, members, transactions, ACLs and logs that the cluster does not serve',
+  'fails and lists the groups, members, transactions, ACLs and logs that the cluster does not serve',
   async () => {
     // Drop an ACL. Also give the internal topics 51 partitions, so that keys are looked up in the wrong partition.
     await changeMetadata((record) => {

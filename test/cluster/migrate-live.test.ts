@@ -97,7 +97,7 @@ test('writes a MirrorMaker config for the two clusters but never overwrites an e
   expect(await readFile(output, 'utf8')).toBe(`${text}tasks.max=4\n`)
 })
 
-test('the mirror counts as caught up only when everything is copied and no transaction is open', async () => {
+test('the mirror counts as caught up only when all records are copied and no transaction is open', async () => {
   const [source, target] = [await producerAt(kafka, { transactionalId: 't' }), await producerAt(gregor)]
   const key = JSON.stringify(['MirrorSourceConnector', { cluster: 'kafka', partition: 0, topic: 'orders' }])
   const copiedUpTo = (offset: number) =>
@@ -114,7 +114,8 @@ test('the mirror counts as caught up only when everything is copied and no trans
   await copiedUpTo(4)
   await until('the marker is written', async () => (await live()).text.includes('Move the groups before the producers'))
   expect((await live()).text).toContain('no offset in Gregor for 1 partition')
-  // A group that is still at the first record needs no committed offset. MirrorMaker might never translate it.
+  // A group that is still at the first record needs no committed offset. MirrorMaker might never translate such an
+  // offset.
   await commit(kafka, 0)
   expect((await live()).json).toMatchObject({ caughtUp: true, groups: [{ missingOffsets: 0, lagInGregor: 5 }] })
   await commit(kafka, 4)

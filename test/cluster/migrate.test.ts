@@ -35,7 +35,7 @@ async function writeHost(home: string, id: number, spec?: DirectorySpec): Promis
   await writeProperties(join(directory, home), {
     'process.roles': roles[id]!,
     'node.id': String(id),
-    // Lists only the voter that has the oldest metadata.
+    // This setting lists only the voter that has the oldest metadata.
     'controller.quorum.bootstrap.servers': `127.0.0.1:${peerPort(1)}`,
     listeners: listeners.slice(0, id === 1 ? 1 : 2).join(),
     'controller.listener.names': 'CONTROLLER',
@@ -92,7 +92,7 @@ describe('gregor migrate', () => {
   let first: Program
   let second: Program
 
-  test('is suggested when a node is started on a Kafka directory', async () => {
+  test('a node that is started on a Kafka directory suggests this command', async () => {
     expect(await failedStart('1')).toContain('run `gregor migrate --from FILE`')
   })
 

@@ -1,5 +1,5 @@
-// Brokers that run the second release and brokers that run the current version must agree on the coordinator of every
-// group and transaction.
+// Tests that brokers on the second release and brokers on the current version agree on the coordinator of every group
+// and transaction.
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { afterEach, expect, test } from '@jest/globals'
 import { activeController, killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
@@ -131,7 +131,7 @@ mixing(
     const controller = await activeController(cluster.layout)
     const [first, second] = [1, 2, 3].filter((id) => id !== controller) as [number, number]
     await replace(first, undefined)
-    // This creates __share_group_state. Its leaders include brokers of both versions.
+    // This step creates __share_group_state. The leaders of that topic include brokers of both versions.
     const shareGroups = names('workers', 20)
     for (const group of shareGroups) await client.setShareOffsets(group, { 0: 3, 1: 4 })
     await coordinatorLoad.round()

@@ -45,7 +45,7 @@ async function failure(args: readonly string[], input?: string): Promise<{ code:
 
 /** These tests run first, because later topics have a replica on every broker. */
 describe('draining a broker', () => {
-  test('moves its replicas away and keeps new ones off it until it is undrained', async () => {
+  test("moves the broker's replicas away and assigns it no new replicas until it is undrained", async () => {
     await json(['topics', 'create', 'pairs', '-p', '3', '-r', '2'])
     await json(['produce', 'pairs'], { input: 'a\nb\nc\n' })
     expect(await json(['brokers', 'drain', '3', '--dry-run'])).toMatchObject({ state: 'not draining', stuck: [] })
@@ -193,7 +193,7 @@ describe('records and groups', () => {
     expect(one.stdout).toBe('orders-0@5\n')
   })
 
-  test('a rejected write stops the command even if more input follows', async () => {
+  test('a rejected write stops the command even if there is more input', async () => {
     await json(['topics', 'create', 'narrow', '-c', 'max.message.bytes=100'])
     const producer = startProgram(bin, ['produce', 'narrow', '--bootstrap', cluster.bootstrap])
     producer.tell('x'.repeat(90))
@@ -269,7 +269,7 @@ describe('records and groups', () => {
     for (const batch of batches) expect(batch).toMatchObject({ compression: 'gzip', crcValid: true })
   })
 
-  test('--follow prints new records until it is stopped', async () => {
+  test('--follow prints new records until the command is stopped', async () => {
     await json(['topics', 'create', 'tail', '-p', '1'])
     const follower = spawn(bin, ['consume', 'tail', '--follow', '--from', 'beginning'], {
       env: { ...process.env, ...environment },

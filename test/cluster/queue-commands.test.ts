@@ -135,7 +135,7 @@ describe('a queue with retries and dead letters', () => {
     expect(await gregor('why jobs-1@2')).toContain('it is a dead letter')
   })
 
-  test('redrives each dead letter once, falling back to its embedded copy if the original record was deleted', async () => {
+  test("redrives each dead letter once, and uses the dead letter's copy of the record if the original was deleted", async () => {
     await gregor('topics trim jobs --partition 1 --before 3')
     expect(await json('queue redrive jobs')).toMatchObject({
       executed: false,
@@ -157,7 +157,7 @@ describe('a queue with retries and dead letters', () => {
     expect(await gregor('queue work jobs -n 1', 'cat')).toBe('fails')
   })
 
-  test('redrives a job only once even if it has two dead letters, but does not skip a different job that failed at the same offset', async () => {
+  test('redrives a job with two dead letters only once, but still redrives a different job with the same offset', async () => {
     await gregor('queue setup remade')
     const origin = ['group=remade', 'topic=remade', 'partition=0', 'offset=0'].map((one) => `-H __dlq.errors.${one}`)
     await gregor(`queue send dlq.remade old old new ${origin.join(' ')}`)
@@ -198,7 +198,7 @@ test('a running job keeps its lock, `why` shows which jobs are waiting, and Ctrl
   expect(await gregor('why --group ordered')).toContain('has no worker for 2 records')
 })
 
-test('a worker takes urgent jobs first, no matter which brokers lead their partitions', async () => {
+test('a worker takes urgent jobs first, no matter which brokers lead the partitions', async () => {
   await gregor('queue setup urgent,normal --group ranked --priority urgent,normal -p 3')
   for (const [topic, partition] of [
     ['normal', 0],
@@ -213,7 +213,7 @@ test('a worker takes urgent jobs first, no matter which brokers lead their parti
   expect(jobs).toContain('normal')
 })
 
-test('a delivery attempt is used up if the command hangs, but not if it fails to start', async () => {
+test('a delivery attempt is used up if the command hangs, but not if the command fails to start', async () => {
   await gregor('topics create plain')
   await gregor('queue send plain job')
   expect(await attempt('queue work plain -- no-such-program')).toMatchObject({ code: 1 })

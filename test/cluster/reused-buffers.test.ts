@@ -1,5 +1,5 @@
-// Brokers reuse record buffers, and in tests they overwrite each buffer when it is released. A buffer that was released
-// while a slow consumer or follower still needed it would therefore arrive corrupted.
+// Brokers reuse record buffers. In tests, they overwrite each buffer when it is released. If a buffer were released
+// while a slow consumer or follower still needed it, the records would therefore arrive corrupted.
 import { once } from 'node:events'
 import { execFileSync } from 'node:child_process'
 import { constants } from 'node:fs'

@@ -72,7 +72,7 @@ test('the first schema creates the topic and is immediately visible on all broke
   for (const broker of [3, 2, 1]) expect(await ask(broker, '/schemas/ids/1')).toEqual(avro('first'))
 })
 
-test('the topic is protected until an operator lifts the protection', async () => {
+test('the topic is protected until an operator removes the protection', async () => {
   const refusal = { type: 'TOPIC_AUTHORIZATION_FAILED' }
   await expect(producer.send({ topic, messages: [{ key: 'a', value: 'b' }] })).rejects.toMatchObject(refusal)
   await expect(admin.deleteTopics({ topics: [topic] })).rejects.toMatchObject(refusal)
@@ -156,7 +156,7 @@ test('no schema is lost and no id is reused if the leader is killed between a re
     expect(await ask(others[(n + 1) % 2]!, `/schemas/ids/${id}`)).toEqual(avro(names[n]!))
 })
 
-test('users authenticate, and their permissions follow the topic ACLs', async () => {
+test('users must authenticate, and the topic ACLs determine their permissions', async () => {
   const users = [
     { name: 'writer', permissions: [permissions.topic.write] },
     { name: 'reader', permissions: [permissions.topic.read] },

@@ -87,7 +87,7 @@ const tries = (deliveries: readonly Delivery[]): string[] =>
 const accept = async (consumer: ShareConsumer, deliveries: readonly Delivery[]): Promise<string[]> =>
   (await Promise.all(deliveries.map(({ lock }) => consumer.acknowledge(lock, 'accept')))).map(({ status }) => status)
 
-test('acquires no more records than requested across all leaders, and releases them when it is closed', async () => {
+test('acquires no more records than requested across all leaders, and releases the records when it is closed', async () => {
   const first = await queue('exact', { partitions: 3, jobs: 4 })
   const held = await take(first, 5)
   expect(held).toHaveLength(5)
@@ -121,7 +121,7 @@ test('an expired lock does not cause other records in the same acknowledgement t
   expect(await accept(consumer, [...expired, ...fresh])).toEqual(['lost', 'done', 'done'])
 })
 
-test("an unanswered acknowledgement fails, and the connection's other locks are lost", async () => {
+test("an acknowledgement that gets no response fails, and the connection's other locks are lost", async () => {
   const consumer = await queue('cut', { jobs: 2 })
   const [one, other] = await take(consumer, 2)
   cluster.disconnectNext('ShareAcknowledge')

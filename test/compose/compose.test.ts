@@ -41,7 +41,7 @@ describe('docker-compose up', () => {
   let cluster: ComposeCluster | undefined
   afterAll(() => cluster?.dispose(), 120_000)
 
-  test('the containers have the configured security options, and kcat on the host can share a topic with a containerized client', async () => {
+  test('the containers use the configured security options and share a topic with kcat on the host', async () => {
     cluster = await startComposeCluster({})
     const { bootstrap, docker, container, network } = cluster
     const health = (id: number) => docker('inspect', '--format', '{{.State.Health.Status}}', container(id))

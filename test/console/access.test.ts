@@ -77,7 +77,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.dispose())
 
-test('adds a user, grants the user write permission, warns before revoking it, and grants it again', async () => {
+test('adds a user, grants write permission, warns before revoking the permission, and grants it again', async () => {
   const page = await openAs('root', rootPassword, '/access')
   const dialog = page.getByRole('dialog')
   await press(page, 'Add user')
@@ -119,7 +119,7 @@ test('adds a user, grants the user write permission, warns before revoking it, a
   await writeAs('alice', password)
 })
 
-test('users who change their own password still see the new one after they are logged out, and a deleted user can be recreated', async () => {
+test('users who change their own password can still see the new password after the logout, and a deleted user can be recreated', async () => {
   const old = await addUser('bob')
   await post('/admin/v1/acls', { acls: [{ principal: 'bob', operation: 'Write', resource: 'topic', name: 'orders' }] })
   expect((await post('users', { name: 'bob' })).status).toBe(409)
@@ -144,7 +144,7 @@ test('users who change their own password still see the new one after they are l
   await logIn(page, 'root', rootPassword)
 })
 
-test('a user with a single permission can do only what it allows and sees which permissions are missing', async () => {
+test('a user with a single permission can do only what that permission allows, and sees which permissions are missing', async () => {
   const password = await addUser('carol')
   const carol = `carol:${password}`
   const moves = [{ topic: 'orders', partition: 0, from: null, to: '0' }]

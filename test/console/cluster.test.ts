@@ -155,7 +155,7 @@ describe('with broker 3 down', () => {
     await until('audit is where it was', async () => (await replicasOf('audit')) === '1')
   })
 
-  test('the broker can be removed once it has no replicas and the user has typed its id', async () => {
+  test('the broker can be removed once it has no replicas and the user has typed the broker id', async () => {
     const page = await browser.open(consoleUrl(cluster, '/brokers/3'))
     await page.getByText('Drain it first').waitFor()
     // The kafkajs admin client fails while any partition has no leader.

@@ -35,7 +35,7 @@ async function openAs(user: string): Promise<Page> {
   return page
 }
 
-test('logging in leads to the requested page, and a read-only console has its buttons disabled', async () => {
+test('a login redirects to the requested page, and a read-only console disables its buttons', async () => {
   const page = await browser.open(consoleUrl(cluster, '/brokers/1'))
   await typeInto(page.getByLabel('User'), 'admin')
   await typeInto(page.getByLabel('Password'), 'wrong')
@@ -51,7 +51,7 @@ test('logging in leads to the requested page, and a read-only console has its bu
   await page.getByRole('heading', { name: 'Log in' }).waitFor()
 })
 
-test('a user without permissions sees which permission is missing instead of a healthy status', async () => {
+test('a user without permissions sees which permission is missing, and does not see a healthy status', async () => {
   const page = await openAs('guest')
   await page.getByText('No problems found, but some checks are incomplete').waitFor()
   await page.getByRole('link', { name: /Disks: not checked Missing permission: Describe/ }).waitFor()
@@ -93,7 +93,7 @@ test('the settings for the theme and keyboard shortcuts persist, and small scree
   await page.getByRole('heading', { name: 'No such page' }).waitFor()
 })
 
-test('when its broker hangs or dies, a page shows the outage instead of a stale status and recovers automatically', async () => {
+test('if the broker hangs or dies, the page shows the outage and later recovers automatically', async () => {
   const page = await openAs('admin')
   const healthy = page.getByText('The cluster is healthy')
   const notice = page.getByText('Broker 1 has not responded since')

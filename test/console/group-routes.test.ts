@@ -87,7 +87,7 @@ test('only one of three identical concurrent resets succeeds, and the audit log 
   await until('the move is logged', () => cluster.output.some(({ line }) => line.includes('orders-0 from 7 to')))
 })
 
-test('lists all groups with their lag in records and seconds, even if they do not fit in one request', async () => {
+test('lists all groups with their lag in records and seconds, even if the groups do not fit in one request', async () => {
   const ids = Array.from({ length: 200 }, (_, index) => `many-${index}`)
   await Promise.all(ids.map((id, index) => orders.commit(id, [index % 10, 10])))
   const { groups } = (await ask('groups')).json as GroupListResponse
@@ -95,7 +95,7 @@ test('lists all groups with their lag in records and seconds, even if they do no
   expect(ids.map((id) => lags.get(id))).toEqual(ids.map((_, index) => [10 - (index % 10), 10 - (index % 10)]))
 })
 
-test('counts the records that were deleted before being read, and measures the time lag from the oldest remaining record', async () => {
+test('counts the records that were deleted before they were read, and measures the time lag from the oldest remaining record', async () => {
   await withAdmin(kafkaClient(cluster.bootstrap), async (admin) => {
     await admin.fetchTopicOffsets('orders')
     await admin.deleteTopicRecords({ topic: 'orders', partitions: [{ partition: 1, offset: '3' }] })
@@ -133,7 +133,7 @@ test("uses the schema context of the topic's subject to decode and copy records"
   expect(json).toMatchObject({ moves: [{ next: { key: '"ada"' } }] })
 })
 
-test('the previous offsets, including unset ones, survive the loss of the broker that reset them', async () => {
+test('the previous offsets, including unset ones, survive the loss of the broker that performed the reset', async () => {
   await orders.commit('survivor', [5])
   const forth = await ask('group/preview?id=survivor', { json: { to: 'latest', topic: 'orders' } })
   await ask('group/offsets?id=survivor', { json: forth.json })

@@ -86,7 +86,7 @@ test('the page of a consumer-protocol group shows its lag, its members and the r
   await checkPage(page, 'group-history')
 })
 
-test('an offset reset can be previewed and undone, and is rejected if the offsets changed after the preview', async () => {
+test('an offset reset can be previewed and undone, but is rejected if the offsets have changed since the preview', async () => {
   const page = await browser.open(consoleUrl(cluster, '/groups/billing'))
   const dialog = page.getByRole('dialog')
   await press(page, 'Move offsets')
@@ -114,7 +114,7 @@ test('an offset reset can be previewed and undone, and is rejected if the offset
   expect(await cellsOf(page, 'Before an offset change')).toContain('User:ANONYMOUS')
 })
 
-test('resets one partition of a classic group as soon as its consumer has stopped', async () => {
+test('resets one partition of a classic group as soon as the consumer has stopped', async () => {
   await orders.commit('search', [10, 10])
   const consumer = kafkaClient(cluster.bootstrap).consumer({ groupId: 'search', maxWaitTimeInMs: 100 })
   const page = await browser.open(consoleUrl(cluster, '/groups'))
@@ -221,7 +221,7 @@ describe('a share group', () => {
     expect(await problems()).not.toContain('mailers')
   })
 
-  test('is reported as lagging only once a record is due and has no worker', async () => {
+  test('is reported as lagging only when a record is due and no worker has taken it', async () => {
     await write('partition=1&delay=1d')
     expect(await mailers()).toMatchObject({ lag: '5', lagSeconds: 0 })
     await write('partition=0&key=c')

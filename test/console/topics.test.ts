@@ -175,7 +175,7 @@ test('the partitions tab shows which replica is missing and why, and the records
   await ask('DELETE', '/admin/v1/topics/orders', {})
 })
 
-test('a user with a single permission can do what it allows and sees which permissions are missing', async () => {
+test('a user with a single permission can do what that permission allows, and sees which permissions are missing', async () => {
   const rule = {
     principal: 'User:ANONYMOUS',
     host: '*',

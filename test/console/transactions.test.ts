@@ -65,7 +65,7 @@ async function stableOffsets(): Promise<number[]> {
   return response.topics[0]!.partitions.map(({ offset }) => offset)
 }
 
-test('an open transaction is listed with the consumers that it blocks and can be aborted without affecting other transactions', async () => {
+test('an open transaction is listed with the consumers that it blocks, and aborting it does not affect other transactions', async () => {
   const first = await begin()
   await beginWithoutCoordinator()
   const page = await browser.open(consoleUrl(cluster, '/transactions'))

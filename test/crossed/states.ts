@@ -47,13 +47,14 @@ export abstract class State {
   }
 
   /**
-   * Tolerates the loss of records that were written after `save`. With `everything`, group state is rolled back too.
+   * Tolerates the loss of records that were written after `save`. If the argument is `everything`, group state is
+   * rolled back too.
    */
   setBack(_what: 'records' | 'everything'): void {
     this.ledger.acceptLossAfter(this.#savedCount)
   }
 
-  /** Does what the topic's clients would do after a leader change. */
+  /** Performs the steps that the topic's clients would take after a leader change. */
   async reconnect(): Promise<void> {}
 
   /** Called after the topic is deleted. None of the topic's records may reappear. */
@@ -96,7 +97,7 @@ export class Compacted extends State {
     const tombstones = kept.slice(0, 30).map(({ key }) => ({ key, value: null }))
     await this.ledger.write([...messages(label, 300), ...tombstones])
     const isCompacted = async (): Promise<void> => {
-      // In commit b19deae7, the active segment closes only when a later record arrives.
+      // In commit b19deae7, the active segment is closed only when a later record arrives.
       await this.ledger.write([{ key: `tick-${this.ledger.entries.length}-${label}`, value: '' }])
       await this.check()
     }
@@ -120,7 +121,7 @@ export class Transactional extends State {
     return writeTransactions(this.ledger, label, messages(label, 200))
   }
 
-  /** Start the transaction only now, so that it does not time out during the first wait for retention. */
+  /** The transaction starts this late so that it does not time out during the first wait for retention. */
   override async settle(): Promise<void> {
     if (this.#hasOpened) return
     this.#open = await beginTransaction(this.ledger, 'open', messages('open', 200))
@@ -162,7 +163,7 @@ export class Queue extends State {
 
   async fill(label: string): Promise<void> {
     await this.ledger.write(messages(label, 200))
-    // Skipped jobs are not reported until the check. That way, they do not fail the event's other test cases.
+    // Skipped jobs are reported only during the check, so that they do not cause the event's other test cases to fail.
     await this.#work(40, 10)
   }
 
@@ -194,7 +195,7 @@ export class Queue extends State {
     return this.ledger.entries.filter((job) => !this.#delivered.has(jobName(job)))
   }
 
-  /** Accepts jobs until only `left` jobs remain, or until too many consecutive fetches are empty. */
+  /** Accepts jobs until the number of remaining jobs is `left`, or until too many consecutive fetches are empty. */
   async #work(left: number, emptyFetchesMax: number): Promise<void> {
     for (let empty = 0; this.#waiting().length > left && empty < emptyFetchesMax;) {
       const deliveries = await acceptJobs(this.client, this.topic, this.#waiting().length - left)
@@ -227,7 +228,8 @@ export class Migrated extends State {
   }
 
   /**
-   * The first check expects Kafka's offsets. Each later check expects the offsets that the previous check committed.
+   * The first check expects the offsets from Kafka. Each later check expects the offsets that the previous check
+   * committed.
    */
   override async check(): Promise<void> {
     await super.check()

@@ -207,7 +207,7 @@ describe('the manifests', () => {
     expect(set().spec.podManagementPolicy).toBe('Parallel')
   })
 
-  test('stop brokers one at a time with a grace period and never put two of them on the same host', () => {
+  test('stop brokers one at a time with a grace period, and never put two brokers on the same host', () => {
     expect(budget().spec.maxUnavailable).toBe(1)
     expect(pod().terminationGracePeriodSeconds).toBeGreaterThanOrEqual(30)
     const [term] = pod().affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution

@@ -24,7 +24,7 @@ afterAll(() => rm(directory, { recursive: true, force: true }))
 const values = (key: string): string[] =>
   [...unit.matchAll(new RegExp(`^${key}=(.*)$`, 'gm'))].map((match) => match[1]!)
 
-test('systemd accepts the unit without warnings and rates it as well sandboxed', async () => {
+test('systemd accepts the unit without warnings and gives its sandboxing a good rating', async () => {
   if (!toolPresent('systemd-analyze', 'gregor.service was not verified')) return
   // systemd requires the unit's executable to exist, so substitute another program.
   const file = join(directory, 'gregor.service')
@@ -40,7 +40,7 @@ test('the stop timeout is long enough for a clean shutdown', () => {
   expect(values('KillMode')).toEqual(['mixed'])
 })
 
-test("the example server.properties is valid and agrees with the unit's writable directory and /readyz address", async () => {
+test("the example server.properties is valid and matches the unit's writable directory and /readyz address", async () => {
   const config = readNodeConfig('server.properties', await readFile(join(deploy, 'server.properties'), 'utf8'))
   expect(config.warnings).toEqual([])
   expect(config.logDirs).toEqual([`/var/lib/${values('StateDirectory')[0]}`])
@@ -48,7 +48,7 @@ test("the example server.properties is valid and agrees with the unit's writable
 })
 
 describe('under a real systemd instance', () => {
-  /** Turns the example into the config of a single-node cluster. */
+  /** Converts the example config into a config for a single-node cluster. */
   const alone = (properties: string): string =>
     properties
       .replace(/^controller\.quorum\.voters=.*$/m, 'controller.quorum.voters=1@127.0.0.1:19092')
@@ -107,7 +107,7 @@ describe('under a real systemd instance', () => {
     await systemd.run('sed', '-i', '/^gregor.processes/d', file)
   }, 60_000)
 
-  test('`systemctl start` fails immediately if the broker exits during startup, and systemd restarts the broker', async () => {
+  test('if the broker exits during startup, `systemctl start` fails immediately and systemd restarts the broker', async () => {
     if (systemd === undefined) return
     await systemd.run('sed', '-i', 's/^node.id=1$/node.id=one/', '/etc/gregor/server.properties')
     const { code, stderr } = await systemd.run('systemctl', 'start', 'gregor')

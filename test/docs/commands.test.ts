@@ -7,7 +7,7 @@ import { packageDirectories, repository } from '../support/sources.ts'
 import { type Block, blocksOf, outputPattern } from './blocks.ts'
 import { type Session, openSession } from './session.ts'
 
-/** For each `<!-- elsewhere: … -->` marker, says why this suite skips the block and which test covers it instead. */
+/** Explains why this suite skips each block marked `<!-- elsewhere: … -->`, and names the test that covers it. */
 const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: string }>> = {
   package: { why: 'installs from a registry', by: 'test/package/package.test.ts' },
   clients: { why: 'needs third-party clients', by: 'test/interop/client-examples.test.ts' },

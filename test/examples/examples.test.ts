@@ -75,7 +75,7 @@ test('recommendations: suggests other films that the same visitors have viewed',
   )
   await expectCleanStop(withVisitors)
 
-  // Without new clicks, a restarted server must compute the same recommendations.
+  // If there are no new clicks, a restarted server must compute the same recommendations.
   const site = await startPage('recommendations', ['node', 'server.js'])
   const clicks = await recordsOf('clicks')
   const { recommended } = await messageToPage(

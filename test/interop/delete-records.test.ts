@@ -18,7 +18,7 @@ afterAll(async () => {
   if (directory !== undefined) await rm(directory, { recursive: true, force: true })
 })
 
-test('deletes records and reports why deletion failed for any partition', async () => {
+test('deletes records and reports the reason for each partition that fails', async () => {
   const kafka = kafkaClient(cluster.bootstrap)
   await withAdmin(kafka, (admin) =>
     admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 3 }], waitForLeaders: true })

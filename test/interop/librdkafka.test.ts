@@ -53,7 +53,7 @@ describe('librdkafka', () => {
   })
 
   test.each(['range', 'cooperative-sticky'])(
-    'every record is read and committed once while the members of a %s group switch to the consumer protocol and back',
+    'while a %s group switches to the consumer protocol and back, every record is read and committed once',
     async (strategy) => {
       expect(await script('rolling_switch.py', strategy)).toEqual({
         steps: [true, true, true, true, true, true, true],

@@ -44,7 +44,7 @@ async function servedAsFollower(id: number): Promise<number> {
   return Number(/^gregor_replication_follower_read_bytes_total (\d+)/m.exec(metrics)![1])
 }
 
-test('the Java consumer and librdkafka read from the follower in their rack until it dies, and then from the leader', async () => {
+test('the Java consumer and librdkafka read from the follower in their rack, and switch to the leader when that follower dies', async () => {
   await withAdmin(kafka, (admin) =>
     admin.createTopics({ topics: [{ topic, replicaAssignment: [{ partition: 0, replicas: [1, 2, 3] }] }] })
   )

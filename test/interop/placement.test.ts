@@ -1,4 +1,4 @@
-// Keys must map to the same partitions as in Apache Kafka. The second release's migration left state in the wrong
+// Keys must map to the same partitions as in Apache Kafka. The second release's migration stored state in the wrong
 // partitions, so this version must recover that state.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

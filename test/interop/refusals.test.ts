@@ -93,8 +93,8 @@ function* questionsFor({ topicId }: Side, api: ServedApi): Generator<Question> {
 }
 
 /**
- * AlterConfigs cannot set logger levels. Apache Kafka reports this error to every client, whereas Gregor reveals
- * nothing about a config unless the client is allowed to change it.
+ * AlterConfigs cannot set logger levels. Apache Kafka reports this error to every client. Gregor reveals nothing about
+ * a config unless the client is allowed to change that config.
  */
 function asksForLoggers(api: ServedApi, { resources }: Message): boolean {
   const [resource] = (resources ?? []) as readonly Message[]

@@ -105,7 +105,7 @@ test('a client without credentials gets an authentication error', async () => {
   expect(stdout + stderr).toContain('SASL')
 })
 
-test('a user added with kafka-configs can authenticate with another broker after the first one dies, and can be removed', async () => {
+test('a user added with kafka-configs can still authenticate after the first broker dies, and can be removed', async () => {
   const admin = ['--bootstrap-server', cluster.bootstrap, '--command-config', await clientFile('SCRAM-SHA-512')]
   const users = ['--entity-type', 'users', '--entity-name', 'alice']
   const config = (...args: string[]) => runKafkaTool('kafka.admin.ConfigCommand', [...admin, ...users, ...args])
@@ -120,7 +120,7 @@ test('a user added with kafka-configs can authenticate with another broker after
   await cluster.ready(60_000)
 }, 180_000)
 
-test('a token created with kafka-delegation-tokens is valid until the tool expires it', async () => {
+test('a token created with kafka-delegation-tokens is valid until the tool is used to expire it', async () => {
   const admin = ['--bootstrap-server', cluster.bootstrap, '--command-config', await clientFile('SCRAM-SHA-512')]
   const tokens = (...args: string[]) =>
     runKafkaTool('org.apache.kafka.tools.DelegationTokenCommand', [...admin, ...args])

@@ -12,7 +12,7 @@ interface Case {
   readonly json: string
 }
 
-test('Gregor encodes values to the same bytes as other implementations and decodes their output losslessly', async () => {
+test('Gregor encodes values exactly as other implementations do, and decodes their output losslessly', async () => {
   const script = fileURLToPath(new URL('librdkafka/schema_values.py', import.meta.url))
   const count = process.env['VALUE_RUNS'] ?? '300'
   const { stdout } = await runOk(process.env['GREGOR_PYTHON'] ?? 'python3', [script, '1', count], {

@@ -142,7 +142,7 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     await Promise.all([first.close(), second.close()])
   })
 
-  test.concurrent('receives each released record five times, with smaller batches as the delivery limit gets closer', async () => {
+  test.concurrent('receives each released record five times, in batches that shrink as the delivery limit approaches', async () => {
     const queue = await newQueue(version)
     await queue.send(...numbers(4))
     const member = await queue.join()

@@ -40,7 +40,7 @@ const tools = 'org.apache.kafka.tools'
 const shareGroups = (line: string, version?: KafkaVersion) =>
   tool(`${tools}.consumer.group.ShareGroupCommand`, line, version)
 
-/** Returns the table rows about the group `workers`, keyed by column title. */
+/** Returns the table rows for the group `workers`. Each row is keyed by column title. */
 function rows(table: string): Record<string, string>[] {
   const lines = table.split('\n')
   const titles = [...(lines.find((line) => line.startsWith('GROUP')) ?? table).matchAll(/\S+(?: \(ID\))?/g)]

@@ -54,7 +54,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
   afterAll(() => kafka.close())
 
   test.each(coordinators)(
-    'can read every type and version of its own $topic records after Gregor has rewritten them',
+    'can read its own $topic records, in every type and version, after Gregor has rewritten them',
     async ({ topic, prefix, codec, types }) => {
       const classOf = (name: string): string => `org.apache.kafka.coordinator.${prefix}.generated.${name}`
       const schemas = await kafka.schemas(classOf('CoordinatorRecordType'))

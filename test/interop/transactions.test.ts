@@ -54,7 +54,7 @@ const right = (copied: number) => ({
 })
 
 describe('transactions', () => {
-  test('librdkafka can commit, abort, be fenced and copy a topic exactly once', async () => {
+  test('librdkafka supports commits, aborts, fencing and exactly-once copying of a topic', async () => {
     expect(await librdkafka(300)).toEqual(right(300))
   })
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs a single-node Kubernetes cluster with its state in DIRECTORY, and loads the images in DIRECTORY/images.tar.
 #   unshare --net --mount --uts --pid --fork --mount-proc --kill-child single-node.sh DIRECTORY
-# The namespaces keep its addresses, firewall rules and mounts off the host, and all its processes end with this one.
+# The namespaces keep its addresses, firewall rules and mounts off the host, and all its processes exit with this script.
 set -euo pipefail
 [ $$ -eq 1 ] || { echo 'run this script in new namespaces: see its first lines' >&2; exit 2; }
 tools=$(cd "$(dirname "$0")/../../.tmp/kubernetes" && pwd -P)

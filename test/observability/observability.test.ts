@@ -15,7 +15,7 @@ import { queriesOf, readDashboards } from './dashboards.ts'
 import { type ActiveAlert, deployed, program, startPrometheus, type TestPrometheus } from './prometheus.ts'
 
 const topic = 'watched'
-/** Series that exist only in clusters with quotas or with authentication (see test/cluster/tls.test.ts). */
+/** These series exist only in clusters with quotas or authentication (see test/cluster/tls.test.ts). */
 const onlySecured = /gregor_certificate_days_left|failed_authentication|quota_throttle_time/
 
 let bucket: ForbiddenBucket

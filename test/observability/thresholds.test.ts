@@ -70,7 +70,10 @@ const withTier = (change: object): Partial<Facts> => {
 }
 
 interface Case {
-  /** Two values: the first must not trigger the alert, and the second must. They default to 0 and 1. */
+  /**
+   * Two values for the metric. The first must not trigger the alert, and the second must trigger it. The defaults are 0
+   * and 1.
+   */
   readonly values?: readonly [quiet: number, raised: number]
   /** Returns one cluster state in two forms: Prometheus samples, and facts for the health engine. */
   readonly at: (value: number) => readonly [Series[], Partial<Facts>]

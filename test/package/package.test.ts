@@ -112,7 +112,7 @@ describe('the tarball', () => {
     expect(names.filter((name) => !/^(?:LICENSE|README\.md|package\.json|bin\/.*|dist\/.*)$/.test(name))).toEqual([])
   })
 
-  test('installs few packages, none of which has an install script', async () => {
+  test('installs only a few packages, none of which has an install script', async () => {
     const lock = JSON.parse(await readFile(join(application, 'package-lock.json'), 'utf8')) as {
       readonly packages: Readonly<Record<string, { readonly hasInstallScript?: boolean; readonly optional?: boolean }>>
     }

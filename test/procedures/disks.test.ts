@@ -28,7 +28,10 @@ async function moveToDisk(site: Site, topic: string, replicas: readonly number[]
   await site.untilMoved(file)
 }
 
-/** Flips a bit in the first batch of a stopped broker's log. The scrubber finds the corruption after the next start. */
+/**
+ * Flips a bit in the first batch of a log while the broker is stopped. The scrubber finds the corruption after a
+ * restart.
+ */
 async function damage(log: string): Promise<void> {
   const file = await open(join(log, '00000000000000000000.log'), 'r+')
   const { buffer } = await file.read(Buffer.alloc(1), 0, 1, 1000)

@@ -117,7 +117,7 @@ async function expectWhole(voters: readonly number[], brokers = voters): Promise
 }
 
 test(
-  'a voter that lost its disk becomes a voter again after starting with an empty directory',
+  'a voter that lost its disk starts with an empty directory and becomes a voter again',
   async () => {
     await begin()
     await killBroker(cluster, 3)
@@ -144,7 +144,7 @@ test(
 )
 
 test(
-  'after a voter is drained and removed, the next node with the controller role replaces it',
+  'after a voter is drained and removed, another node with the controller role replaces it',
   async () => {
     const settings = ({ id }: LocalBrokerLayout) => (id === 4 ? { 'process.roles': 'broker' } : {})
     await begin({ brokers: 5, later: [4, 5], settings })
@@ -237,7 +237,7 @@ test(
 )
 
 test(
-  'when recover-quorum runs on a dedicated controller that is behind, it uses the newer metadata of the running brokers',
+  'if a dedicated controller is behind, recover-quorum uses the newer metadata from the running brokers',
   async () => {
     const controllers = [1, 2, 3]
     const settings = ({ id, rpcPort }: LocalBrokerLayout) => ({

@@ -24,7 +24,7 @@ export interface TestClusterOptions {
   readonly settings?: LocalClusterOptions['settings']
   /** Returns the `gregor` command to use if the broker should run a different version. */
   readonly commandOf?: LocalClusterOptions['commandOf']
-  /** Brokers that the test starts later. They are not voters. They discover the quorum through the first broker. */
+  /** Brokers that the test starts later. They are not voters, and they discover the quorum through the first broker. */
   readonly later?: readonly number[]
   /** Encrypts and authenticates all connections. Test clients need no changes. See `SecuredCluster`. */
   readonly secured?: boolean

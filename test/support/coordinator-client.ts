@@ -176,7 +176,7 @@ export class CoordinatorClient {
     return ids.sort()
   }
 
-  /** The default timeout is the largest one that a broker allows by default. */
+  /** The timeout defaults to the maximum that a broker with default settings allows. */
   async startProducer(transactionalId: string, transactionTimeoutMs = 900_000): Promise<Producer> {
     const message = { transactionalId, transactionTimeoutMs }
     const { producerId, producerEpoch } = await this.request({ transactionalId }, InitProducerIdApi, 4, message)

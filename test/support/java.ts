@@ -7,7 +7,7 @@ import { type Program, startProgram } from './program.ts'
 import { runOk } from './run.ts'
 
 /*
- * The Java programs in test/interop/java cover cases that Apache Kafka's command-line tools cannot.
+ * The Java programs in test/interop/java cover cases that Apache Kafka's command-line tools cannot cover.
  * `scripts/install/interop.sh` downloads the jars listed in the programs' pom.xml. The script needs Maven and JDK 17 or
  * newer.
  */
@@ -16,13 +16,13 @@ const directory = fileURLToPath(new URL('../../.tmp/java/', import.meta.url))
 const sources = fileURLToPath(new URL('../interop/java/', import.meta.url))
 const jars = join(directory, 'libs', '*')
 
-/** The Apache Kafka versions under test. Most tests use only the first version, and the share group tests use both. */
+/** The Apache Kafka versions under test. The share group tests use both. Most other tests use only the first. */
 export const kafkaVersions = ['4.3', '4.4'] as const
 export type KafkaVersion = (typeof kafkaVersions)[number]
 /** Contains the jars listed in pom-4.4.xml. */
 export const kafka44Directory = fileURLToPath(new URL('../../.tmp/kafka-4.4', import.meta.url))
 
-/** Returns the class directory for the current sources. It may not exist yet. */
+/** Returns the class directory for the current sources. The directory may not exist yet. */
 async function classesDirectory(): Promise<string> {
   const hash = createHash('sha256')
   for (const file of await sourceFiles()) hash.update(file).update(await readFile(file))

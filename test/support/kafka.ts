@@ -2,7 +2,7 @@ import kafkajs, { type Admin, type Kafka, type RetryOptions } from 'kafkajs'
 
 const patientRetries: RetryOptions = { retries: 40, initialRetryTime: 50, maxRetryTime: 500 }
 
-/** Returns a silent kafkajs client whose retries outlast a leader election. */
+/** Returns a kafkajs client that logs nothing and retries for longer than a leader election takes. */
 export function kafkaClient(bootstrap: string, retry = patientRetries): Kafka {
   return new kafkajs.Kafka({
     clientId: 'test',

@@ -19,7 +19,8 @@ const groupFates = {
 }
 
 /**
- * In Kafka, every producer commits offset 3. All but the idle producers also leave an open transaction with offset 5.
+ * Under Kafka, every producer commits offset 3. Every producer that is not idle also leaves an open transaction with
+ * offset 5.
  */
 const producerFates = {
   idle: { values: ['first', 'last'], offset: 3 },
@@ -30,23 +31,23 @@ const producerFates = {
   'restarted-after-upgrade': { values: ['first'], offset: 3 }
 }
 
-/** In Kafka, the start offsets of a share group are 3 and 4. */
+/** The share group's start offsets were 3 and 4 in Kafka. */
 const shareFates = { untouched: { 0: 3, 1: 4 }, moved: { 0: 5, 1: 6 }, deleted: undefined }
 
 const prefixes = ['orders', 'Größe', '注文', '😀']
 
 function namesOf<Fate extends string>(fates: Record<Fate, unknown>, kind: string, count: number): [string, Fate][] {
   return (Object.keys(fates) as Fate[]).flatMap((fate) =>
-    // The number must affect all bits of the name's hash. Otherwise a whole series of names would have hashes of the
-    // same sign.
+    // The number must affect all bits of the name's hash. Otherwise the hashes of a whole series of names would have
+    // the same sign.
     Array.from({ length: count }, (_, n): [string, Fate] => [`${n * 7919}-${prefixes[n % 4]}-${fate}-${kind}`, fate])
   )
 }
 
 /**
- * Groups, transactions and share groups in a cluster that was migrated from Kafka by the second release. That release
- * looked for about half of this state in the wrong partition. The tests expect the results that a cluster without the
- * bug would give.
+ * Groups, transactions and share groups in a cluster that the second release migrated from Kafka. That release looked
+ * in the wrong partition for about half of this state. The tests expect the same results as in a cluster without the
+ * bug.
  */
 export class MigratedWorkload {
   readonly #client: CoordinatorClient

@@ -19,7 +19,7 @@ export const quickShareSettings: Configs = {
   'transaction.state.log.num.partitions': '3'
 }
 
-/** Sets up topics and share groups. It does not use the clients under test. */
+/** Sets up topics and share groups without using the clients under test. */
 export class Queues {
   readonly kafka: Kafka
   readonly admin: Admin

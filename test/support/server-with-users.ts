@@ -41,7 +41,7 @@ export function settingsFor(users: readonly TestUser[]): Readonly<Record<string,
   }
 }
 
-/** A broker that is set up with one topic, one group and ACLs for the test users. The group has read the topic. */
+/** A broker with one topic, one group and ACLs for the test users. The group has already consumed the topic. */
 export class ServerWithUsers {
   readonly #port: number
   readonly #clients = new Map<string, Promise<RawClient>>()

@@ -14,7 +14,7 @@ const doesNothing = ({ ignored, unsupported }: ConfigKey): boolean => ignored ==
 const known = new Set(keys.map(({ name }) => name))
 const effective = new Set(keys.filter((key) => !doesNothing(key)).map(({ name }) => name))
 
-/** Maps each config key that starts a test title to the file of that test. */
+/** Maps each config key to the file that has a test whose title starts with that key. */
 const shown = new Map<string, string>()
 for (const { path, text } of testFiles()) {
   for (const [, , title = ''] of text.matchAll(/(?:\btest\(|\)\()\s*(['"`])(.*?)\1,/g)) {
@@ -23,7 +23,7 @@ for (const { path, text } of testFiles()) {
   }
 }
 
-test('every config key that has an effect has a test that shows it', () => {
+test('every config key that has an effect has a test for that effect', () => {
   expect([...effective].filter((name) => !shown.has(name))).toEqual([])
 })
 

@@ -18,7 +18,7 @@ const phrases: readonly (readonly [avoid: RegExp, use: string])[] = [
   [/\bwhoever\b/i, 'the caller, the client or the user'],
   [/\b(?:is|are|was|were) told\b/i, 'is notified, or is reported'],
   [/\b(?:the|an|its|no|each|every) answers?\b(?! is \$)/i, 'response'],
-  // Two statuses in the released JSON output of `gregor why` say "try".
+  // Two statuses in the released JSON output of `gregor why` contain the word "try".
   [/\b(?:a|each|another|next|first|last) try\b(?<!status: '.*)/i, 'attempt'],
   [/\b(?:the right to|lacks? the right|rights)\b/i, 'permission'],
   [/\b(?:no|enough|free|is|of) room\b/i, 'space'],

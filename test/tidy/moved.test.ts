@@ -21,7 +21,7 @@ test.each([
   expect(hasMoved(ratios)).toBe(expected)
 })
 
-test('noise is rarely reported as a change, but a change of twice the noise is usually detected', () => {
+test('a change of twice the noise level is usually detected, but noise alone is rarely reported', () => {
   const random = seededRandom()
   /** The sum of three uniform draws is nearly normal. It is scaled to a standard deviation of 1. */
   const noise = () => (random.int(1000) + random.int(1000) + random.int(1000)) / 500 - 3

@@ -31,7 +31,7 @@ const followed = readdirSync(join(repository, 'test', 'procedures'))
   .flatMap((name) => [...read('test', 'procedures', name).matchAll(/\bprocedure\(\s*\[([^\]]*)\]/g)])
   .flatMap(([, list]) => [...list!.matchAll(/'([^']+)'/g)].map(([, page]) => page!))
 
-test('every procedure in docs/operate has a test, as does every runbook', () => {
+test('every procedure in docs/operate and every runbook has a test', () => {
   expect(pages.length).toBeGreaterThan(40)
   expect(pages.filter((page) => !followed.includes(page) && !Object.hasOwn(elsewhere, page))).toEqual([])
 })

@@ -179,7 +179,7 @@ async function write(to: TieredTopic, name: string, count: number): Promise<stri
   return values
 }
 
-test('after an unclean election, readers see only one history, but retention deletes the objects of both', async () => {
+test('after an unclean election, readers see only one history, and retention deletes the objects of both histories', async () => {
   const configs = { 'min.insync.replicas': 1, 'segment.bytes': 1024, 'unclean.leader.election.enable': true }
   const unclean = await new TieredTopic(cluster, store, 'unclean').create([[1, 2]], {
     ...configs,

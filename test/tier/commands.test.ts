@@ -159,7 +159,7 @@ test('the reports require the Describe permission on both the topic and the clus
   await until('the cluster is closed', async () => (await ask('')).status === 403)
 })
 
-test('restore requires permission on the cluster, whereas undelete also accepts permission on the topic', async () => {
+test('restore requires permission on the cluster, whereas permission on the topic is enough for undelete', async () => {
   const posts = ['/restore?from=s3://cold/other', '/undelete?topic=orders', '/undelete?topic=open-to-all']
   const responses = await Promise.all(posts.map((rest) => ask(rest, 'POST')))
   expect(responses.map(({ status }) => status)).toEqual([403, 403, 404])

@@ -13,7 +13,7 @@ import { until } from '../support/until.ts'
 
 type Configs = Readonly<Record<string, string | number | boolean>>
 
-/** The special timestamps of ListOffsets. */
+/** The special timestamp values that ListOffsets accepts. */
 const specs = { start: -2, localStart: -4, lastTiered: -5, end: -1 }
 
 /** A client-side view of a topic whose segments are uploaded to the bucket. */

@@ -83,7 +83,7 @@ function measureShareGroups() {
   })
 }
 
-/** The clusters keep running, so that their JIT compilers stay warm. Only one is under load at a time. */
+/** The clusters keep running, so that their JIT compilers stay warm. Only one cluster is under load at a time. */
 async function withClusters(names, settings, measure) {
   const clusters = {}
   try {

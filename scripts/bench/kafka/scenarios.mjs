@@ -11,7 +11,7 @@ const small = { topic: 'small', records: 1_000_000, recordBytes: 100 }
 const large = { topic: 'large', records: 100_000, recordBytes: 1024 }
 const steady = { topic: 'steady', records: 300_000, recordBytes: 100, rate: 20_000 }
 const single = { topic: 'single', records: 2000 }
-/** `warmUp` writes this data, and the consumers read it. */
+/** The data that `warmUp` writes and the consumers read. */
 const stored = { ...small, records: 3_000_000 }
 const jobs = { ...small, topic: 'jobs', partitions: 64, members: 4 }
 
@@ -95,8 +95,8 @@ export async function warmUpShare({ kafka, gregor }) {
 }
 
 /**
- * Measures a new cluster's startup time and idle memory. With `failover`, it also kills a leader and measures how long
- * writes pause.
+ * Measures a new cluster's startup time and idle memory. If `failover` is set, also kills a leader and measures how
+ * long writes pause.
  */
 export async function lifeOfCluster(start, failover) {
   const cluster = await start()

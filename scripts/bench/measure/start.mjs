@@ -29,8 +29,8 @@ const directory = await mkdtemp(join(tmpdir(), 'gregor-start-'))
 const probe = join(directory, 'probe.cjs')
 
 /**
- * Preloaded into the measured process. It records when each milestone is reached, and writes the times to file
- * descriptor 3.
+ * This code is preloaded into the measured process. It records when each milestone is reached, and writes the times to
+ * file descriptor 3.
  */
 const probeText = `
 const fs = require('node:fs')
@@ -80,7 +80,7 @@ try {
 }
 
 async function measure(args) {
-  // Redirect to a file, because file writes are synchronous and the probe sees them at once. Writes to a pipe would be
+  // Redirect the output to a file. File writes are synchronous, so the probe sees them at once. Pipe writes are
   // deferred.
   const output = await open(join(directory, 'output'), 'w+')
   const child = spawn(process.execPath, ['--require', probe, resolve(options.bin), ...args], {

@@ -3,7 +3,7 @@ import { rounded } from '../measured.mjs'
 import { createTopic } from '../topics.mjs'
 import { restart } from './restart.mjs'
 
-/** Larger partition counts are split over several topics. */
+/** Larger numbers of partitions are split over several topics. */
 const TOPIC_PARTITIONS_MAX = 500
 /** Wait at least this long, so that leftover startup work and garbage are not attributed to idle partitions. */
 const SETTLE_SECONDS_MIN = 45

@@ -3,8 +3,8 @@ import { rounded } from '../measured.mjs'
 import { startQuietProducer } from './quiet-producer.mjs'
 
 /**
- * Background work continues after a response. It counts as finished when the brokers' total CPU usage drops below this
- * fraction of a core.
+ * Background work continues after a response. The work is considered finished when the brokers' total CPU usage drops
+ * below this fraction of a core.
  */
 const RESTING_CORES = 0.35
 const REST_MS = 400
@@ -58,7 +58,8 @@ const QUIET_MS_MAX = 500
 const SECONDS_MIN = 0.1
 
 /**
- * Returns one sentence per problem. It looks for superlinear cost, wrong responses and a stalled background producer.
+ * Returns one sentence per problem. The possible problems are superlinear cost, wrong responses and a stalled
+ * background producer.
  */
 export function shortcomings({ steps }, points) {
   const [first, last] = [points[0], points.at(-1)]

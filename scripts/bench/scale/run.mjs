@@ -40,7 +40,9 @@ export async function runExperiment(experiment, { seconds, idleSeconds, pointsMa
   return { taken, points, ...(incomplete === undefined ? {} : { incomplete }) }
 }
 
-/** `reached` rejects on timeout or cancellation. `check` throws once that has happened or `clear` has been called. */
+/**
+ * `reached` rejects on timeout or cancellation. `check` throws after either event, and also after `clear` is called.
+ */
 function stopAfter(seconds, signal) {
   const stop = new AbortController()
   const reached = once(stop.signal, 'abort').then(() => stop.signal.throwIfAborted())

@@ -75,8 +75,8 @@ export function tail(topic, progress) {
 }
 
 /**
- * Reads and verifies random partitions from start to end, with one fetch every `intervalMs`. With `readsLate`, each
- * response stays unread in the socket during that interval.
+ * Reads and verifies random partitions from start to end, with one fetch every `intervalMs`. If `readsLate` is set,
+ * each response stays unread in the socket during that interval.
  */
 export async function readBacklog(topic, progress, { fetchBytes, intervalMs, readsLate = false }) {
   const read = async (connection, partition) => {

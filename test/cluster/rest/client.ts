@@ -102,7 +102,7 @@ export class Curl {
     return records
   }
 
-  /** Renews, accepts, releases or rejects records that were taken. */
+  /** Renews, accepts, releases or rejects records that were taken from a queue. */
   tell(group: string, verdict: string, ...records: Parsed[]): Promise<Reply> {
     return this.post(`/v1/queues/${group}/${verdict}`, records.map(({ receipt }) => receipt).join('\n'), 'text/plain')
   }

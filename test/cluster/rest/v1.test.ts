@@ -42,13 +42,13 @@ describe('writing', () => {
     ])
   })
 
-  test('stores JSON so that it reads back on one line with the original numbers and keys', async () => {
+  test('stores JSON so that it can be read back as one line, with the original numbers and keys', async () => {
     await curl.createTopic('exact')
     await write('exact', '{\n  "b":9007199254740993,\r\n  "1":1.10,"b":0\n}', 'application/json')
     expect((await curl.get('/v1/topics/exact?limit=1')).text).toContain('"value":{"b":9007199254740993,"1":1.10,"b":0}')
   })
 
-  test('accepts the lines that were read from another topic', async () => {
+  test('accepts lines that were read from another topic', async () => {
     await Promise.all([curl.createTopic('original', 3), curl.createTopic('copy', 3)])
     await write(
       'original?lines=records',
@@ -72,7 +72,7 @@ describe('writing', () => {
     expect(await values('mixed')).toEqual(['42', 42, null])
   })
 
-  test('reports which lines to resend after a failed upload', async () => {
+  test('reports which lines must be resent after a failed upload', async () => {
     await curl.createTopic('small', 1, { 'max.message.bytes': '200' })
     const broken = await write('small', '[1]\n[2\n', lines)
     expect(broken).toMatchObject(refused(400, 400, 'Line 2 is not JSON'))
@@ -232,7 +232,7 @@ describe('a queue', () => {
     })
     expect(await take('crew', 'topic=jobs&wait=0')).toMatchObject({ status: 204, text: '' })
     expect((await curl.tell('crew', 'renew', first, third)).json).toEqual({ records: 2, lockMs: 30_000 })
-    // The route also takes the complete record line instead of just the receipt.
+    // The route also accepts the complete record line in place of the receipt.
     expect((await curl.post('/v1/queues/crew/accept', first)).json).toEqual({ records: 1 })
     expect((await curl.tell('crew', 'reject', second)).json).toEqual({ records: 1 })
     expect((await curl.tell('crew', 'release', third)).json).toEqual({ records: 1 })
@@ -260,7 +260,7 @@ describe('a queue', () => {
     expect((await groupOf('slow')).lag).toBe('1')
   })
 
-  test('all waiting workers share one group member, which has no partitions and leaves after they disconnect', async () => {
+  test('waiting workers share one group member, which has no partitions and leaves after the workers disconnect', async () => {
     await curl.createTopic('rush', 2)
     const url = `${curl.url}/v1/queues/rush/take?topic=rush&wait=60s`
     const takes = Array.from({ length: 12 }, () => http(url, { method: 'POST' }))

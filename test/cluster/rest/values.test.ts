@@ -41,7 +41,7 @@ async function writeEverywhere(topic: string, id: number, json: string): Promise
   return replies.map(({ text }) => text)
 }
 
-test('every route round-trips a decimal that is sent as a number but rejects one that is sent as a string', async () => {
+test('every route round-trips a decimal that is sent as a number, and rejects a decimal that is sent as a string', async () => {
   await curl.createTopic('bills')
   const id = await register('bills-value', amount)
   for (const text of await writeEverywhere('bills', id, '"12.34"')) expect(text).toContain('without quotes')
@@ -136,7 +136,7 @@ describe('records written by other producers', () => {
 describe('a schema with rules', () => {
   const hide = { name: 'hide', kind: 'TRANSFORM', mode: 'WRITEREAD', type: 'ENCRYPT', tags: ['PII'] }
 
-  test('no route encodes values with it, and its records are flagged when they are read', async () => {
+  test('no route uses the schema for encoding, and records with the schema are flagged when they are read', async () => {
     await curl.createTopic('patients')
     const id = await register('patients-value', '"string"', { ruleSet: { domainRules: [hide] } })
     for (const text of await writeEverywhere('patients', id, '"clear"')) expect(text).toContain('does not run rules')
@@ -154,7 +154,7 @@ describe('a schema with rules', () => {
     })
   })
 
-  test('cannot be bypassed by sending the text of an earlier version that has no rules', async () => {
+  test('the rules cannot be bypassed by sending the text of an earlier schema version that has no rules', async () => {
     await curl.createTopic('later')
     const write = () => curl.post('/topics/later', { value_schema: '"int"', records: [{ value: 1 }] }, v2('avro'))
     expect((await write()).status).toBe(200)

@@ -46,7 +46,7 @@ export interface Send {
 
 /** The result of one fetch for one partition. The polls of one reader never overlap. */
 export interface Poll {
-  /** A restarted reader gets a new name. */
+  /** The reader's name. A restarted reader gets a new name. */
   readonly reader: string
   readonly partition: number
   /** The requested fetch offset. */
@@ -122,11 +122,11 @@ export interface Commit {
 export interface CommitRead {
   readonly group: string
   readonly partition: number
-  /** -1 if the group has no committed offset. */
+  /** The committed offset, or -1 if the group has none. */
   readonly offset: number
   readonly node: number
   readonly askedMs: number
-  /** True if all faults had been healed by then. In that case, the response cannot be from a stale coordinator. */
+  /** True if all faults had already been healed, so that the response cannot have come from a stale coordinator. */
   readonly final: boolean
 }
 

@@ -7,7 +7,7 @@ export interface PartitionIndex {
   readonly polls: readonly Poll[]
   readonly ends: readonly EndResponse[]
   readonly finals: readonly Poll[]
-  /** The batch in which each value was sent. */
+  /** Maps each value to the batch in which it was sent. */
   readonly senders: ReadonlyMap<string, Send>
   /** The offsets at which each value was read, in ascending order. */
   readonly places: ReadonlyMap<string, readonly number[]>

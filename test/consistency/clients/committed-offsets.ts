@@ -15,7 +15,10 @@ const refusals: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
 ])
 
-/** The committed offsets of a reader that uses a group id without joining the group, as with `assign`. */
+/**
+ * The committed offsets of a reader that has a group id but does not join the group, like a consumer that calls
+ * `assign`.
+ */
 export class CommittedOffsets {
   readonly #actor: Actor
   readonly #group: string

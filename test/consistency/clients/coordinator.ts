@@ -30,7 +30,7 @@ export class Coordinator {
     return this.#node
   }
 
-  /** Clears the cached coordinator, so that it is looked up again. */
+  /** Clears the cached coordinator, so that the next request looks it up again. */
   forget(): void {
     this.#node = undefined
   }

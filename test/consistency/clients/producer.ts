@@ -14,9 +14,9 @@ const inFlightMax = 5
 const recordsMax = 5
 const pauseMs = 120
 const brokerTimeoutMs = 1500
-/** The average number of bursts between crashes of the producer. */
+/** The average number of bursts between two crashes of the producer. */
 const restartOneIn = 150
-/** After a rejection, a non-idempotent producer abandons the batch with a probability of one in this number. */
+/** A non-idempotent producer abandons a rejected batch with probability `1 / giveUpOneIn`. */
 const giveUpOneIn = 3
 
 /** These error codes guarantee that the attempt appended nothing. */

@@ -47,7 +47,8 @@ const lostCoordinator: ReadonlySet<Verdict> = new Set([
 /** Fatal EndTxn errors. The producer must exit, and the failed request did not commit anything. */
 const endRefusals: ReadonlySet<number> = new Set([
   ErrorCode.PRODUCER_FENCED,
-  // The coordinator aborted the transaction after a timeout. That bumped the epoch, just as an EndTxn request would.
+  // The coordinator aborted the transaction after a timeout. The abort bumped the epoch, as an EndTxn request would
+  // have.
   ErrorCode.INVALID_TXN_STATE
 ])
 

@@ -103,10 +103,7 @@ export class Operator {
     return this.#ballast !== undefined
   }
 
-  /**
-   * Waits for the broker to exit with the given code. If it does not exit in time, records a violation and kills the
-   * broker.
-   */
+  /** Waits for the broker to exit with the given code. On timeout, records a violation and kills the broker. */
   async #expectEnd(
     id: number,
     { what, code, withinMs }: { readonly what: string; readonly code: number; readonly withinMs: number }

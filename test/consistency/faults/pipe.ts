@@ -3,8 +3,7 @@ import type { Socket } from 'node:net'
 /** The network conditions from one broker to another. They can change while connections are open. */
 export interface Way {
   /**
-   * If true, nothing is delivered. The buffered bytes arrive once the link is restored, as they would after a network
-   * partition.
+   * If true, the link delivers nothing. Buffered bytes arrive once the link is restored, as after a network partition.
    */
   held: boolean
   /** The added latency. */

@@ -37,7 +37,7 @@ export async function mountSmallDisk({ brokers }: LocalClusterLayout): Promise<B
 async function fillWith(file: string): Promise<void> {
   const handle = await open(file, 'w')
   try {
-    // The broker is writing too, so continue until even a one-byte write fails.
+    // The broker is also writing to this disk, so keep filling it until even a one-byte write fails.
     for (let bytes = chunk.length; bytes >= 1; bytes = Math.floor(bytes / 2)) {
       while (await fits(handle.write(chunk, 0, bytes)));
     }

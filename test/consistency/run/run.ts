@@ -231,7 +231,7 @@ class Run {
   }
 }
 
-/** Returns the end offset of each partition according to its last poll. */
+/** Returns each partition's end offset as of the last poll of that partition. */
 function endsOf<Read extends Poll>(polls: readonly Read[], end: (poll: Read) => number): number[] {
   const ends: number[] = []
   for (const poll of polls) ends[poll.partition] = end(poll)

@@ -10,8 +10,7 @@ const wcag = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']
 const colours = ['color-contrast', 'link-in-text-block']
 
 /**
- * Themes change only colours, so all other rules are checked only once per width. The last variant stays active after
- * the check.
+ * Themes change only colours, so the other rules are checked once per width. The last variant stays active afterwards.
  */
 const looks = [
   { colorScheme: 'light', width: 320, rules: colours },
@@ -28,7 +27,7 @@ const violations = (rules: readonly string[]): string => `
       .slice(0, 3)
       .map(({ html, failureSummary }) => id + ': ' + html + ' ' + failureSummary)))`
 
-/** What a floating notice covers depends on the scroll position. The check therefore shows notices inline. */
+/** A floating notice may cover other elements, depending on the scroll position, so the check shows notices inline. */
 const unstickNotices = `
   document.adoptedStyleSheets = [new CSSStyleSheet()]
   document.adoptedStyleSheets[0].replaceSync('.notices, .connection-notice { position: static !important }')`

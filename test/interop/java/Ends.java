@@ -10,8 +10,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
  * Commits or aborts transactions back to back: empty ones, ones with unsent batches, and ones with sent batches. Prints
- * "failed WHY" for each that did not end as requested, and finally "equal COUNT" if the topic contains exactly the
- * committed records.
+ * "failed WHY" for each transaction that did not end as requested. At the end, prints "equal COUNT" if the topic
+ * contains exactly the committed records.
  * Arguments: BOOTSTRAP TOPIC LINGER_MS TRANSACTIONS.
  */
 public class Ends {

@@ -11,7 +11,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
  * A group member. Prints "assigned 0,1" whenever its assignment changes and "read PARTITION VALUE" for each record, and
- * commits its offsets. Leaves the group on a line of input or at the end of input.
+ * commits its offsets. Leaves the group when it reads a line or when its input ends.
  * Arguments: BOOTSTRAP GROUP TOPIC, then settings as NAME=VALUE.
  */
 public class Member {

@@ -199,7 +199,7 @@ public class Moving {
         }
     }
 
-    /** Checks what a password and a token give access to. */
+    /** Checks which resources a password and a token can access. */
     private static List<String> logins() throws Exception {
         try (var alice = loggedIn("username=alice password=secret");
              var bearer = loggedIn(String.format("username=\"%s\" password=\"%s\" tokenauth=true", token.tokenInfo().tokenId(), token.hmacAsBase64String()))) {

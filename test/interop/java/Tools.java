@@ -22,7 +22,7 @@ public class Tools {
     private static final List<Runnable> hooks = new ArrayList<>();
 
     /**
-     * Stops a tool instead of the process. Some tools catch this and exit again, so only the first exit code is used.
+     * Stops a tool but not the process. Some tools catch this and exit again, so only the first exit code is used.
      */
     private static class Ended extends Error {
         Ended() {

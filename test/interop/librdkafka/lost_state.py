@@ -15,7 +15,7 @@ bootstrap = sys.argv[1]
 run = str(int(time.time() * 1000))
 admin = AdminClient({'bootstrap.servers': bootstrap})
 ROUNDS = 4
-# Much longer than a busy machine needs, but shorter than any timeout that a client might be waiting on.
+# This is much longer than a busy machine needs, but shorter than any timeout that a client might be waiting on.
 PATIENCE_SECONDS = 8
 
 

@@ -1,7 +1,7 @@
 """A librdkafka group member. Arguments: BOOTSTRAP GROUP TOPIC, then settings as NAME=VALUE.
 
 Prints "assigned 0,1" whenever its assignment changes and "read PARTITION VALUE" for each record, and commits its
-offsets. Leaves the group on a line of input or at the end of input.
+offsets. Leaves the group when it reads a line or when its input ends.
 """
 import select
 import sys

@@ -38,7 +38,7 @@ def avro_sample(name, depth, kind=None):
     if kind in ('decimal', 'fixed'):
         precision = rng.randint(1, 38)
         schema = {'type': 'bytes', 'logicalType': 'decimal', 'precision': precision, 'scale': rng.randint(0, precision)}
-        # fastavro pads negative powers of two with a byte, and Java does not. Odd numbers have one encoding.
+        # Unlike Java, fastavro pads negative powers of two with a byte. Odd numbers have only one encoding.
         unscaled = (rng.randrange(10 ** rng.randint(1, precision)) | 1) * rng.choice([1, -1])
         value = decimal.Decimal(unscaled).scaleb(-schema['scale'])
         return schema | ({'type': 'fixed', 'name': name, 'size': 16} if kind == 'fixed' else {}), value, str(value)

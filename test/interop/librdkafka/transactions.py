@@ -110,7 +110,7 @@ def send_offsets(copier, consumer):
 
 
 def copy_all():
-    """Copies in transactions of up to 25 records, every third of which is aborted."""
+    """Copies up to 25 records per transaction, and aborts every third transaction."""
     # Without idempotence, a retry after a broker failure would write duplicates before anything is copied.
     feeder = Producer({'bootstrap.servers': bootstrap, 'enable.idempotence': True})
     for number in range(records):

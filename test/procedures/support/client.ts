@@ -20,7 +20,7 @@ export interface TopicSpec {
 export const TIMEOUT_MS = 180_000
 const ATTEMPT_TIMEOUT_MS = 15_000
 const coordinatorTypes = { group: 0, transaction: 1 }
-/** The special timestamps of ListOffsets. */
+/** The special timestamp values that ListOffsets accepts. */
 const offsetSpecs = { end: -1, start: -2, localStart: -4, lastTiered: -5 }
 
 /** Throws if a response has an error code. `Client` then retries the exchange. */

@@ -95,16 +95,15 @@ export class Ledger {
   }
 
   /**
-   * Tolerates the loss of any entry after the first `count`. Entries that survive must still be at their original
-   * offsets.
+   * Tolerates the loss of all but the first `count` entries. Surviving entries must still be at their original offsets.
    */
   acceptLossAfter(count: number): void {
     for (const entry of this.entries.splice(count)) this.#losable.add(identity(entry))
   }
 
   /**
-   * Returns what a `read_committed` consumer reads from the start of each partition, excluding entries that may be
-   * lost.
+   * Returns the entries that a `read_committed` consumer reads from the start of each partition. Omits entries whose
+   * loss is tolerated.
    */
   async read(): Promise<Entry[]> {
     const indexes = Array.from({ length: this.partitions }, (_, index) => index)
@@ -141,7 +140,7 @@ export class Ledger {
   }
 }
 
-/** Reports the first differences only, because a diff of thousands of records is unreadable. */
+/** Reports only the first few differences, because a diff of thousands of records is unreadable. */
 export function expectSameEntries(actual: readonly Entry[], expected: readonly Entry[]): void {
   const sample = (these: readonly Entry[], those: readonly Entry[]): string[] => {
     const known = new Set(those.map(identity))

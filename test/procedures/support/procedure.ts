@@ -11,8 +11,8 @@ const PROCEDURE_TIMEOUT_MS = 600_000
 export interface Stage {
   readonly site: Site
   /**
-   * A topic with six partitions and three replicas. It has committed offsets from 100 groups. All procedures on the
-   * cluster share this topic.
+   * A topic with six partitions, three replicas and committed offsets from 100 groups. All procedures on the cluster
+   * share this topic.
    */
   readonly orders: Ledger
   /**

@@ -30,7 +30,7 @@ export interface ObservedNode {
   readonly up: boolean
   /** The running node, or undefined while it is starting or down. */
   readonly running: RunningNode | undefined
-  /** The node's disk as its process sees it. The contents outlive the process, but a crash replaces this object. */
+  /** The node's disk as seen by its process. A crash replaces this object but keeps the contents. */
   readonly disk: MemoryFileSystem
   /** The term and vote that would be read from the disk after a power failure. */
   readonly durableVote: HardState | undefined
@@ -38,7 +38,7 @@ export interface ObservedNode {
   readonly wipes: number
   /** How many times the node has detected the loss of its metadata log and started a new one. */
   readonly metadataLosses: number
-  /** Whether a bit was flipped in one of the node's logs. If so, the node may set a log aside and recreate it. */
+  /** Whether a bit was flipped in one of the node's logs. If so, the node may replace a log with a new one. */
   readonly damaged: boolean
   /** Whether a log directory of the node has failed. If so, the node recreates those logs in another directory. */
   readonly lostDir: boolean
@@ -51,7 +51,7 @@ export interface ObservedCluster {
   node(id: number): ObservedNode
   readonly seed: number
   readonly nowMs: number
-  /** Whether all nodes are up and slow processes have been the only fault. */
+  /** True if all nodes are up and the only faults so far have been slow processes. */
   readonly onlySlow: boolean
 }
 
@@ -121,7 +121,7 @@ export interface WorkloadShape {
   }[]
 }
 
-/** A set of simulated clients that have one purpose. The workload also checks the responses that they receive. */
+/** A set of simulated clients with a common purpose. The workload also checks the responses that they receive. */
 export interface Workload {
   readonly name: string
   /** Setup that runs after the topics are created and before any fault. */

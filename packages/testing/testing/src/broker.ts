@@ -36,7 +36,7 @@ const START_MS_MAX = 30_000
 
 const runImmediately = { least: 0, most: 0 }
 
-/** A machine with a disk. It runs one broker process after another. */
+/** A machine with a disk. It runs a sequence of broker processes, one at a time. */
 export class BrokerMachine implements TestBroker {
   readonly id: number
   readonly address: string
@@ -45,7 +45,7 @@ export class BrokerMachine implements TestBroker {
   readonly #environment: BrokerEnvironment
   readonly #disk: SimDisk
   readonly #onHostDisk: boolean
-  /** Holds the port until the first process listens on it. */
+  /** Keeps the port reserved until the broker's first process listens on it. */
   #reserved: ReservedPort | undefined
   #process: BrokerProcess | undefined
 

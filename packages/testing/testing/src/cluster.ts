@@ -59,7 +59,7 @@ export class TestCluster implements AsyncDisposable {
     this.#declared = new Map(Object.entries(structuredClone(options.topics)))
   }
 
-  /** The addresses of all brokers as an array, as kafkajs expects. */
+  /** The addresses of all brokers, in the array form that kafkajs expects. */
   get brokers(): string[] {
     return this.#machines.map(({ address }) => address)
   }
@@ -117,8 +117,8 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Deletes all topics and groups. It then recreates the `topics` that were passed to `createCluster`. They are empty
-   * and have their declared settings. A consumer that is still running rejoins its group.
+   * Deletes all topics and groups, and then recreates the `topics` that were passed to `createCluster`. Those topics
+   * are empty and have their declared settings. A consumer that is still running rejoins its group.
    */
   async clear(): Promise<void> {
     const call = 'clear()'
@@ -145,7 +145,7 @@ export class TestCluster implements AsyncDisposable {
     }
   }
 
-  /** Makes the brokers return an error for the next requests to an API. The failed requests have no effect. */
+  /** Makes the brokers return an error for the next requests that use this API. The failed requests have no effect. */
   failNext(api: ApiName, fault: FaultScope & { readonly error: ErrorName }): Fault {
     return this.#faults.fail(api, fault)
   }
@@ -155,7 +155,7 @@ export class TestCluster implements AsyncDisposable {
     return this.#faults.delay(api, fault)
   }
 
-  /** Makes the brokers close the connection instead of responding. With `served`, the request takes effect first. */
+  /** Makes the brokers close the connection without responding. If `served` is set, the request takes effect first. */
   disconnectNext(api: ApiName, fault?: FaultScope & { readonly served?: boolean }): Fault {
     return this.#faults.disconnect(api, fault)
   }

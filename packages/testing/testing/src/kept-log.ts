@@ -1,6 +1,6 @@
 import type { Logger } from '@gregor/base'
 
-/** Enough lines to show what led to a failure. */
+/** This many lines are enough to show what led to a failure. */
 const LINES_MAX = 2_000
 
 type Level = 'debug' | 'info' | 'warn' | 'error'

@@ -207,7 +207,7 @@ describe('an in-process cluster', () => {
 })
 
 describe('createCluster', () => {
-  test('a single broker supports a share group, which clear() removes even if its members are unresponsive', async () => {
+  test('a single broker supports share groups, and clear() removes them even if their members are unresponsive', async () => {
     const single = await createCluster({ topics: { jobs: { partitions: 2 } } })
     const client = await rawClient(Number(single.bootstrapServers.split(':')[1]))
     try {

@@ -30,7 +30,7 @@ await pause(10)
 `
 
 describe.each(['memory', 'folder'])('a cluster with disk=%s', (disk) => {
-  test('leaks nothing after it is stopped', async () => {
+  test('leaks no resources after it is stopped', async () => {
     const { stdout, stderr, folders } = await program(`${look}
       const before = left()
       const cluster = await createCluster({ brokers: 3, disk: '${disk}', topics: { orders: {} } })
@@ -57,7 +57,7 @@ describe.each(['memory', 'folder'])('a cluster with disk=%s', (disk) => {
   })
 })
 
-test('a failed start leaks nothing', async () => {
+test('a failed startup leaks no resources', async () => {
   const { stdout, folders } = await program(`${look}
     const before = left()
     const failure = await createCluster({ brokers: 3, disk: 'folder', topics: { 'no/name': {} } }).catch(String)

@@ -1,4 +1,4 @@
-/** Counts the missing and failed responses out of `wanted`. Prints the first error. */
+/** Returns how many of the `wanted` responses are missing or failed. Prints the first error. */
 export function refused(responses, wanted) {
   const wrong = responses.filter(({ errorCode }) => errorCode !== 0)
   if (wrong.length > 0) {

@@ -2,7 +2,7 @@ import type { Anomaly } from '../anomaly.ts'
 import type { Send } from '../history.ts'
 import { describeSend, type PartitionIndex } from '../partition-index.ts'
 
-/** Checks that the log has the batches in send order. This applies only where the producers can know that order. */
+/** Checks that the batches appear in the log in send order, wherever the producers can know that order. */
 export function checkOrder(index: PartitionIndex): Anomaly[] {
   return [...checkProducers(index), ...checkRealTime(index)]
 }

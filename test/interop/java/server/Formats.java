@@ -15,7 +15,7 @@ import org.apache.kafka.storage.internals.log.*;
 
 /**
  * Reads and writes stored formats with the classes of a Kafka server. It needs the server's jars, so it runs from its source.
- * Each line of the input is a JSON array of a command and its arguments, and gets one line of JSON.
+ * Each input line is a JSON array with a command and its arguments. Each response is one line of JSON.
  */
 public class Formats {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -69,7 +69,7 @@ public class Formats {
         return Class.forName(className + "JsonConverter").getMethod("write", type, short.class).invoke(null, message, version);
     }
 
-    /** Reads a file of a log dir and writes it again. Returns what was read, and the new bytes. */
+    /** Reads a file from a log dir and writes it again. Returns what was read, and the new bytes. */
     private static List<String> rewrite(String kind, byte[] bytes) throws Exception {
         Path folder = Files.createTempDirectory("formats");
         var from = Files.write(folder.resolve(CleanShutdownFileHandler.CLEAN_SHUTDOWN_FILE_NAME), bytes).toFile();

@@ -10,7 +10,7 @@ export function segmentOf(key: string): (TierObject & { readonly partitionKey: s
   return { ...object, partitionKey: keyOf(TopicId(topicId!), PartitionIndex(Number(partition))) }
 }
 
-/** Returns the first offset at or after `from` that none of the objects covers. */
+/** Returns the first offset at or after `from` that is not covered by any of the objects. */
 export function coveredFrom(objects: Iterable<TierObject>, from: number): number {
   let end = from
   for (const { baseOffset, endOffset } of [...objects].sort((left, right) => left.baseOffset - right.baseOffset)) {

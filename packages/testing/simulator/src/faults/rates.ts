@@ -1,6 +1,6 @@
 import type { SeededRandom } from '../world/random.ts'
 
-/** The maximum rate of each fault kind, per simulated minute. A different order would change every seed's run. */
+/** The maximum rate of each fault kind, per simulated minute. Reordering the entries would change every seed's run. */
 const maxRates = {
   kill: 40,
   killLeader: 40,

@@ -7,11 +7,11 @@ import { Client } from '../workloads/client/client.ts'
 import { SeededRandom } from '../world/random.ts'
 import type { SimCluster } from '../world/sim-cluster.ts'
 
-/** Calls to a healthy bucket can take effect up to this long after their process has exited. */
+/** A call to a healthy bucket can take effect up to this long after the calling process has exited. */
 const LATE_CALLS_MS = 200
 const LIMIT_MS = 60_000
 
-/** Returns how many times a run restores its backup. A separate random generator keeps other runs unchanged. */
+/** Returns how many times a run restores its backup. Uses a separate random generator, so other runs are unaffected. */
 export function drawRestores(seed: number, hasBucket: boolean): number {
   const random = new SeededRandom(seed ^ 0xbac0)
   return random.chance(hasBucket ? 0.3 : 0.03) ? random.pick([1, 1, 2])! : 0

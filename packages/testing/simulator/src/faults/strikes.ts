@@ -187,7 +187,7 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
   }
 }
 
-/** The shortest and longest duration of each temporary disk fault. */
+/** The minimum and maximum duration of each temporary disk fault. */
 const diskFaultMs = {
   full: [300, 8_000],
   noDescriptors: [100, 5_000],

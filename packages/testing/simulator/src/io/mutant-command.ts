@@ -10,7 +10,7 @@ import { SuiteRunner } from './suite-runner.ts'
 
 const usage = 'npm test -- mutants [--check] [--only NAME]... [--simulate] [--seeds N] [--jobs N]'
 const page = fileURLToPath(new URL('../../../../../docs/reference/mutants.md', import.meta.url))
-/** Real-time limit for one seed, which normally takes a fraction of a second. */
+/** The real-time limit for one seed. A seed normally takes a fraction of a second. */
 const SEED_MS_MAX = 30_000
 
 process.exitCode = await main()

@@ -9,7 +9,7 @@ export interface MutantTask {
   readonly lastSeed: number
 }
 
-/** A worker reports that a seed has started, that a seed has failed, or that the worker cannot run. */
+/** A message from a worker. It says that a seed has started, that a seed has failed, or that the worker cannot run. */
 export type MutantProgress =
   | { readonly type: 'begins'; readonly seed: number }
   | { readonly type: 'failed'; readonly seed: number; readonly invariant: string; readonly message: string }

@@ -6,7 +6,7 @@ import type { MutantProgress, MutantTask } from './mutant-messages.ts'
 
 export interface MutantRunOptions {
   readonly seedsMax: number
-  /** Real time after which a seed is considered hung. */
+  /** A seed is considered hung after this much real time. */
   readonly seedMsMax: number
 }
 
@@ -19,7 +19,7 @@ const HANGS_MAX = 3
 
 export class MutantRunner {
   readonly #options: MutantRunOptions
-  /** Whether each seed passes without a mutant. A seed that fails anyway cannot catch a mutant. */
+  /** Whether each seed passes without a mutant. A seed that always fails cannot catch a mutant. */
   readonly #passesClean = new Map<string, Promise<boolean>>()
 
   constructor(options: MutantRunOptions) {

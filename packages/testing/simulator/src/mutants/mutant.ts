@@ -23,7 +23,7 @@ export interface Mutant {
   readonly outside?: Outside
 }
 
-/** Describes a bug that a test file, rather than the simulator, must catch. */
+/** Describes a bug that must be caught by a test file instead of by the simulator. */
 interface Outside {
   /** The test file that must fail when the bug is planted. The path is relative to the project root. */
   readonly suite: string

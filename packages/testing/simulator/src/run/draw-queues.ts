@@ -7,7 +7,7 @@ import type { Draw } from './drawn.ts'
 /** If clocks were minutes apart, every job could be due or expired on one leader but not on the next. */
 const CLOCK_ERROR_SHARE = 1 / 2_000
 
-/** A separate random generator keeps runs without queues unchanged. */
+/** Uses a separate random generator, so that runs without queues are unaffected. */
 export const hasQueues = (seed: number): boolean => new SeededRandom(seed ^ 0x4254).chance(0.1)
 
 /** Replaces groups and transactions with share groups. Locks last a second or more, so the fault phase is longer. */

@@ -16,7 +16,7 @@ export function withScaling(draw: Draw, seed: number): Draw {
     ...draw,
     addedAfterMs: random.between(0, draw.safetyMs / 2),
     clockErrors: [...draw.clockErrors, perfectClock()],
-    // The balancer would move replicas to the new broker after a minute, during the final log comparison.
+    // Otherwise the balancer would move replicas to the new broker after a minute, during the final log comparison.
     properties: [...draw.properties, 'gregor.balance.enable=false']
   }
   if (draw.moves !== undefined) return grown

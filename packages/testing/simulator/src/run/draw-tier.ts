@@ -3,7 +3,7 @@ import { SeededRandom } from '../world/random.ts'
 import { bucketSettings } from '../world/sim-bucket.ts'
 import type { Draw } from './drawn.ts'
 
-/** A separate random generator keeps runs without tiered storage unchanged. */
+/** Uses a separate random generator, so that runs without tiered storage are unaffected. */
 export const hasTier = (seed: number): boolean => new SeededRandom(seed ^ 0x405).chance(0.12)
 
 /** Adds tiered storage to a run. All topics keep records locally for less than a second. */

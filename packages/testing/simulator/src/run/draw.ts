@@ -16,7 +16,7 @@ import type { Draw } from './drawn.ts'
 export interface DrawOptions {
   /** Use share groups regardless of the seed. */
   readonly queues?: boolean
-  /** Use tiered storage regardless of the seed. */
+  /** If true, the run uses tiered storage regardless of the seed. */
   readonly tier?: boolean
 }
 
@@ -32,18 +32,18 @@ export function drawRun(seed: number, { queues = false, tier = false }: DrawOpti
   return withScaling({ ...draw, faults, restores: drawRestores(seed, tier || hasTier(seed)) }, seed)
 }
 
-/** Replaces a run's faults with occasional process slowdowns. They last long enough that other nodes notice them. */
+/** Replaces a run's faults with occasional process slowdowns that last long enough for other nodes to notice. */
 function withOnlySlowProcesses(draw: Draw, random: SeededRandom): Draw {
   const network = { ...draw.network, raftLoss: 0, raftDuplication: 0, raftReordering: 0 }
   const faults = new Map([['slow', random.between(20, 60)]] as const)
-  // Shorter timeouts would mean that the operator wants slow brokers to be fenced.
+  // With shorter timeouts, slow brokers would be fenced by design.
   const properties = [...draw.properties, 'broker.session.timeout.ms=9000', 'broker.heartbeat.interval.ms=300']
   return { ...draw, calm: true, network, faults, properties, safetyMs: 8_000, moves: undefined }
 }
 
 function drawFaultyRun(seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x5eed)
-  // A separate random generator keeps runs with one log directory unchanged.
+  // Use a separate random generator, so that runs with one log directory are unaffected.
   const dirsRandom = new SeededRandom(seed ^ 0xd125)
   const twoDirs = dirsRandom.chance(0.25)
   const groups = drawGroups(seed)
@@ -92,7 +92,7 @@ function drawNodeCount(random: SeededRandom, moves: boolean): number {
   return moves && drawn === 3 && random.chance(0.8) ? 4 : drawn
 }
 
-/** A separate random generator keeps runs without reassignments unchanged. */
+/** Uses a separate random generator, so that runs without reassignments are unaffected. */
 function drawMovesInterval(seed: number): number | undefined {
   const random = new SeededRandom(seed ^ 0x30f5)
   return random.chance(0.12) ? random.pick([50, 150, 500]) : undefined
@@ -108,7 +108,7 @@ function drawShape(random: SeededRandom, nodeCount: number): WorkloadShape {
   return { topics }
 }
 
-/** A separate random generator keeps the other parameters of a run unchanged. */
+/** Uses a separate random generator, so that the other parameters of a run are unaffected. */
 function drawTransactions(seed: number): WorkloadShape | undefined {
   const random = new SeededRandom(seed ^ 0x7a25)
   if (random.chance(0.5)) return undefined

@@ -173,7 +173,7 @@ class Run {
     await this.#await(() => cluster.watch.atEnd(), 'check of checkers')
   }
 
-  /** L3: every replica rejoins the ISR under load. A replica that is still out after the producers stop violates L1. */
+  /** L3: every replica rejoins the ISR under load. A replica violates L1 if it has not rejoined after the load ends. */
   async #healUnderLoad(): Promise<void> {
     const cluster = this.#cluster
     const writing = this.#workloads.filter((workload) => workload.stopAllButProducers !== undefined)

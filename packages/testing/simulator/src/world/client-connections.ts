@@ -206,7 +206,7 @@ class Connection implements ClientConnection, Conversation {
     if (this.#serverOver || this.listener.process.dead) return
     const frame = Buffer.concat(chunks).subarray(FRAME_SIZE_BYTES)
     this.#memory?.responseQueued(frame.length)
-    // The simulated network accepts the response immediately, even if it later drops it.
+    // The simulated network accepts the response immediately, even if the response is dropped later.
     this.#memory?.responseSent(frame.length)
     this.#toClient.send(`response ${frame.length}`, () => {
       if (!this.#clientOver) this.#options.handlers.onFrame(frame)

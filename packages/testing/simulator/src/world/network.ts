@@ -16,7 +16,7 @@ export interface NetworkProfile {
 
 interface Route {
   cut: boolean
-  /** How many times the route has been cut. A timer uses this to check whether its own cut is still in effect. */
+  /** How many times the route has been cut. A timer uses the count to check whether its own cut is still in effect. */
   cuts: number
   extraDelayMs: number
   /** The route's extra latency in the absence of faults, on top of the base latency. */
@@ -30,7 +30,7 @@ export interface Conversation {
   breakNow(): void
 }
 
-/** How long a silent connection counts as alive. The rpc keepalive ping is sent within 4 s and has a 4 s timeout. */
+/** How long a silent connection counts as alive. The RPC keepalive ping is sent within 4 s and has a 4 s timeout. */
 const keepaliveMs = { least: 4_000, most: 8_500 }
 
 /** The retransmission interval for unacknowledged messages. */
@@ -105,7 +105,7 @@ export class SimNetwork {
     this.#route(from, to).extraDelayMs = extraDelayMs
   }
 
-  /** Breaks each open connection that matches `concerned` at its keepalive timeout, unless `still()` is false. */
+  /** Breaks each open connection that matches `concerned` when its keepalive times out, if `still()` returns true. */
   afterKeepalive(concerned: (conversation: Conversation) => boolean, still = (): boolean => true): void {
     const present = [...this.#conversations].filter(concerned)
     for (const conversation of present) {

@@ -38,10 +38,10 @@ export interface SimBucketOptions {
   readonly onChange: (change: BucketChange) => void
 }
 
-/** The cluster's object store. A call that is in flight takes effect even if its process dies. */
+/** The cluster's object store. A call that is in flight takes effect even if the calling process dies. */
 export class SimBucket {
   readonly objects = new Map<string, Buffer>()
-  /** The fraction of calls that each fault currently affects. */
+  /** For each bucket fault, the fraction of calls that it currently affects. */
   readonly trouble = new Map<BucketFault, number>()
   onStep: (step: BucketStep, nodeId: number) => void = () => {}
   readonly #options: SimBucketOptions

@@ -51,7 +51,7 @@ export class SimCluster implements ObservedCluster {
   /** Whether data survives the loss of one disk. This requires a min.insync.replicas of at least 2 on every topic. */
   readonly toleratesLoss: boolean
   readonly logDirs: readonly string[]
-  /** Set once all nodes are up. Any fault other than a slow process clears it. */
+  /** This flag is set once all nodes are up. Any fault other than a slow process clears it. */
   onlySlow = false
   /** The only node that may lose its disk in this run. */
   lossyNode: SimNode | undefined

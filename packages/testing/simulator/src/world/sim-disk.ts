@@ -12,9 +12,9 @@ export interface DiskProfile {
 }
 
 export interface DiskFaults {
-  /** Writes fail with ENOSPC. */
+  /** If true, writes fail with ENOSPC. */
   full: boolean
-  /** Opening a file fails with EMFILE. */
+  /** If true, opening a file fails with EMFILE. */
   noDescriptors: boolean
   freeBytes: number
   /** The probability that a sync, write or read fails with EIO. */
@@ -30,12 +30,12 @@ export function workingDisk(): DiskFaults {
 
 const opening: ReadonlySet<FileOperation['kind']> = new Set(['open', 'replace'])
 
-/** Some disks do not report that they are full until a sync. */
+/** Some disks report that they are full only when a file is synced. */
 function isWriting(kind: FileOperation['kind'], path: string): boolean {
   return kind === 'write' || kind === 'replace' || kind === 'folder' || (kind === 'sync' && path.endsWith(LOG_SUFFIX))
 }
 
-/** How long the metadata log waits for free space. The real LevelDB storage also waits. */
+/** How long the metadata log waits for free disk space. The real LevelDB storage also waits in this case. */
 const METADATA_WAIT_MS = 10_000
 
 /** The main log directory contains the metadata log. Some clusters have a second log directory on a separate disk. */
@@ -89,7 +89,7 @@ export class SimDisk {
     this.fileSystem = memoryFileSystem({ content: await this.#contentOf([mainDir]) })
   }
 
-  /** Copies the disk while the node is down. The returned function restores the copy. It can be called repeatedly. */
+  /** Copies the disk while the node is down. Returns a function that restores the copy and can be called repeatedly. */
   async backUp(): Promise<() => void> {
     const content = await this.#contentOf([mainDir, spareDir])
     const restoreRaft = this.raft.backUp()
@@ -121,7 +121,7 @@ export class SimDisk {
     if (process.dead) await new Promise(() => {})
   }
 
-  /** Whether the disk has had a fault that justifies a process exit. */
+  /** Whether the disk has had a fault that allows the process to exit. */
   get hasFailed(): boolean {
     return this.failures + this.shortages > 0
   }

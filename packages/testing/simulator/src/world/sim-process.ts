@@ -3,7 +3,7 @@ import type { EventOwner, SimEvent } from './event-queue.ts'
 import type { WorldTime } from './world-time.ts'
 
 export interface ClockError {
-  /** The speed of the monotonic clock. 1.02 means 2% fast. */
+  /** The speed of the monotonic clock. For example, 1.02 means that the clock runs 2% fast. */
   readonly rate: number
   /** The offset of the wall clock. Clock jumps change it. */
   wallOffsetMs: number
@@ -11,7 +11,7 @@ export interface ClockError {
 
 export const perfectClock = (): ClockError => ({ rate: 1, wallOffsetMs: 0 })
 
-/** A process takes no simulated time to run. While it is frozen, its events are held. A dead process never runs. */
+/** A process that runs in zero simulated time. A frozen process's events are held. A dead process never runs. */
 export class SimProcess implements Clock, Scheduler, EventOwner {
   readonly name: string
   readonly host: number

@@ -14,7 +14,7 @@ export interface WorldTime {
   readonly nowMs: number
   /** The start time, in milliseconds since the Unix epoch. */
   readonly beganAtMs: number
-  /** If the process is dead, the event is dropped. If it is frozen, the event is added to its `held` list. */
+  /** If the process is dead, the event is dropped. If the process is frozen, the event is added to the `held` list. */
   plan(event: PlannedEvent): SimEvent
   /** Reschedules a held event to run now. */
   replan(event: SimEvent): void

@@ -172,7 +172,7 @@ describe('the partition checker accepts', () => {
     expect(outcome).toBe('none')
   })
 
-  test('a leader that relies on a damaged replica until it learns that the replica was removed (simulator seed 5509)', () => {
+  test('a leader that relies on a damaged replica until the leader learns that the replica was removed (simulator seed 5509)', () => {
     const outcome = ends((scenario) => {
       scenario.leads(1, 0).logs([1, 2, 3], (log) => log.append(0, 'a'))
       Object.assign(scenario.node(1), {

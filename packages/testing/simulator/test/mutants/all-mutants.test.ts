@@ -3,12 +3,12 @@ import { allMutants } from '../../src/mutants/all-mutants.ts'
 
 /** CI matches the mutants against the code (`npm test -- mutants --check`), so a rename does not fail this test. */
 describe('the planted bugs', () => {
-  test('are numerous and have unique names', () => {
+  test('there are many mutants, and each has a unique name', () => {
     expect(new Set(allMutants.map(({ name }) => name)).size).toBe(allMutants.length)
     expect(allMutants.filter(({ outside }) => outside === undefined).length).toBeGreaterThanOrEqual(45)
   })
 
-  test('each one states what it breaks, which invariants detect it and, if it needs a dedicated test, why', () => {
+  test('each mutant states what it breaks, which invariants detect it, and why it needs a dedicated test if it has one', () => {
     for (const { breaks, violates, outside } of allMutants) {
       expect(breaks).toMatch(/^[^ ].*\.$/)
       expect(violates.length).toBeGreaterThan(0)

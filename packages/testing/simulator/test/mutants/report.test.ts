@@ -39,7 +39,7 @@ const elsewhere: MutantResult = {
 }
 
 describe('the mutant report', () => {
-  test('counts the mutants that were caught and the seeds that it took to catch them', () => {
+  test('counts the caught mutants and the seeds that were needed to catch them', () => {
     const results = [caught('one', 5), caught('two', 1), caught('three', 90)]
     expect(summary(results, { seedsMax: 400 })).toBe(
       '3 of 3 caught by the simulator within 400 seeds; seeds needed: median 5, maximum 90.'

@@ -1,4 +1,5 @@
-// For each API, a request that gets a fully populated response. Fields that a version lacks are removed before sending.
+// For each API, a request whose response is fully populated. Fields that the API version lacks are removed from the
+// request.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { buildRecordBatch, type ErrorCode } from '@gregor/protocol'
 import { ShareFetchApi } from '@gregor/protocol/messages/share-fetch'
@@ -72,7 +73,7 @@ export const questions: Readonly<Record<string, Question>> = {
         }
       ]
     }),
-    // Topics use producer timestamps, nothing was deleted, and no record is rejected.
+    // These fields are empty because topics use producer timestamps and no record is deleted or rejected.
     empty: [
       'responses.partitionResponses.logAppendTimeMs',
       'responses.partitionResponses.logStartOffset',
@@ -96,8 +97,8 @@ export const questions: Readonly<Record<string, Question>> = {
         }
       ]
     }),
-    // Some of these fields are only for followers and snapshots, which do not use this API. The rest need deleted
-    // records.
+    // Some of these fields apply only to followers and snapshots, which do not use this API. The rest are set only
+    // after records are deleted.
     empty: [
       'responses.partitions.logStartOffset',
       'responses.partitions.divergingEpoch.epoch',
@@ -141,7 +142,7 @@ export const questions: Readonly<Record<string, Question>> = {
     ask: (full, version) => ({
       groupId: 'classic',
       topics: [{ name, partitionIndexes: partitions }],
-      // These names have the same coordinator, so one broker responds without an error.
+      // These groups have the same coordinator, so one broker can respond without an error.
       groups: ['classic', 'listeners'].map((groupId) => ({
         groupId,
         topics: [{ ...byIds(full, version, 10), partitionIndexes: partitions }]
@@ -164,7 +165,7 @@ export const questions: Readonly<Record<string, Question>> = {
         protocols: [{ name: 'range', metadata: Buffer.from('metadata') }]
       }
     },
-    // Set only for a static group leader that rejoins.
+    // This field is set only for a static group leader that rejoins.
     empty: ['skipAssignment']
   },
   Heartbeat: { ask: ({ member }) => ({ ...member }) },
@@ -186,7 +187,7 @@ export const questions: Readonly<Record<string, Question>> = {
   ListGroups: { ask: () => ({ statesFilter: [], typesFilter: [] }) },
   ApiVersions: {
     ask: () => ({ clientSoftwareName: 'test', clientSoftwareVersion: '1' }),
-    // Applies only to ZooKeeper migrations.
+    // This field applies only to ZooKeeper migrations.
     empty: ['zkMigrationReady']
   },
   CreateTopics: {
@@ -380,7 +381,7 @@ export const questions: Readonly<Record<string, Question>> = {
   },
   DescribeCluster: {
     ask: () => ({ includeClusterAuthorizedOperations: true, endpointType: 1, includeFencedBrokers: true }),
-    // The broker endpoint type is the field's default.
+    // The endpoint type is "broker", which is the field's default.
     empty: ['endpointType']
   },
   DescribeProducers: { ask: () => ({ topics: [{ name, partitionIndexes: partitions }] }) },

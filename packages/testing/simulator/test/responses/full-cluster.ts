@@ -221,7 +221,7 @@ export class FullCluster {
     await coordinator.request(EndTxnApi, 4, { transactionalId, ...identity, committed })
   }
 
-  /** The id of a member that is about to join a classic group. */
+  /** Returns the id of a member that is about to join a classic group. */
   async memberId(groupId: string): Promise<string> {
     return (await this.#join(groupId, '')).memberId
   }
@@ -305,7 +305,8 @@ export class FullCluster {
   async #fill(): Promise<void> {
     for (const { id } of this.cluster.nodes) this.links.set(id, this.#linkTo(id))
     this.topicId = await this.topic('full', { 'retention.ms': '-1' })
-    // This topic's ISR is one short of min.insync.replicas, so it has an eligible leader replica (KIP-966).
+    // This topic's ISR is one replica short of min.insync.replicas, so the topic has an eligible leader replica
+    // (KIP-966).
     await this.topic('thin', { 'min.insync.replicas': '3' })
     const subscription = { name: 'metrics', configOperation: 0, value: '*' }
     await this.#any.request(IncrementalAlterConfigsApi, 1, {

@@ -43,7 +43,10 @@ export function cut(fields: readonly Field[], message: Message, version: number)
 
 export interface FieldPath {
   readonly path: string
-  /** The enclosing fields and the field itself. The field exists in a version only if all of them do. */
+  /**
+   * The enclosing fields, followed by the field itself. The field exists in a version only if all of these fields
+   * exist.
+   */
   readonly fields: readonly Field[]
 }
 

@@ -48,7 +48,7 @@ test('a client that creates too many partitions must wait until the throttle tim
     const response = await stage.ask(CreateTopicsApi, { topics, timeoutMs: 10_000 })
     return { errorCode: response!.topics[0]!.errorCode, throttleTimeMs: response!.throttleTimeMs }
   }
-  // The burst allowance is eleven partitions.
+  // The quota allows a burst of eleven partitions.
   expect(await create('large', 31)).toEqual({ errorCode: 0, throttleTimeMs: 0 })
   const { errorCode, throttleTimeMs } = await create('next', 1)
   expect(errorCode).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED)

@@ -1,4 +1,4 @@
-// Recovers the quorum from a lagging survivor while the other nodes are down. Those nodes later return with their old
+// Tests quorum recovery from a lagging survivor while the other nodes are down. Those nodes later return with their old
 // disks.
 import { BrokerId, silentLogger } from '@gregor/base'
 import { parseBrokerConfig } from '@gregor/config'

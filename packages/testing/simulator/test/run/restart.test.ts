@@ -3,7 +3,10 @@ import { ErrorCode } from '@gregor/protocol'
 import type { SimNode } from '../../src/world/sim-node.ts'
 import { Stage } from '../support/stage.ts'
 
-/** How much longer a full restart may take than the first start. Both times end when a record is acknowledged. */
+/**
+ * The maximum extra time that a full restart may take compared with the first start. Both are timed until a record is
+ * acknowledged.
+ */
 const laterMsMax = 300
 
 /** Starts the brokers together. Returns how long it takes until one of them acknowledges a record. */

@@ -94,11 +94,14 @@ const segments: Setting[] = [
   ['file', 'log.segment.bytes', '1000'],
   ['running', 'log.segment.bytes', '1000']
 ]
-test.each(segments)('segment.bytes, log.segment.bytes: a segment rolls at that size (%s: %s=%s)', async (...place) => {
-  const stage = await stageWith(place)
-  for (let record = 0; record < 4; record++) await stage.produce('t', { bytes: 900 })
-  expect(await stage.segmentCount('t')).toBe(4)
-})
+test.each(segments)(
+  'segment.bytes, log.segment.bytes: a segment rolls at the configured size (%s: %s=%s)',
+  async (...place) => {
+    const stage = await stageWith(place)
+    for (let record = 0; record < 4; record++) await stage.produce('t', { bytes: 900 })
+    expect(await stage.segmentCount('t')).toBe(4)
+  }
+)
 
 const times: Setting[] = [
   ['topic', 'segment.ms', String(hour)],
@@ -107,7 +110,7 @@ const times: Setting[] = [
   ['file', 'log.roll.hours', '1']
 ]
 test.each(times)(
-  'segment.ms, log.roll.ms, log.roll.hours: a segment rolls when its records span that time (%s: %s=%s)',
+  'segment.ms, log.roll.ms, log.roll.hours: a segment rolls when its records span the configured time (%s: %s=%s)',
   async (...place) => {
     const stage = await stageWith(place)
     for (const ageMs of [2 * hour, 1.5 * hour, 0]) await stage.produce('t', { ageMs })
@@ -153,7 +156,7 @@ const delays: Setting[] = [
   ['running', 'log.segment.delete.delay.ms', '10000']
 ]
 test.each(delays)(
-  'file.delete.delay.ms, log.segment.delete.delay.ms: the files of deleted segments are kept for that long (%s: %s=%s)',
+  'file.delete.delay.ms, log.segment.delete.delay.ms: the files of deleted segments are kept for the configured delay (%s: %s=%s)',
   async (...place) => {
     const stage = await stageWith(place, { 'log.retention.ms': String(hour) })
     await stage.produce('t', { ageMs: 2 * hour })

@@ -111,7 +111,7 @@ describe('liveness', () => {
     }
   )
 
-  test('controller.quorum.election.timeout.ms: an active controller steps down if it does not hear from a majority for that long', async () => {
+  test('controller.quorum.election.timeout.ms: an active controller steps down if it does not hear from a majority within the timeout', async () => {
     const stepsDownAfterMs = async (timeoutMs: number): Promise<number> => {
       const stage = await Stage.start({ 'controller.quorum.election.timeout.ms': timeoutMs }, 3)
       const active = stage.cluster.nodes.find(({ running }) => running?.controller.isActive === true)!

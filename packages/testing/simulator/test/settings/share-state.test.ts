@@ -121,7 +121,7 @@ test.each(['kill', 'freeze'] as const)('a write reaches the new coordinator afte
   expect((await call(stage, caller, (states) => states.readSummary(key))).startOffset).toBe(9)
 })
 
-test('a call times out if no coordinator becomes available, and it fails if its broker stops', async () => {
+test('a call times out if no coordinator becomes available, and fails if the calling broker stops', async () => {
   const { stage, key, coordinator } = await inUse({ ...onePartition, ...alone }, 3)
   const caller = (coordinator % 3) + 1
   stage.cluster.node(coordinator).freeze()
@@ -151,7 +151,7 @@ test.each([
   }
 )
 
-test('share state that exceeds 1 MB is saved, pruned on all replicas, and loaded by the next coordinator', async () => {
+test('share state larger than 1 MB is saved, pruned on all replicas, and loaded by the next coordinator', async () => {
   const { stage, key, coordinator, followers } = await inUse(
     { ...onePartition, [`${prefix}.prune.interval.ms`]: 1000 },
     3

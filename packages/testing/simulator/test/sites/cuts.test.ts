@@ -66,7 +66,7 @@ describe('a broken link between leader and follower (the controller can reach bo
   })
 
   test.each(['silent', 'from the leader only'])(
-    'leadership moves if the leader has lost all of its followers: %s',
+    'causes a leader change if the leader has lost all of its followers: %s',
     async (kind) => {
       const sites = await Sites.start(4)
       const [leader, ...followers] = sites.others
@@ -80,7 +80,7 @@ describe('a broken link between leader and follower (the controller can reach bo
     }
   )
 
-  test('leadership moves at most once per replica if no two replicas can reach each other', async () => {
+  test('moves leadership at most once per replica if no two replicas can reach each other', async () => {
     const sites = await Sites.start(4)
     await sites.write(sites.others, { gapMs: 500 })
     const { leaderEpoch } = sites.partition
@@ -159,23 +159,26 @@ describe('after two nine-second outages', () => {
     ['frozen', 0]
   ]
 
-  test.each(cases)('if a node was %s in both, writes resume within 4 s after replica %i fails', async (how, victim) => {
-    const sites = await Sites.start()
-    const replicas = [...sites.others, sites.controller]
-    await sites.write(replicas, { gapMs: 1_000 })
-    const away = sites.stage.cluster.node(replicas[1]!)
-    for (let outage = 0; outage < 2; outage++) {
-      outages[how]!(sites, away.id)
-      await sites.stage.pass(9_000)
-      away.thaw()
-      await sites.heal()
-      await sites.stage.pass(3_500)
+  test.each(cases)(
+    'if a node was %s in both outages, writes resume within 4 s after replica %i fails',
+    async (how, victim) => {
+      const sites = await Sites.start()
+      const replicas = [...sites.others, sites.controller]
+      await sites.write(replicas, { gapMs: 1_000 })
+      const away = sites.stage.cluster.node(replicas[1]!)
+      for (let outage = 0; outage < 2; outage++) {
+        outages[how]!(sites, away.id)
+        await sites.stage.pass(9_000)
+        away.thaw()
+        await sites.heal()
+        await sites.stage.pass(3_500)
+      }
+      const failing = replicas[victim]!
+      sites.stage.cluster.node(failing).freeze()
+      await sites.stage.until(() => !sites.partition.isr.includes(failing as never), 4_000)
+      expect(await sites.stage.produce('t', { node: sites.partition.leader })).toBe(ErrorCode.NONE)
     }
-    const failing = replicas[victim]!
-    sites.stage.cluster.node(failing).freeze()
-    await sites.stage.until(() => !sites.partition.isr.includes(failing as never), 4_000)
-    expect(await sites.stage.produce('t', { node: sites.partition.leader })).toBe(ErrorCode.NONE)
-  })
+  )
 })
 
 test.each([0, 1, 2])('replica %i stays in the ISR while its machine gets increasingly busy', async (index) => {

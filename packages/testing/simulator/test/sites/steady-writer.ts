@@ -19,8 +19,8 @@ export interface WriterOptions {
 const timeoutMs = 30_000
 
 /**
- * Writes at a fixed rate. Like librdkafka, it looks up the leader only after NOT_LEADER_OR_FOLLOWER or after a
- * connection closes. It sends the lookup to its current broker as long as that connection is open.
+ * Writes at a fixed rate. Like librdkafka, the writer looks up the leader only after NOT_LEADER_OR_FOLLOWER or after a
+ * connection closes. It sends the lookup to its current broker as long as the connection to that broker is open.
  */
 export class SteadyWriter {
   readonly acknowledged: { readonly atMs: number; readonly tookMs: number; readonly by: number }[] = []

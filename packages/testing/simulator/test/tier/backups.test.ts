@@ -36,7 +36,8 @@ async function withMistake(nodes = 1, configs: Record<string, string> = shortLoc
   const stage = await startTiered({}, nodes)
   await stage.createTopic('t', configs, nodes)
   await write(stage, named('early', 3))
-  // This record stays on the brokers, so the backup contains it. Its later upload is part of the discarded history.
+  // This record is still on the brokers when the backup is taken. It is uploaded later, in the history that the restore
+  // discards.
   await write(stage, ['last'], 0)
   await stage.pass(1000)
   const restore = await backUp(stage)
@@ -70,7 +71,7 @@ test.each([1, 3])(
 )
 
 test.each(['this', 'an earlier'])(
-  'the objects that %s version uploaded are replaced by records written during a bucket outage, even if the leader changes',
+  'objects uploaded by %s version are replaced with the records written during a bucket outage, even if the leader changes',
   async (version) => {
     const { stage, restore } = await withMistake(3)
     await restore(() => {
@@ -149,7 +150,7 @@ test('undeleting a topic after the restore does not bring back records from the 
   await expectHistory(stage, [...early, ...named('new', 2), 'after'])
 })
 
-test('a restore from the bucket includes new records even if the discarded history had deleted their offsets', async () => {
+test('a restore from the bucket includes new records even if their offsets had been deleted in the discarded history', async () => {
   const { stage, restore } = await withMistake()
   const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 9 }] }]
   const trimmed = await stage.ask(DeleteRecordsApi, { topics, timeoutMs: 10_000 })

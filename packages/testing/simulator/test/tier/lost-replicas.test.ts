@@ -1,4 +1,4 @@
-// All replicas of a tiered partition are lost, and only the bucket has its records.
+// Tests recovery after all replicas of a tiered partition are lost, so that only the bucket has the records.
 import { ErrorCode } from '@gregor/protocol'
 import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'
 import { ElectLeadersApi } from '@gregor/protocol/messages/elect-leaders'
@@ -73,7 +73,7 @@ const losses: Record<string, (stage: Stage) => Promise<void>> = {
 }
 
 test.each(Object.keys(losses))(
-  "when %s, the sole replica waits for the bucket and then continues from the bucket's end offset",
+  "when %s, the only replica waits until the bucket is available and then continues from the bucket's end offset",
   async (loss) => {
     const stage = await withRecords(1)
     stage.cluster.bucket.trouble.set('refused', 1)
@@ -104,7 +104,7 @@ test("right after the election, ListOffsets returns the bucket's end offset", as
   expect(response!.topics[0]!.partitions[0]).toMatchObject({ errorCode: ErrorCode.NONE, offset: 4 })
 })
 
-test("three replicas that lose their directories continue from the bucket's end offset, and each can become leader", async () => {
+test("if all three replicas lose their directories, they continue from the bucket's end offset, and each can become leader", async () => {
   const stage = await withRecords(3)
   await removeFolders(stage)
   await startAll(stage)

@@ -31,7 +31,7 @@ async function timed<Value>(stage: Stage, work: () => Promise<Value>): Promise<{
 }
 
 describe('a fetch', () => {
-  test('can read from offset 0 through the tiered records into the local ones', async () => {
+  test('can read from offset 0 through the tiered records and on into the local records', async () => {
     const stage = await twoTiers(await startTiered())
     const responses = await consume(stage, 5)
     expect(responses.flatMap(offsetsIn)).toEqual([0, 1, 2, 3, 4])
@@ -85,7 +85,7 @@ describe('a fetch', () => {
     expect(waiters).toHaveBeenCalledTimes(1)
   })
 
-  test("remote.fetch.max.wait.ms: the broker waits that long for the bucket, even if the request's max wait is shorter", async () => {
+  test("remote.fetch.max.wait.ms: the broker waits for the bucket until this timeout, even if the request's max wait is shorter", async () => {
     const stage = await twoTiers(await startTiered({ 'remote.fetch.max.wait.ms': 300 }))
     expect(offsetsIn((await fetch(stage, { t: 2 }, { maxWaitMs: 0 }))[0])).toEqual([2])
     stage.cluster.bucket.trouble.set('away', 1)
@@ -101,7 +101,7 @@ describe('a fetch', () => {
     const stage = await startTiered()
     await stage.createTopic('t', { ...shortLocally, 'local.retention.ms': '3000', 'file.delete.delay.ms': '0' })
     await fill(stage, 't', [0, 0])
-    // Restart the node, because a process serves the records that it wrote from memory.
+    // Restart the node. Otherwise the process would use its memory to serve the records that it wrote.
     stage.cluster.node(1).kill()
     stage.cluster.node(1).boot()
     await stage.until(() => stage.cluster.isSettled())
@@ -126,7 +126,7 @@ describe('a fetch', () => {
     expect([await codeOf(3, -2), await codeOf(0, -1)]).toEqual([ErrorCode.NONE, ErrorCode.NONE])
   })
 
-  test('is redirected to a follower only for local records, and is sent back to the leader if the follower has deleted them (KIP-392)', async () => {
+  test('a consumer is redirected to a follower only for local records, and returns to the leader if the follower has deleted them (KIP-392)', async () => {
     const selector = { 'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector' }
     const stage = await twoTiers(await startTiered(selector, 3), 3)
     const { leader, replicas } = partitionOf(stage, 't')
@@ -163,7 +163,7 @@ describe('ListOffsets', () => {
     expect(await offsetsAt(stage, [...times, -3])).toEqual([0, 1, 2, 3, -1, 4])
   })
 
-  test('includes the bucket in the search for the largest timestamp (-3), and fails rather than return a wrong result', async () => {
+  test('includes the bucket in the search for the largest timestamp (-3), and fails instead of returning a wrong result', async () => {
     const stage = await startTiered()
     await stage.createTopic('t', { ...shortLocally, 'local.retention.ms': '-2', 'local.retention.bytes': '1' })
     await fill(stage, 't', [2 * hour, hour, 3 * hour])

@@ -1,4 +1,4 @@
-// Uses complete nodes to test what the replicas of a tiered partition keep and replicate.
+// Runs complete nodes to test which data the replicas of a tiered partition keep and replicate.
 import { ConfigResourceType } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
 import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'
@@ -47,7 +47,7 @@ test('followers delete a local segment only after it has been uploaded', async (
 })
 
 test.each(['new', 'wiped'])(
-  'a %s replica copies only the untiered records but has the full log and producer state when it becomes leader',
+  'a %s replica copies only the records that are not in the bucket, but has the full log and producer state as leader',
   async (kind) => {
     const stage = await startTiered({ 'min.insync.replicas': 1 }, 3)
     await stage.createTopic('t', tiered, kind === 'new' ? 1 : 3)
@@ -114,7 +114,7 @@ test("after an unclean election, both the consumers and the old leader follow th
   }
 })
 
-test('tiered storage cannot be re-enabled until the sole replica has learned that it was disabled', async () => {
+test('tiered storage cannot be re-enabled until the only replica has learned that tiering was disabled', async () => {
   const stage = await twoTiers(await startTiered({ 'broker.session.timeout.ms': 3_000 }, 3))
   await moveTo(stage, 3)
   stage.cluster.node(3).kill()

@@ -82,7 +82,7 @@ async function read(stage: Stage, from = 0): Promise<string[]> {
 const uploaded = ['0 old', '1 old', '2 old', '3 old']
 
 describe('deleting objects', () => {
-  test('gregor.tier.undelete.ms: objects are deleted after that time, even with bucket errors, a failover and a late upload', async () => {
+  test('gregor.tier.undelete.ms: objects are deleted after this delay, despite bucket errors, a failover and a late upload', async () => {
     const { stage, topicId } = await withTopic({ 'gregor.tier.undelete.ms': 10_000 }, { nodes: 3 })
     const { bucket } = stage.cluster
     const late = keysOf(stage, `${topicId}/0/`)[0]!
@@ -231,7 +231,7 @@ describe('restore', () => {
     expect(await read(stage)).toEqual(uploaded)
   })
 
-  test("takes over a live cluster's prefix only if it is forced to", async () => {
+  test("takes over a live cluster's prefix only if the restore is forced", async () => {
     const { stage: old } = await withTopic()
     const stage = await successor(old)
     const refused = begin(stage).catch((error: Error) => error.message)
@@ -259,7 +259,7 @@ test('the balancer counts only local bytes toward the size of a move', async () 
   const stage = await Stage.start({ ...settings, 'gregor.balance.enable': 'false' }, 2)
   await stage.createTopic('t', { ...tiered, 'local.retention.bytes': '-2' })
   for (let left = 5; left > 0; left--) await stage.produce('t', { bytes, node: leaderOf(stage) })
-  // The balancer receives sizes at most once a minute.
+  // The balancer receives partition sizes at most once a minute.
   await stage.pass(minuteMs + 1000)
   await stage.configure(String(leaderOf(stage)), { 'gregor.drain': 'true' })
   const { moves } = await settled(stage, stage.cluster.active!.controller.balance()!)

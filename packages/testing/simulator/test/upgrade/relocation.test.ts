@@ -30,7 +30,10 @@ afterEach(() => {
 })
 
 const SEEDS = Number(process.env['RELOCATION_SEEDS'] ?? 1)
-/** As with 50 partitions, most of these 6 partitions swap keys with another partition. Two keep their own keys. */
+/**
+ * As with 50 partitions, the keys of most of these 6 partitions are swapped with those of another partition. Two
+ * partitions keep their keys.
+ */
 const settings = {
   'offsets.topic.num.partitions': 6,
   'transaction.state.log.num.partitions': 6,
@@ -59,8 +62,8 @@ async function restartAs(stage: Stage, version: keyof typeof versions): Promise<
 }
 
 /**
- * Makes the leader epochs of broker 1's partitions far higher than the others. This also raises the coordinator epoch
- * in their markers.
+ * Raises the leader epochs of broker 1's partitions far above those of other partitions. This also raises the
+ * coordinator epoch in the markers.
  */
 async function raiseEpochs(stage: Stage): Promise<void> {
   const { image, client } = stage.node(1).controller
@@ -121,7 +124,7 @@ test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
     await stage.pass(15_000)
     expect(await workload.hasNoDuplicates()).toBe(true)
 
-    // The state is where the second release looks for it, so the cluster can be rolled back.
+    // The state is stored where the second release expects it, so the cluster can be rolled back.
     expect(finalizedLevel(stage.node().controller.image, coordinatorVersion)).toBe(0)
     await restartAs(stage, 'second')
     await workload.checkAll()
@@ -147,7 +150,7 @@ test("a dead producer's transaction times out after the repair, which discards i
   await expect(client.endTransaction(producer, 'commit')).rejects.toThrow(/FENCED|INVALID_PRODUCER_EPOCH/)
 }, 60_000)
 
-test('the stale copy of a relocated transaction does not cause an abort after the transaction has committed', async () => {
+test('after a relocated transaction commits, its stale copy does not cause an abort', async () => {
   const { stage, client } = await start(1)
   await client.createTopic(2)
   const producer = await client.startProducer('my-group', 20_000)

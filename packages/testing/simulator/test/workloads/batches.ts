@@ -8,7 +8,7 @@ export class Scenario {
   #number = 0
   #sequence = 0
 
-  /** A batch that a client has sent once. */
+  /** Creates a batch that a client has sent once. */
   send(
     kind: SendKind,
     options: {

@@ -43,13 +43,13 @@ describe('partition ownership (C2)', () => {
     expect(() => assign(history, 'b', { epoch: 4 })).toThrow(expect.objectContaining(breaks('C2')))
   })
 
-  test('rejects reassigning a partition that a live member still owns', () => {
+  test('rejects the reassignment of a partition that a live member still owns', () => {
     const history = newHistory()
     history.holders.add(member('a', ['orders-0']))
     expect(() => assign(history, 'b', { epoch: 5 })).toThrow(expect.objectContaining(breaks('C2')))
   })
 
-  test('allows a partition to be reassigned once its owner has released it or may have timed out', () => {
+  test('a partition may be reassigned once its owner has released it or could have timed out', () => {
     const history = newHistory()
     history.holders.add(member('a', ['orders-1']))
     expect(() => assign(history, 'b', { epoch: 5 })).not.toThrow()

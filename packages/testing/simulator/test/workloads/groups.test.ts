@@ -7,7 +7,7 @@ const newHistory = (): GroupHistory => new GroupHistory('g', { topics })
 const NODE = 1
 const OTHER_NODE = 2
 
-test('an assignment round-trips and contains every partition once', () => {
+test('an assignment survives encoding and decoding, and contains every partition once', () => {
   const { partitions } = newHistory()
   const owned = assign(['a', 'b'], partitions).map(({ assignment }) => decodeAssignment(assignment))
   expect(owned).toEqual([['orders-0', 'orders-2'], ['orders-1']])
@@ -66,7 +66,7 @@ describe('the commit check (C3)', () => {
     expect(() => newHistory().commits('orders-0').readFinally(1)).toThrow(/C3/)
   })
 
-  test('allows an unanswered commit to take effect, but not a rejected one', () => {
+  test('a commit without a response may take effect, but a rejected commit may not', () => {
     const history = newHistory()
     const commits = history.commits('orders-0')
     commit(history, 1).acked()
@@ -85,7 +85,7 @@ describe('the commit check (C3)', () => {
     expect(() => commits.readFinally(1)).toThrow(/C3/)
   })
 
-  test('allows an unanswered commit to take effect late, but only within its generation', () => {
+  test('a commit without a response may take effect late, but only within its generation', () => {
     const history = newHistory()
     const commits = history.commits('orders-0')
     commit(history, 1)
@@ -96,7 +96,7 @@ describe('the commit check (C3)', () => {
     expect(() => commits.readFinally(1)).toThrow(/C3/)
   })
 
-  test('allows a deposed coordinator to return a stale offset, unless it has acknowledged a newer one itself', () => {
+  test('a deposed coordinator may return a stale offset, unless that coordinator has acknowledged a newer one', () => {
     const history = newHistory()
     const commits = history.commits('orders-0')
     commit(history, 1, NODE).acked()

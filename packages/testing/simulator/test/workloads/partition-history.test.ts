@@ -23,7 +23,7 @@ describe('a valid history', () => {
     expect(violation(() => checkFinal(scenario.history, { start: 0, end: 6 }))).toBeUndefined()
   })
 
-  test('may or may not contain an unacknowledged batch, and may lose an acks=1 batch', () => {
+  test('an unacknowledged batch may be present or absent, and an acks=1 batch may be lost', () => {
     const scenario = new Scenario()
     scenario.acked('one', 0)
     scenario.send('all')

@@ -14,7 +14,7 @@ function broken(
 }
 
 describe('Q1: nothing is lost', () => {
-  test('a record must have been accepted, but its acknowledgement may be unanswered', () => {
+  test('a record must have been accepted, even if the acknowledgement got no response', () => {
     expect(broken({}, () => {})).toBe('Q1')
     expect(broken({}, (scenario, job) => scenario.acknowledge(scenario.deliver(job), 'release'))).toBe('Q1')
     expect(broken({}, (scenario, job) => scenario.acknowledge(scenario.deliver(job), 'accept', 'refused'))).toBe('Q1')
@@ -235,7 +235,7 @@ describe('Q8: only records from the log are delivered', () => {
     ).toBe('Q8')
   })
 
-  test('rejects records that precede the new start offset once the leader is known to have seen the reset', () => {
+  test('rejects records below the new start offset once the leader is known to have seen the reset', () => {
     const scenario = new QueueScenario()
     const skipped = scenario.job()
     scenario.reset(1)

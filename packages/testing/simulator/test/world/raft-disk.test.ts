@@ -32,7 +32,7 @@ describe('the simulated metadata log disk', () => {
     expect([...kept].toSorted()).toEqual(['2,3', '2,3,4', '2,3,4,5'])
   })
 
-  test('overwrites stored entries from the index at which a write starts', async () => {
+  test('a write overwrites the stored entries from its first index onward', async () => {
     const disk = new RaftDisk()
     const storage = open(disk)
     await storage.write(write([entry(2), entry(3), entry(4)]))

@@ -2,13 +2,13 @@ import type { ApiName, ErrorCode } from '@gregor/protocol'
 
 /** Selects the requests that a fault affects. A request must match all of the given fields. */
 export interface FaultScope {
-  /** Affect only this topic. The rest of the request is handled normally. */
+  /** If set, the fault affects only this topic. The rest of the request is handled normally. */
   readonly topic?: string
-  /** Affect only this partition of `topic`. */
+  /** If set, the fault affects only this partition of `topic`. */
   readonly partition?: number
-  /** Affect only requests to this broker. */
+  /** If set, the fault affects only requests to this broker. */
   readonly broker?: number
-  /** Affect only requests with this client id. */
+  /** If set, the fault affects only requests with this client id. */
   readonly clientId?: string
   /** Number of requests to affect. Defaults to 1. */
   readonly times?: number
@@ -18,9 +18,9 @@ export interface FaultScope {
 export interface Fault {
   /** A human-readable description of the fault. */
   readonly description: string
-  /** Number of requests affected so far. */
+  /** The number of requests that the fault has affected so far. */
   readonly struck: number
-  /** Number of requests still to be affected. */
+  /** The number of further requests that the fault will affect. */
   readonly left: number
   /** Stops the fault from affecting further requests. */
   cancel(): void
@@ -29,7 +29,7 @@ export interface Fault {
 export type Effect =
   | { readonly kind: 'error'; readonly code: ErrorCode }
   | { readonly kind: 'delay'; readonly delayMs: number }
-  /** With `served`, the request takes effect but the client gets no response. */
+  /** If `served` is set, the request takes effect but the client gets no response. */
   | { readonly kind: 'disconnect'; readonly served: boolean }
 
 export class PlannedFault implements Fault {

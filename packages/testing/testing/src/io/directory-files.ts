@@ -32,7 +32,7 @@ export class DirectoryFiles {
   readonly #open = new Set<FileHandle>()
   readonly #inFlight = new Set<Promise<unknown>>()
 
-  /** `disk` supplies the injected disk faults. */
+  /** `disk` is the source of the injected disk faults. */
   constructor(process: SimProcess, disk: SimDisk) {
     this.#process = process
     const files = { ...nodeFileSystem, open: this.#openFile }

@@ -17,8 +17,8 @@ import type { Batch, HostedLog, LogPosition } from './history.ts'
 import type { PartitionRule } from './rule.ts'
 
 /**
- * Tracks every replica's batches as they are appended, truncated and committed. The BatchIdentity rules use this.
- * Compacted topics are excluded, because a follower may receive different batches than the leader originally had.
+ * Tracks every replica's batches for the BatchIdentity rules, as they are appended, truncated and committed. Compacted
+ * topics are excluded, because a follower may receive different batches than the leader originally had.
  */
 export class BatchFollower implements PartitionRule {
   readonly #identity: BatchIdentity
@@ -30,7 +30,7 @@ export class BatchFollower implements PartitionRule {
   opened(hosted: HostedLog): void {
     const { copy, log } = hosted
     if (isCompacted(log.config)) copy.batches = undefined
-    // Data loss in a crash does not count as a truncation. Other rules check what a crash may lose.
+    // Data loss in a crash does not count as a truncation. Other rules check which data may be lost in a crash.
     cut(hosted)
     if (endOf(hosted) !== hosted.logEnd) copy.batches = undefined
     this.#commit(hosted, 0)
@@ -75,7 +75,7 @@ export class BatchFollower implements PartitionRule {
   }
 }
 
-/** A log that starts after the tiered data must still know about the transactions in the tiered batches. */
+/** If a log starts after the tiered data, it must still track the transactions in the tiered batches. */
 function tieredBatches({ history, logStart, localStart }: HostedLog): Batch[] {
   return [...history.uploaded.values()]
     .filter(({ lastOffset }) => lastOffset >= logStart && lastOffset < localStart)

@@ -1,7 +1,7 @@
 import { Violation } from '../../types.ts'
 import { type Batch, type HostedLog, type PartitionHistory, whereOf } from './history.ts'
 
-/** Higher than any leader epoch in a run, so that an offset and an epoch can be combined into one exact number. */
+/** This exceeds every leader epoch in a run, so an offset and an epoch can be packed into one number. */
 const EPOCHS_MAX = 2 ** 20
 
 interface Known extends Batch {
@@ -31,7 +31,7 @@ export class BatchIdentity {
     const { history } = hosted
     if (!history.strict || batch.baseOffset < history.logStart) return
     if (history.committed.get(batch.baseOffset) !== batch.epoch) return
-    // If a follower needs records that its leader no longer has locally, it restarts its log after the tiered data.
+    // A follower restarts its log at the end of the tiered data if it needs records that are no longer on its leader.
     const mayLead = [...history.state.isr, ...history.state.elr].some((broker) => broker === hosted.node.id)
     if (history.uploaded.has(batch.baseOffset) && hosted.logEnd === hosted.logStart && !mayLead) return
     const gone = `the batch at ${batch.baseOffset} of epoch ${batch.epoch}, which is committed`

@@ -9,7 +9,7 @@ export class Histories {
   readonly #onChanged: (history: PartitionHistory) => void
   #index = 0
 
-  /** `onChanged` is called once for each partition state, when the first node applies it. */
+  /** `onChanged` is called once for each partition state, when the first node applies that state. */
   constructor(onChanged: (history: PartitionHistory) => void) {
     this.#onChanged = onChanged
   }

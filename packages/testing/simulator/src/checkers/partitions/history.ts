@@ -15,7 +15,7 @@ export interface Batch {
 
 /** What is known about one node's replica on one disk. It survives process restarts. */
 export interface Copy {
-  /** Identifies the disk. This is the number of times that the node had been wiped before it used this disk. */
+  /** Identifies the disk by the number of times that the node's disk had been wiped before. */
   readonly wipes: number
   /** All records below this offset were made durable on this replica and have not been truncated since. */
   durable: number
@@ -26,7 +26,7 @@ export interface Copy {
   batches: Batch[] | undefined
 }
 
-/** What the leader of one epoch has exposed as committed. */
+/** The data that the leader of one epoch has exposed as committed. */
 export interface Exposure {
   readonly leaderEpoch: number
   /** The maximum high watermark in the epoch. */
@@ -43,7 +43,7 @@ export interface PartitionHistory {
   committedEnd: number
   /** The highest log start offset that a leader has ever exposed. */
   logStart: number
-  /** What each leader exposed, by leader epoch. */
+  /** The data that each leader made visible to consumers, by leader epoch. */
   readonly exposures: Map<number, Exposure>
   /** The leader epoch of each committed batch, by base offset. */
   readonly committed: Map<number, number>
@@ -54,7 +54,7 @@ export interface PartitionHistory {
   readonly uploaded: Map<number, Batch>
   /** Nodes that were once removed from the replica set. If such a node is added again, its log starts empty. */
   readonly left: Set<number>
-  /** True if committed records must not be lost: the topic never allowed unclean elections or acks before a flush. */
+  /** True if the topic never allowed unclean elections or acks before a flush, so committed records must survive. */
   strict: boolean
 }
 
@@ -65,14 +65,14 @@ export interface HostedLog {
   readonly log: PartitionLog
   readonly copy: Copy
   logStart: number
-  /** Higher than `logStart` if the oldest records exist only in the bucket. */
+  /** The local log start offset. It is higher than `logStart` if the oldest records exist only in the bucket. */
   localStart: number
   highWatermark: number
   flushed: number
   logEnd: number
   /** The epoch in which this replica is leader, or -1 if it is not the leader. */
   leaderEpoch: number
-  /** The log end offset when that leader epoch started. */
+  /** The log end offset at the start of the leader epoch. */
   epochStart: number
   /** Whether the replica is leader and has established its high watermark. */
   serves: boolean

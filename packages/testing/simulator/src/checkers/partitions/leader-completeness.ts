@@ -3,9 +3,9 @@ import { exposedBefore, type HostedLog, type LogPosition, whereOf } from './hist
 import type { PartitionRule } from './rule.ts'
 
 /**
- * P7: the winner of a clean election has every record that any earlier leader exposed as committed. P12: within a
- * leader epoch the high watermark only increases, and a leader never serves less than its predecessors did. P14: a
- * leader steps down as soon as it learns of its successor, within the same event.
+ * P7: the winner of a clean election has every record that any earlier leader exposed as committed. P12: the high
+ * watermark never decreases within a leader epoch, and a leader never serves less than its predecessors did. P14: a
+ * leader steps down in the same event in which it learns of its successor.
  */
 export class LeaderCompleteness implements PartitionRule {
   leads(hosted: HostedLog): void {

@@ -11,7 +11,7 @@ export class LogBounds implements PartitionRule {
     this.#checkOrder(hosted)
     // An empty log has nothing to lose. It may have been about to restart at another offset.
     if (left === undefined || left.durable <= left.logStart || !hosted.history.strict) return
-    // A damaged or failed log is never truncated. It is discarded once the replica is out of the ISR and ELR.
+    // A damaged or failed log is never truncated. The log is discarded once the replica is out of the ISR and ELR.
     const isRecreated = hosted.logEnd === 0 && mayHaveBeenRecreated(hosted.node, hosted.history)
     if (hosted.logEnd >= left.durable || isRecreated) return
     const lost = `had flushed up to ${left.durable}, but was reopened with end offset ${hosted.logEnd}`

@@ -5,8 +5,8 @@ import type { PartitionRule } from './rule.ts'
 type Leader = { readonly id: number; readonly incarnation: number }
 
 /**
- * P1: in each leader epoch, only one process leads a partition, and it runs on the broker named in the metadata. A
- * restarted process must not resume its earlier leadership (B1).
+ * P1: in each leader epoch, only one process leads a partition. That process runs on the broker named in the metadata.
+ * A restarted process must not resume its earlier leadership (B1).
  */
 export class OneLeaderPerEpoch implements PartitionRule {
   readonly #leaders = new WeakMap<PartitionHistory, Map<number, Leader>>()

@@ -51,7 +51,7 @@ export class TierSafety implements PartitionRule {
     for (const member of [...history.state.isr, ...history.state.elr]) {
       const copy = history.copies.get(member)
       if (copy?.wipes !== this.#cluster.node(member).wipes || copy.logStart >= object.endOffset) continue
-      // Skip a replica whose log was recreated. It will leave the ISR. Also skip records in another object.
+      // Skip the replica if other objects have the records, or if its log was recreated (it will then leave the ISR).
       if (copy.logEnd === 0 || coveredFrom(history.objects.values(), copy.logStart) >= object.endOffset) continue
       const needs = `node ${member} may become leader, and its log starts at ${copy.logStart}`
       throw new Violation('O3', `${nameOf(history, object)} is deleted, but ${needs}`)

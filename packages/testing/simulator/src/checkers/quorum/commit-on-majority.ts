@@ -35,11 +35,11 @@ export class CommitOnMajority implements QuorumRule {
     if (now.commitIndex <= this.#committed) return
     this.#committed = now.commitIndex
     const led = now.role === 'leader' && before?.role === 'leader' && before.term === now.term
-    // Skip the check if the membership changed in the same event, because either membership may have applied.
+    // Skip the check if the membership changed in the same event, because the leader may have used either membership.
     if (led && sameMembers(now.confState, before.confState)) this.#checkCommit(member, now)
   }
 
-  /** A leader announces a commit before the checker can observe it, so the entry's term is checked here. */
+  /** A leader announces a commit before the checker can observe the commit, so the entry's term is checked here. */
   #checkAnnounced({ node, log }: Member, { commit, term }: { readonly commit: number; readonly term: number }): void {
     const isNew = commit > Math.max(this.#reported, this.#committed)
     this.#reported = Math.max(this.#reported, commit)
@@ -63,7 +63,7 @@ export class CommitOnMajority implements QuorumRule {
     }
   }
 
-  /** A voter that has lost its disk may have acknowledged the entry before the loss. */
+  /** A voter that has lost its disk may have acknowledged the entry before it lost the disk. */
   #holds(voter: number, index: number, term: number): boolean {
     const member = this.#members.get(voter)
     return member !== undefined && (member.wipes > 0 || member.log.term(index) === term)

@@ -3,8 +3,8 @@ import { Violation } from '../../types.ts'
 import type { Member, QuorumRule, Written } from './rule.ts'
 
 /**
- * R4: the leader of every later term has each committed entry in its log (Raft §5.4). R5: no two members commit or
- * apply different entries at the same index.
+ * R4: each committed entry is in the log of every later term's leader (Raft §5.4). R5: no two members commit or apply
+ * different entries at the same index.
  */
 export class CommittedEntries implements QuorumRule {
   readonly #terms = new Map<number, number>()

@@ -8,7 +8,7 @@ interface Known {
   readonly node: number
 }
 
-/** Higher than any term in a run, so that an index and a term can be combined into one exact number. */
+/** This value exceeds every term in a run, so an index and a term can be packed into one number without loss. */
 const TERMS_MAX = 2 ** 20
 
 /**

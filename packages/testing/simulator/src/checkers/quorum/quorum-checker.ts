@@ -18,7 +18,7 @@ interface WatchedMember extends Member {
   wipes: number
   incarnation: number
   status: RaftStatus | undefined
-  /** Whether the member has written or applied anything since the last observation. If not, nothing needs checking. */
+  /** Whether the member has written or applied anything since the last observation. If not, the checks are skipped. */
   isDirty: boolean
 }
 

@@ -13,7 +13,7 @@ export interface StoredEntry {
  * stored and never overwritten is considered present.
  */
 export class StoredLog {
-  /** The initial members start with an implicit entry at index 1, term 1, which contains the membership. */
+  /** The initial members start with an implicit entry at index 1 and term 1. That entry contains the membership. */
   #baseIndex = 1
   #baseTerm: number | undefined = 1
   #entries: StoredEntry[] = []

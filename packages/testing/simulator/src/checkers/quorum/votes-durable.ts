@@ -2,7 +2,7 @@ import { noNode, type RaftMessage } from 'raft-ts'
 import { Violation } from '../../types.ts'
 import type { Member, QuorumRule, Written } from './rule.ts'
 
-/** The initial term of a Raft group, which does not need to be persisted. */
+/** The initial term of a Raft group. This term does not need to be persisted. */
 const FIRST_TERM = 1
 
 /**

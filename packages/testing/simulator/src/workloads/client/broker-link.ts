@@ -35,7 +35,7 @@ export class BrokerLink {
     this.#clientId = clientId
   }
 
-  /** Calls `done` exactly once. It receives the response, or undefined if the outcome of the request is unknown. */
+  /** Calls `done` exactly once, with the response or with undefined if the outcome of the request is unknown. */
   request<Request, RequestInput, Response, ResponseInput>(
     { api, version, message, timeoutMs }: LinkRequest<Request, RequestInput, Response, ResponseInput>,
     done: (response: Response | undefined) => void
@@ -86,7 +86,7 @@ export class BrokerLink {
     for (const { fail } of lost.values()) fail()
   }
 
-  /** One timer covers all requests. When it fires, it checks all deadlines and is rescheduled for the earliest. */
+  /** One timer covers all requests. When it fires, it checks all deadlines and is set to the earliest one left. */
   #watch(delayMs: number): void {
     this.#timer ??= this.#world.scheduler.after(delayMs, () => {
       this.#timer = undefined

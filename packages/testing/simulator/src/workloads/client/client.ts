@@ -35,7 +35,7 @@ export class Client {
     this.#requestTimeoutMs = 2000 + world.random.int(3000)
   }
 
-  /** Sends a request to one broker. `done` is called once, asynchronously. Undefined means no response. */
+  /** Sends a request to one broker. Calls `done` once, asynchronously, with the response or with undefined. */
   request<Request, RequestInput, Response, ResponseInput>(
     nodeId: number,
     options: RequestOptions<Request, RequestInput, Response, ResponseInput>,

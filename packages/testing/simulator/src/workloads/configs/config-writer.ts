@@ -16,7 +16,7 @@ export class ConfigWriter {
   readonly #world: ClientWorld
   readonly #options: { readonly topic: string; readonly key: string; readonly pauseMs: number }
   #last: number | undefined
-  /** The values whose requests had an unknown outcome. Such a request may still take effect, even after a later one. */
+  /** Values from requests with an unknown outcome. Such a request may still take effect, even after a later request. */
   readonly #unknown = new Set<number>()
   #next = 1
   #broker: number | undefined

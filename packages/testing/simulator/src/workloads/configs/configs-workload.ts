@@ -3,7 +3,7 @@ import type { Workload, WorkloadShape } from '../../types.ts'
 import type { WorldOf } from '../world-of.ts'
 import { ConfigWriter } from './config-writer.ts'
 
-/** Topic configs for which any value is harmless during a run. Each writer uses one. */
+/** Topic configs for which any value is harmless during a run. Each writer uses one of them. */
 const keys = ['delete.retention.ms', 'min.compaction.lag.ms', 'file.delete.delay.ms', 'segment.jitter.ms']
 
 /** Creates writers that keep the metadata log busy. Each writer tracks which values are valid at the end of the run. */
@@ -26,7 +26,7 @@ export function createConfigsWorkload(worldOf: WorldOf, shape: WorkloadShape): W
   }
 }
 
-/** Returns the pause between a writer's requests, or undefined if the run has no config writers. */
+/** Returns the delay between a writer's requests, or undefined if the run has no config writers. */
 function drawPauseMs(random: Random): number | undefined {
   return [undefined, 400, 150, 50][random.int(4)]
 }

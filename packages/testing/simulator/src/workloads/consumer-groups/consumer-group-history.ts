@@ -5,7 +5,7 @@ import { partitionNames } from '../groups/partition-names.ts'
 /** The assignment that a member has received from its coordinator. */
 export interface Holder {
   readonly name: string
-  /** The owned partitions, as `topic-index`. Excludes those whose revocation the member has confirmed. */
+  /** The owned partitions, as `topic-index`. A partition is excluded once the member has confirmed its revocation. */
   readonly owned: ReadonlySet<string>
   /** When the member last received a new partition. */
   readonly ownedSinceMs?: number
@@ -36,7 +36,7 @@ export class ConsumerGroupHistory {
     return this.#commits.get(partition)!
   }
 
-  /** C1: a joining member's epoch is at least the highest epoch seen before its request. A new member's is higher. */
+  /** C1: a joining member's epoch is at least the highest epoch seen before its request, and higher if it is new. */
   joined(who: string, options: { readonly epoch: number; readonly before: number; readonly isNew: boolean }): void {
     const { epoch, before, isNew } = options
     if (epoch > before || (epoch === before && !isNew)) return this.hasEpoch(epoch)

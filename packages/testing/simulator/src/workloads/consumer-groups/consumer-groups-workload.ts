@@ -15,7 +15,7 @@ export interface ConsumerGroupsSettings {
 
 const MEMBERS = 3
 const RESTART_MS_MAX = 1500
-/** How long a group may take to stabilize, on top of its timeouts (C5). */
+/** The extra time that a group may take to stabilize after its timeouts have expired (C5). */
 const GRACE_MS = 5000
 const POLL_INTERVAL_MS = 50
 const ATTEMPTS_MAX = 200

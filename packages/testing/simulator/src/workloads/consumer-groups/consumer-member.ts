@@ -14,7 +14,7 @@ import { commitAs, readAs } from './member-offsets.ts'
 
 export interface ConsumerMemberOptions {
   readonly name: string
-  /** Set for a static member (KIP-345). */
+  /** The instance id of a static member (KIP-345), or null for any other member. */
   readonly instanceId: string | null
   readonly sessionTimeoutMs: number
   readonly rebalanceTimeoutMs: number
@@ -40,7 +40,7 @@ export type ConsumerCounts = ReturnType<typeof newCounts>
 const STEPS = { commit: 45, read: 12, staleCommit: 4, strangerCommit: 3, leave: 3, crash: 3 } as const
 const LEAVING = -1
 const LEAVING_TEMPORARILY = -2
-/** Allows for a coordinator clock that runs slightly fast. */
+/** This factor allows for a coordinator clock that runs slightly fast. */
 const SESSION_SHARE = 0.9
 
 /** A process that is a member of a KIP-848 consumer group. It sends one request at a time. */
@@ -52,7 +52,7 @@ export class ConsumerMember implements Holder {
   readonly #coordinator: CoordinatorLink
   readonly #version: number
   #memberId: string
-  /** 0 while the member is joining. */
+  /** The member epoch. It is 0 while the member is joining. */
   #epoch = 0
   #intervalMs = 100
   owned = new Set<string>()
@@ -154,7 +154,7 @@ export class ConsumerMember implements Holder {
     this.#intervalMs = response.heartbeatIntervalMs
     this.#sendsAllFields = false
     this.#sendsOwned = false
-    // The next response may revoke partitions but never arrive. The member then has only the rebalance timeout.
+    // If the next response revokes partitions and gets lost, the member is safe only until the rebalance timeout.
     const leaseMs = Math.min(this.#options.sessionTimeoutMs, rebalanceTimeoutMs) * SESSION_SHARE
     this.lease = { nodeId, untilMs: sentMs + leaseMs }
     this.#takeEpoch(response, { joins, before, isNew })

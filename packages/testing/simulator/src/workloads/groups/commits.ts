@@ -13,13 +13,13 @@ export interface CommitAttempt {
 export interface CommitSnapshot {
   readonly nodeId: number
   readonly anywhere: CommitAttempt | undefined
-  /** The latest commit that the queried node itself had acknowledged. */
+  /** The latest commit that was acknowledged by the node being queried. */
   readonly there: CommitAttempt | undefined
 }
 
 /**
- * One group's commits for one partition. Each has a unique offset. Commits take effect in generation order, and then in
- * the order they were sent. A commit that got no response may still take effect until its generation ends.
+ * One group's commits for one partition. Each commit has a unique offset. Commits take effect in generation order, and
+ * in send order within a generation. A commit that got no response may still take effect until its generation ends.
  */
 export class Commits {
   readonly #name: string
@@ -51,14 +51,14 @@ export class Commits {
 
   /**
    * Checks an offset that the coordinator returned (-1 means none), and returns whether it was stale. A deposed
-   * coordinator may return a stale offset, but never one older than the last commit that it acknowledged. Once an
-   * offset has been read, it counts as acknowledged, because clients must never see a commit that can still be lost.
+   * coordinator may return a stale offset, but never one older than its own last acknowledged commit. Once an offset
+   * has been read, it counts as acknowledged, because clients must never see a commit that can still be lost.
    */
   read(snapshot: CommitSnapshot, offset: number): 'current' | 'stale' {
     if (!this.#mayBe(offset, snapshot.there)) throw this.#regress(offset, snapshot.there)
     if (!this.#mayBe(offset, snapshot.anywhere)) return 'stale'
     const attempt = this.#attempts[offset - 1]
-    // A delayed commit can overwrite a newer one. If it is read back, it must not rewind the acknowledged position.
+    // A delayed commit can overwrite a newer one. Reading that commit must not rewind the acknowledged position.
     if (attempt !== undefined && !this.#isBeforeLast(attempt)) this.acknowledged(attempt, snapshot.nodeId)
     return 'current'
   }

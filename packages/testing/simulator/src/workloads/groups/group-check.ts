@@ -6,7 +6,7 @@ import type { GroupMember } from './group-member.ts'
 import { readOffset } from './group-offsets.ts'
 
 const ATTEMPTS_MAX = 200
-/** How long a group may take to stabilize, on top of its timeouts (C5). */
+/** The extra time that a group may take to stabilize after its timeouts have expired (C5). */
 const GRACE_MS = 5000
 const POLL_INTERVAL_MS = 50
 
@@ -31,7 +31,7 @@ function readWithRetries(client: GroupClient, history: GroupHistory, partition: 
   })
 }
 
-/** C5: new members form a stable group in time, and every partition is assigned. The members then leave. */
+/** C5: checks that new members form a stable group in time and own every partition. The members then leave. */
 export function checkStable(
   world: ClientWorld,
   history: GroupHistory,

@@ -29,8 +29,8 @@ export class GroupHistory {
   }
 
   /**
-   * C1: records that the leader's SyncGroup for a generation succeeded on the first attempt. The assignment was stored
-   * after the assignment of generation `before`, so `generation` must be higher than `before`.
+   * C1: call this when the leader's SyncGroup for a generation succeeds on the first attempt. The assignment was stored
+   * after that of generation `before`, so `generation` must be higher than `before`.
    */
   stored(generation: number, options: { readonly leader: string; readonly before: number }): void {
     const { leader, before } = options

@@ -12,7 +12,7 @@ import { commitOffset, readOffset } from './group-offsets.ts'
 
 export interface MemberOptions {
   readonly name: string
-  /** Set for a static member (KIP-345). The member's next process takes over the membership. */
+  /** The instance id of a static member (KIP-345), or null. The member's next process takes over the membership. */
   readonly instanceId: string | null
   readonly topics: readonly string[]
   readonly sessionTimeoutMs: number
@@ -34,13 +34,13 @@ export class GroupMember {
   readonly #client: GroupClient
   readonly #joinVersion: number
   #memberId = ''
-  /** The member id of this static member's previous process. It is set once this process has replaced that one. */
+  /** The member id of this static member's previous process. It is set once the current process has taken over. */
   #zombieId = ''
   #generation = -1
   #owned: readonly string[] = []
   #running = false
   #committing = false
-  /** If set, the member leaves the group as soon as possible and then calls this function. */
+  /** If this function is set, the member leaves the group as soon as possible and then calls it. */
   #onLeft: (() => void) | undefined
   readonly counts = { joins: 0, generations: 0, heartbeats: 0, commits: 0, offsetReads: 0, leaves: 0, crashes: 0 }
 
@@ -70,7 +70,7 @@ export class GroupMember {
     this.#find()
   }
 
-  /** Stops as if the process had been killed, except that it waits for any in-flight commit. */
+  /** Stops as if the process had been killed, but first waits for any in-flight commit. */
   stop(): void {
     this.#running = false
     if (!this.#committing) this.#client.die()

@@ -11,7 +11,7 @@ import { split } from './partition-names.ts'
 interface OffsetsContext {
   readonly client: GroupClient
   readonly history: GroupHistory
-  /** `topic-index` */
+  /** The partition's name, in the form `topic-index`. */
   readonly partition: string
 }
 

@@ -15,8 +15,8 @@ const FENCED = [E.PRODUCER_FENCED, E.INVALID_PRODUCER_EPOCH]
 const MEMBER = [E.UNKNOWN_MEMBER_ID, E.FENCED_INSTANCE_ID, E.ILLEGAL_GENERATION, E.REBALANCE_IN_PROGRESS]
 
 /**
- * The errors that each API may return to a well-behaved client. Clients can recover from all of them. They mishandle
- * UNKNOWN_SERVER_ERROR and any code that the API does not document (B24).
+ * The errors that each API may return to a well-behaved client. Clients can recover from all of these errors, but they
+ * mishandle UNKNOWN_SERVER_ERROR and any code that the API does not document (B24).
  */
 const EXPECTED_CODES = {
   Metadata: [E.UNKNOWN_TOPIC_OR_PARTITION, E.LEADER_NOT_AVAILABLE],
@@ -26,7 +26,7 @@ const EXPECTED_CODES = {
   AlterPartitionReassignments: [
     E.NOT_CONTROLLER,
     E.REQUEST_TIMED_OUT,
-    // Returned when a broker is down.
+    // This error is returned when a broker is down.
     E.INVALID_REPLICA_ASSIGNMENT,
     E.NO_REASSIGNMENT_IN_PROGRESS
   ],
@@ -36,7 +36,7 @@ const EXPECTED_CODES = {
     E.NOT_ENOUGH_REPLICAS,
     E.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
     E.OUT_OF_ORDER_SEQUENCE_NUMBER,
-    // Returned when the broker's clock has jumped backwards.
+    // This error is returned when the broker's clock has jumped backwards.
     E.INVALID_TIMESTAMP
   ],
   FetchTop: [E.FETCH_SESSION_ID_NOT_FOUND, E.INVALID_FETCH_SESSION_EPOCH, E.KAFKA_STORAGE_ERROR],
@@ -68,7 +68,7 @@ const EXPECTED_CODES = {
     E.CONCURRENT_TRANSACTIONS,
     E.INVALID_PRODUCER_EPOCH,
     E.TRANSACTION_ABORTABLE,
-    // Older clients get this instead of TRANSACTION_ABORTABLE.
+    // Older clients get this code instead of TRANSACTION_ABORTABLE.
     E.INVALID_TXN_STATE,
     E.OUT_OF_ORDER_SEQUENCE_NUMBER,
     E.INVALID_TIMESTAMP
@@ -119,7 +119,7 @@ const EXPECTED_CODES = {
   DescribeShareGroupOffsets: [...COORDINATOR]
 } satisfies Record<string, readonly number[]>
 
-/** Throws a B24 Violation if a well-behaved client must not receive this code. `where` describes the request. */
+/** Throws a B24 Violation if a well-behaved client should never receive this code. `where` describes the request. */
 export function checkCode(api: keyof typeof EXPECTED_CODES, code: number, where: string): void {
   const expected: readonly number[] = EXPECTED_CODES[api]
   if (code === E.NONE || expected.includes(code)) return

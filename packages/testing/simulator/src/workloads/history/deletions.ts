@@ -7,7 +7,7 @@ export class Deletions {
   /** Whether the topic has a retention size limit. If so, the leader also deletes records on its own. */
   hasRetention = false
 
-  /** The highest possible log start offset. */
+  /** An upper bound on the log start offset. */
   get most(): number {
     return this.hasRetention ? Infinity : this.asked
   }

@@ -6,7 +6,7 @@ interface Acked {
   readonly end: number
 }
 
-/** A leader reported an end offset that was lower than an offset that had been acknowledged before the request. */
+/** A case in which a leader reported an end offset below an offset that was acknowledged before the request. */
 interface Shortfall extends Claim {
   readonly missing: readonly Acked[]
 }
@@ -17,7 +17,7 @@ export interface Claim {
   readonly who: string
 }
 
-/** What was known when a client requested a partition's end offset. */
+/** The facts that were known when a client requested a partition's end offset. */
 export interface EndOffsetQuery {
   readonly acked: number
   readonly ackedEnd: number
@@ -26,8 +26,8 @@ export interface EndOffsetQuery {
 
 /**
  * Checks the end offsets that leaders report for one partition (P12). The end offset never decreases within a leader
- * epoch. A deposed leader may report a stale offset. Once a record is acknowledged in an epoch, however, the end offset
- * must include it in that epoch and all later ones. A record's epoch is known only after the record is read.
+ * epoch. A deposed leader may report a stale offset. However, once a record is acknowledged in an epoch, the end offset
+ * must cover that record in that epoch and all later ones. A record's epoch is known only after the record is read.
  */
 export class OffsetClaims {
   readonly #name: string
@@ -45,7 +45,7 @@ export class OffsetClaims {
     return this.#shortfalls.length
   }
 
-  /** Records a send that was acknowledged with acks=all on its only attempt. Its append and ack share an epoch. */
+  /** Records a send that was acknowledged with acks=all on its only attempt, and thus in the epoch of its append. */
   acknowledged(send: Send, end: number): void {
     this.#acked.push({ send, end })
     this.#ackedEnd = Math.max(this.#ackedEnd, end)
@@ -64,7 +64,7 @@ export class OffsetClaims {
     this.#shortfalls.push({ leaderEpoch, claimed, who, missing })
   }
 
-  /** Records a leader's high watermark. A new leader may initially report a lower one than its predecessor. */
+  /** Records a leader's high watermark. A new leader may initially report a lower value than its predecessor did. */
   highWatermark(query: EndOffsetQuery, { leaderEpoch, claimed, who }: Claim): void {
     const before = query.ends.get(leaderEpoch) ?? 0
     if (claimed < before) {

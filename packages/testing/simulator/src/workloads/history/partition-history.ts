@@ -25,7 +25,7 @@ export class PartitionHistory {
   readonly name: string
   readonly #sends = new Sends()
   readonly #served = new Map<number, ServedBatch>()
-  /** Maps each offset to its permanent owner: the send that was consumed or acknowledged (acks=all) at that offset. */
+  /** Maps each offset permanently to the send that was consumed or acknowledged (acks=all) at that offset. */
   readonly #owners = new Map<number, Send>()
   /** Maps the last offset of each served batch to its base offset. */
   readonly #bases = new Map<number, number>()
@@ -60,7 +60,7 @@ export class PartitionHistory {
     return offset
   }
 
-  /** Returns the leader epoch of the served record before `offset`, or -1 if there is none. */
+  /** Returns the leader epoch of the last record that was served before `offset`, or -1 if there is none. */
   lastEpochBefore(offset: number): number {
     const base = this.#bases.get(offset - 1)
     return base === undefined ? -1 : (this.#served.get(base)?.header.leaderEpoch ?? -1)
@@ -154,14 +154,14 @@ export class PartitionHistory {
   }
 
   /**
-   * Returns the offsets of a send, except those that may have been deleted. If a replica restarted its log past the
-   * deleted offsets, it does not know the producer. It then appends an unacknowledged batch again if that is retried.
+   * Returns the offsets of a send, except those that may have been deleted. A replica that restarted its log after
+   * those offsets has no state for the producer, so it appends an unacknowledged batch again on a retry.
    */
   #offsetsLeft({ places, recordCount }: Send): readonly number[] {
     return places.filter((place) => place + recordCount > this.deletions.most)
   }
 
-  /** Checks that the log has at most one copy of a send per possible append. An idempotent send appears only once. */
+  /** Checks that a send is in the log at most once per possible append, or only once if the send is idempotent. */
   #checkPlaces(send: Send, event: string): void {
     const { kind, possible } = send
     const places = this.#offsetsLeft(send)
@@ -171,7 +171,7 @@ export class PartitionHistory {
     if (places.length > possible) throw this.#violation('duplicate', message)
   }
 
-  /** If a send is idempotent or had only one attempt, checks that it is at its acknowledged offset. */
+  /** Checks that a send is at its acknowledged offset, provided that the send is idempotent or had only one attempt. */
   #checkAckedOffset(send: Send): void {
     const { kind, attempts, ackedAt } = send
     if (ackedAt === undefined || (kind !== 'idempotent' && attempts > 1)) return

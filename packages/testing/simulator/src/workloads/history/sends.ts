@@ -2,7 +2,7 @@ import { attributesOf, BATCH, CompressionCodec, compressionOf, crcOf, prepareBat
 
 export type SendKind = 'idempotent' | 'all' | 'one'
 
-/** One batch that a producer sends to one partition. It covers all attempts to send the batch. */
+/** One batch that a producer sends to one partition, including all retries. */
 export interface Send {
   /** The producer's name. It stays the same when the producer's id or epoch changes. */
   readonly producer: string

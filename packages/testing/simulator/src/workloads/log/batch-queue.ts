@@ -7,11 +7,11 @@ export interface QueuedBatch {
   inFlight: boolean
   /** The broker that the batch was last sent to, or -1 if it has not been sent. */
   sentTo: number
-  /** Set once the batch is acknowledged, permanently rejected or abandoned. Later responses are ignored. */
+  /** True once the batch is acknowledged, permanently rejected or abandoned. Later responses are ignored. */
   over: boolean
 }
 
-/** Maximum in-flight batches per partition. A leader remembers this many batches per producer. */
+/** The maximum number of in-flight batches per partition. A leader remembers this many batches per producer. */
 export const IN_FLIGHT_MAX = 5
 
 export interface BatchQueue {

@@ -31,7 +31,7 @@ class FinalReader {
     this.#client.refresh(() => this.#guard(() => this.#next()))
   }
 
-  /** If `step` throws a violation, passes it to `done`. */
+  /** Runs `step`, and passes any violation that it throws to `done`. */
   #guard(step: () => void): void {
     try {
       step()

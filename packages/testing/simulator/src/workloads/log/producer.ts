@@ -30,7 +30,7 @@ interface RequestBatch {
   readonly batch: QueuedBatch
 }
 
-/** The producer gets a new id, as after a restart, with a chance of 1 in N. Otherwise it bumps its epoch. */
+/** In one of N cases, the producer gets a new id, as it would after a restart. Otherwise it bumps its epoch. */
 const NEW_ID_ONE_IN = 3
 const RECORDS_MAX = 5
 const BROKER_TIMEOUT_MS = 1500
@@ -160,7 +160,7 @@ export class Producer {
     return this.client.view.leadership(history.topic, history.index)?.leaderId ?? -1
   }
 
-  /** Returns the pending batches of other partitions that have the same leader. They can share the request. */
+  /** Returns the batches that can join the request: the pending batches of other partitions with the same leader. */
   #companions(queue: BatchQueue, leader: number): RequestBatch[] {
     return this.#queues.flatMap((other) => {
       if (other === queue || other.pausing || this.#leaderOf(other) !== leader) return []
@@ -233,7 +233,7 @@ export class Producer {
 
   /**
    * B23: a batch may get an out-of-order error while earlier batches are in flight. As in Kafka (KIP-360), the oldest
-   * batch may get that error in only one case: a leader had no state for the producer and accepted a later batch first.
+   * batch may get that error only if a leader had no state for the producer and accepted a later batch first.
    */
   #checkOutOfOrder(queue: BatchQueue, batch: QueuedBatch, first: boolean): void {
     const { history } = queue

@@ -8,7 +8,7 @@ import { PeriodicClient } from './periodic-client.ts'
 
 const TIMEOUT_MS = 1500
 const STEP_MAX = 40
-/** In the final deletion, the deleter reports a failure after this many attempts for one partition. */
+/** During the final deletion, the deleter reports a failure after this many attempts on one partition. */
 const ATTEMPTS_MAX = 200
 
 /** Deletes the oldest records of partitions, as Kafka Streams does after processing them. */

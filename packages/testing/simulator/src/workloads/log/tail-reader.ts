@@ -7,7 +7,7 @@ import type { LogHistory } from '../history/log-history.ts'
 import { ClientFetchSession } from './fetch-session.ts'
 import { advance, ask, startOf, type Asked, type ReadPosition } from './read-position.ts'
 
-/** A fetch rewinds to an earlier offset with a chance of 1 in N. */
+/** One in N fetches, chosen at random, rewinds to an earlier offset. */
 const REREAD_ONE_IN = 20
 
 /** The fetch loop for one broker. Its single in-flight fetch covers all partitions that are read from that broker. */
@@ -22,7 +22,7 @@ export interface TailReaderOptions {
   readonly topics: readonly string[]
 }
 
-/** A consumer that is assigned all partitions, tails them, and occasionally rewinds. */
+/** A consumer that tails all partitions and occasionally rewinds. */
 export class TailReader {
   readonly client: Client
   readonly #world: ClientWorld
@@ -67,7 +67,7 @@ export class TailReader {
     this.#running = false
   }
 
-  /** Sends a fetch to every broker that has partitions to read, unless one is already in flight. */
+  /** Sends a fetch to every broker that has partitions to read and no fetch in flight. */
   #pump(): void {
     if (!this.#running) return
     for (const loop of this.#loops) if (!loop.busy) this.#fetch(loop)

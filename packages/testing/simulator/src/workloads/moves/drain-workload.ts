@@ -6,7 +6,7 @@ import { type ClientWorld, Violation, type Workload } from '../../types.ts'
 import { ClientProcess } from '../client/client-process.ts'
 import { checkCode } from '../history/codes.ts'
 
-/** Which broker to drain, and how long after the clients start the drain begins. */
+/** Specifies which broker to drain, and the delay between the start of the clients and the start of the drain. */
 export interface DrainSettings {
   readonly brokerId: number
   readonly afterMs: number
@@ -64,7 +64,7 @@ export class DrainWorkload implements Workload {
     return errorCode === ErrorCode.NONE
   }
 
-  /** Asks a random broker which partitions the drained broker still hosts. Undefined means no response. */
+  /** Asks a random broker which partitions the drained broker still hosts. Returns undefined if no response arrives. */
   async #replicasLeft(): Promise<string[] | undefined> {
     const message = { topics: null, allowAutoTopicCreation: false }
     const request = { api: MetadataApi, version: 12, message, timeoutMs: 1000 }

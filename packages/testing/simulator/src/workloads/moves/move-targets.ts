@@ -25,7 +25,7 @@ export class MoveTargets {
     return this.#last
   }
 
-  /** Records concurrent requests that were accepted. Null is a cancellation. They may take effect in any order. */
+  /** Records accepted requests that were concurrent and may take effect in any order. Null means a cancellation. */
   accepted(requests: readonly (readonly number[] | null)[]): void {
     const targets = requests.filter((replicas) => replicas !== null)
     for (const replicas of targets) this.#note(replicas)

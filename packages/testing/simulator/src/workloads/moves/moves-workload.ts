@@ -42,7 +42,7 @@ interface MoveOutcome extends ReassignmentRequest {
 }
 
 const PARTITIONS_MAX = 3
-/** With a chance of 1 in N, a second request for the same partitions is sent while they are still being reassigned. */
+/** In one of N cases, a second request is sent for partitions that are still being reassigned. */
 const REDIRECT_ONE_IN = 2
 const REDIRECT_MS_MAX = 25
 /** The number of cancellations per ten requests. Initial and follow-up requests have different rates. */

@@ -9,14 +9,14 @@ export type Verdict = keyof typeof AcknowledgeType
 
 export interface LogRecord extends KafkaRecord {
   aborted: boolean
-  /** When deletion of the record was first requested, or Infinity if it never was. */
+  /** The time of the first request to delete the record, or Infinity if there was no such request. */
   deletedSinceMs: number
 }
 
 export interface Acknowledgement {
   readonly verdict: Verdict
   readonly sentMs: number
-  /** A 'refused' acknowledgement had no effect. If it got any other error or no response, it may have taken effect. */
+  /** 'refused' means that the request had no effect. After any other error or no response, it may have taken effect. */
   outcome: 'unknown' | 'confirmed' | 'refused'
   /** When the response arrived, or Infinity if there was none. */
   respondedMs: number
@@ -44,9 +44,9 @@ export interface Delivery {
 
 /** A group's activity in a partition since the group was created or its offsets were last reset. */
 export interface Round {
-  /** Undefined in the first round. In that round, `share.auto.offset.reset` determines the start offset. */
+  /** This field is undefined in the first round, in which `share.auto.offset.reset` determines the start offset. */
   readonly resetTo: number | undefined
-  /** Whether a reset request got no response. Such a request may still reset the group again at any time. */
+  /** Whether a reset request got no response. Such a request may still take effect at any time. */
   readonly mayRestart: boolean
   readonly deliveries: Delivery[]
 }
@@ -55,7 +55,7 @@ export class QueueHistory {
   readonly group: GroupSettings
   readonly partition: number
   readonly rounds: Round[] = [{ resetTo: undefined, mayRestart: false, deliveries: [] }]
-  /** Each fetch that got no response may have used up one delivery attempt of any record without being observed. */
+  /** The number of fetches without a response. Each may have silently used up one delivery attempt of any record. */
   unansweredFetches = 0
 
   constructor(group: GroupSettings, partition: number) {

@@ -15,7 +15,7 @@ export interface GroupSettings {
   readonly backoff: Backoff | undefined
   /** Whether the group honors the `deliver-at` and `expires-at` headers. */
   readonly timeHeaders: boolean
-  /** With 'references', a dead letter contains only the location of the original record. */
+  /** If this is 'references', a dead letter contains only the location of the original record. */
   readonly deadLetters: 'none' | 'references' | 'copies'
   /** How long the workers run before they are stopped for an offset reset. Undefined means that there is no reset. */
   readonly resetAfterMs: number | undefined
@@ -38,7 +38,7 @@ export interface QueueSettings {
   readonly compression: CompressionCodec
   /** Whether a second producer writes in transactions and aborts some of them. */
   readonly transactions: boolean
-  /** Whether records are deleted, regardless of whether they have been processed. */
+  /** Whether records are deleted even if they have not been processed. */
   readonly deletions: boolean
 }
 
@@ -46,7 +46,7 @@ export interface QueueSettings {
 export const queueSteps = ['join', 'fetch', 'delivered', 'acknowledge', 'reject', 'confirmed', 'reset'] as const
 export type QueueStep = (typeof queueSteps)[number]
 
-/** How far a wall clock has been from the clients' clock. A clock that is behind has a negative offset. */
+/** The range of a wall clock's offset from the clients' clock. A clock that is behind has a negative offset. */
 export interface ClockRange {
   readonly leastMs: number
   readonly mostMs: number

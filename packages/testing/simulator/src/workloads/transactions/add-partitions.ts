@@ -6,7 +6,7 @@ import type { ProducerState, Step } from './producer-state.ts'
 import { describeTransaction, type Transaction } from './transaction.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
-/** Sends AddPartitionsToTxn. Under the old protocol, a client must do so before its first batch to a partition. */
+/** Sends AddPartitionsToTxn. Under the old protocol, this request must precede the first batch to a partition. */
 export async function addPartitions(
   client: ProducerState,
   transaction: Transaction,

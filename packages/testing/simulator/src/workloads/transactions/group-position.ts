@@ -5,7 +5,7 @@ import type { CoordinatorLink } from '../client/coordinator-link.ts'
 import { checkCode } from '../history/codes.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
-/** Waits until no transaction is pending on a partition (KIP-447). Returns its committed offset, or -1 if none. */
+/** Returns a partition's committed offset (-1 if there is none) once no transaction is pending on it (KIP-447). */
 export async function stableOffset(
   process: ClientProcess,
   options: { readonly groupId: string; readonly groupCoordinator: CoordinatorLink; readonly log: TransactionLog }

@@ -14,12 +14,12 @@ export interface ProducerSlotOptions extends TransactionalClientOptions {
   readonly life: Life
 }
 
-/** The percentage of transactions in which the process is killed, or in which a second process starts with its id. */
+/** The percentage of transactions in which the process is killed or a second process starts with the same id. */
 const KILLED_OF_100 = 8
 const RIVAL_OF_100 = 6
 const KILL_MS_MAX = 800
 const RESTART_MS_MAX = 1500
-/** When the workload stops, 1 in N processes is killed. The coordinator must then end that process's transaction. */
+/** When the workload stops, one in N processes is killed. The coordinator must then end that process's transaction. */
 const ABANDON_ONE_IN = 3
 
 /** A transactional id that a series of processes use. Sometimes two processes both believe that they own it. */

@@ -10,7 +10,7 @@ export class TransactionHistory {
   /** The latest producer id and epoch that InitProducerId returned, by transactional id. */
   readonly #newest = new Map<string, ProducerIdentity>()
 
-  /** Counts each transactional id's InitProducerId requests, both in total and those with an unknown outcome. */
+  /** For each transactional id, counts all InitProducerId requests and those with an unknown outcome. */
   readonly #takeovers = new Map<string, { asked: number; unanswered: number }>()
 
   constructor({ topics }: WorkloadShape) {
@@ -61,7 +61,7 @@ export class TransactionHistory {
     const { transactionalId, identity } = transaction
     const { asked, unanswered } = this.#takeovers.get(transactionalId)!
     if (asked !== takeover || unanswered > 0) return
-    // A producer that sent its request earlier may have been initialized later.
+    // Producers are not necessarily initialized in the order in which they sent their requests.
     if (isOlder(identity, this.#newest.get(transactionalId)!)) return
     throw new Violation(
       'T2',

@@ -39,7 +39,7 @@ export class TransactionalClient implements ProducerState {
     this.coordinator = new CoordinatorLink(process, { kind: CoordinatorKind.transaction, key })
   }
 
-  /** Takes over the transactional id. With `again`, keeps the id and only bumps the epoch (KIP-360). */
+  /** Takes over the transactional id. If `again` is true, keeps the producer id and only bumps the epoch (KIP-360). */
   async initialize(again = false): Promise<Step> {
     const { transactionalId, timeoutMs: transactionTimeoutMs } = this.options
     const fencedBefore = this.history.newest(transactionalId)

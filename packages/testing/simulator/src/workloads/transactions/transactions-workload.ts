@@ -16,7 +16,7 @@ import type { TransactionLog } from './transaction-log.ts'
 import { write } from './writer.ts'
 
 const HOSTS = 2
-/** How long a transaction may take to end, on top of its timeout (T7). */
+/** The extra time that a transaction may take to end after its timeout (T7). */
 const GRACE_MS = 5000
 const READER_WAIT_MS = 400
 const READER_REST_MS = 100

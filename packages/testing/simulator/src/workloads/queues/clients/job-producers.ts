@@ -9,7 +9,7 @@ import { write } from '../../transactions/writer.ts'
 import { queueShape, type QueueSettings, queueTopics } from '../settings.ts'
 
 const RECORDS_MAX = 6
-/** With a chance of 1 in N, a batch has more records than a group can lock. */
+/** One in N batches, chosen at random, has more records than a group can lock. */
 const BURST_ONE_IN = 150
 const BURST_RECORDS = 120
 const DELAY_MS_MAX = 2000
@@ -17,7 +17,7 @@ const HOUR_MS = 3_600_000
 
 /**
  * The producers that write jobs. They never retry or check results, because other workloads verify the produce path.
- * The jobs are simply the records that end up in the log.
+ * Any record that ends up in the log counts as a job.
  */
 export class JobProducers {
   readonly #process: ClientProcess

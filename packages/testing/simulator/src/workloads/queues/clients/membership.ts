@@ -27,7 +27,7 @@ export class Membership {
     this.#coordinator = new CoordinatorLink(process, { kind: CoordinatorKind.group, key: groupId })
   }
 
-  /** Sends one heartbeat. Resolves with the delay until the next one, or undefined if it failed. */
+  /** Sends one heartbeat. Resolves with the delay until the next heartbeat, or undefined if this one failed. */
   async heartbeat(): Promise<number | undefined> {
     if (this.#epoch === JOINING) this.#onStep('join', await this.#coordinator.node())
     const response = await this.#send(this.#epoch)

@@ -68,7 +68,7 @@ export class ShareSession {
     const held = response.responses.flatMap(({ partitions }) =>
       partitions.flatMap((data) => {
         this.#takeOutcome(sent, { ...data, errorCode: data.acknowledgeErrorCode })
-        // A deposed leader withholds ordered records, even though their delivery may have been saved.
+        // A deposed leader withholds ordered records, even though their delivery may have been persisted.
         const history = histories[data.partitionIndex]!
         if (data.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER && history.group.orderedByKey)
           history.unansweredFetches++

@@ -12,7 +12,7 @@ export interface WorkerOptions {
   readonly group: GroupSettings
   readonly histories: readonly QueueHistory[]
   readonly onStep: QueueEnvironment['onStep']
-  /** An active worker suffers faults. It also releases or rejects some records. Other workers accept every record. */
+  /** An active worker is subject to faults, and releases or rejects some records. Other workers accept every record. */
   readonly activeMember: boolean
   readonly counts: WorkerCounts
   readonly onFinished: () => void
@@ -111,7 +111,7 @@ export class Worker {
     this.#serving.delete(nodeId)
   }
 
-  /** Processes the held records. Removes a record from `held` once the worker has decided on it or forgotten it. */
+  /** Processes the held records. A record leaves `held` once the worker has chosen its outcome or has forgotten it. */
   async #work(session: ShareSession, held: Map<string, Held>): Promise<Decision[]> {
     const { activeMember, group, counts } = this.#options
     const fault = activeMember ? this.#drawFault() : undefined
@@ -137,7 +137,7 @@ export class Worker {
     return decisions
   }
 
-  /** Releases a record that was delivered only to other workers. This must have no effect, so it is not recorded. */
+  /** Releases a record that only other workers received. The release must have no effect, so it is not recorded. */
   async #releaseForeignRecord(session: ShareSession, partition: number): Promise<void> {
     const { name, histories } = this.#options
     const { deliveries } = histories[partition]!.round

@@ -24,7 +24,7 @@ export function byRecord(deliveries: readonly Delivery[]): Map<number, Delivery[
 
 /**
  * Returns the deliveries that definitely belong to this round. After a reset, a leader may keep using its old state
- * until it tries to save something. A confirmed acknowledgement proves that the leader has the new state.
+ * until it next tries to persist that state. A confirmed acknowledgement proves that the leader has the new state.
  */
 export function certainDeliveries(evidence: Evidence, { resetTo, mayRestart, deliveries }: Round): Delivery[] {
   if (mayRestart) return []
@@ -42,7 +42,7 @@ export function certainDeliveries(evidence: Evidence, { resetTo, mayRestart, del
   )
 }
 
-/** Below the log start offset, locks no longer exist and every acknowledgement is confirmed. */
+/** Locks no longer exist below the log start offset, so the leader confirms every acknowledgement there. */
 export function mayBeDeleted({ records }: Evidence, { offset }: { readonly offset: number }, atMs: number): boolean {
   const { deletedSinceMs } = records.get(offset)!
   return deletedSinceMs < Infinity && deletedSinceMs <= atMs

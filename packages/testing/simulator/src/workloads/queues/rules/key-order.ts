@@ -23,6 +23,6 @@ function overtakes(evidence: Evidence, later: Delivery, earlier: Delivery): bool
   if (earlier.leaderEpoch === later.leaderEpoch) {
     return earlier.fetch === later.fetch || respondedMs < heldUntilMs(evidence, earlier)
   }
-  // A record that has expired on one leader may not have expired on the next.
+  // One leader may consider a record expired even though the next leader does not.
   return !mayBeExpired(evidence, evidence.records.get(earlier.offset)!, respondedMs)
 }
