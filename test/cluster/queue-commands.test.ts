@@ -250,3 +250,8 @@ test("a worker needs only the Read permission, but `why` shows the leader's deta
   ).toEqual([200, 403, 403, 400])
   expect((await fetch(`http://${admin}/groups/deliveries?group=alices`)).status).toBe(401)
 })
+
+test.each(['queue setup a,b', 'queue work a,b'])('%s names the flag that sets the missing group', async (line) => {
+  const { stderr } = await attempt(line, line.includes('work') ? { script: 'cat' } : {})
+  expect(stderr).toContain('needs a group name: set --group')
+})

@@ -48,7 +48,9 @@ export class DeadLetterReader {
     if (topic === undefined) {
       if ((await findShareGroup(await cluster.coordinator(group, pause), group)) === undefined)
         throw unknownGroup(group)
-      throw new KafkaError(`group ${group} has no dead-letter topic; \`gregor queue setup\` sets one`)
+      throw new KafkaError(
+        `group ${group} has no dead-letter topic; name one with \`gregor queue setup --dead-letters TOPIC\``
+      )
     }
     const deadLetters = new DeadLetterReader(session, group, topic)
     await deadLetters.#load()

@@ -23,7 +23,10 @@ export async function deadLetterFault(cluster: Cluster, group: string, topic: st
     return lost('share.version is below 2', 'run `gregor queue enable`')
   const { prefix = '', createsTopics } = await deadLetterRules(cluster)
   if (!topic.startsWith(prefix))
-    return lost(`the topic name ${topic} does not start with ${prefix}`, 'choose another with `gregor queue setup`')
+    return lost(
+      `the topic name ${topic} does not start with ${prefix}`,
+      'choose another with `gregor queue setup --dead-letters TOPIC`'
+    )
   if ((await findPartitions(cluster, topic)) === undefined) {
     if (createsTopics) return undefined
     return lost(`topic ${topic} does not exist`, `run \`gregor topics create ${topic} -c ${takesDeadLettersKey}=true\``)

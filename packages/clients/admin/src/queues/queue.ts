@@ -17,9 +17,9 @@ export interface Queue {
 }
 
 export function queueOf(topics: readonly string[], group: string | undefined): Queue {
-  if (group === '') throw new InvalidInputError('the group name must not be empty')
+  if (group === '') throw new InvalidInputError('"group" must not be empty')
   if (group === undefined && topics.length > 1)
-    throw new InvalidInputError('a queue with several topics needs a group name')
+    throw new InvalidInputError('a queue with several topics needs a group name: set "group"')
   return { group: group ?? topics[0]!, topics }
 }
 

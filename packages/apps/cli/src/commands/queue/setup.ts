@@ -1,8 +1,8 @@
-import { ConflictError, type InputOf, type Session } from '@gregor/admin'
+import type { InputOf, Session } from '@gregor/admin'
 import { copyKey, type Queue, queueKeys as keys, setUpQueue } from '@gregor/admin/queues'
 import { duration } from '@gregor/base/format'
-import { InvalidInputError } from '@gregor/client'
 import type { Report } from '../../report.ts'
+import { withFlags } from './with-flags.ts'
 
 type Input = InputOf<typeof setUpQueue>
 type Values = Readonly<Record<string, string>>
@@ -30,15 +30,6 @@ export async function setup(session: Session, topics: readonly string[], options
   const { steps, settings, executed } = json
   const note = executed ? [] : ['', 'Nothing was changed. Run the command without --dry-run to apply these settings.']
   return { json, text: [...steps, ...(steps.length > 0 ? [''] : []), settingsText(json, settings), ...note].join('\n') }
-}
-
-/** Replaces field names in the operation's errors with flags. For example, "backoffMaxMs" becomes --backoff-max. */
-function withFlags(error: unknown): never {
-  if (error instanceof InvalidInputError || error instanceof ConflictError)
-    error.message = error.message
-      .replace('an empty "deadLetters"', '--no-dead-letters')
-      .replaceAll(/"(\w+?)(?:Ms)?"/g, (_, field: string) => `--${field.replaceAll(/(?=[A-Z])/g, '-').toLowerCase()}`)
-  throw error
 }
 
 function settingsText({ group, topics }: Queue, values: Values): string {
