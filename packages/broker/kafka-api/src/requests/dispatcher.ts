@@ -26,6 +26,8 @@ export type ResponseFrame = readonly Buffer[] | undefined
 
 /** A request whose header has been decoded. */
 export interface PreparedRequest {
+  /** True if the handler threw. Work that it had started may still be using the frame. */
+  readonly hasThrown?: boolean
   readonly pipelined: boolean
   /** Throws or rejects only with CloseConnection. */
   run(): ResponseFrame | Promise<ResponseFrame>
@@ -158,6 +160,7 @@ export class Dispatcher implements RequestServer {
 
   private fail(call: Call, error: unknown, failed: { request: unknown; context: RequestContext }): ResponseFrame {
     const { served, times } = call
+    call.hasThrown = true
     this.report(call, error)
     times.handledMs = Math.max(times.handledMs, times.startedMs)
     try {
@@ -252,6 +255,7 @@ class Call implements PreparedRequest {
   readonly origin: RequestOrigin
   readonly times: RequestTimes
   readonly leases: Lease[] = []
+  hasThrown = false
   readonly #lifecycle: Lifecycle
 
   constructor(

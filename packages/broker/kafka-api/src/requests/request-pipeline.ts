@@ -157,7 +157,7 @@ export class RequestPipeline {
     while (!this.closed && this.slots[0]?.done === true) {
       const { request, response, bytes, reservedBytes, lease } = this.slots.shift()!
       // Only Produce is pipelined, and its records were copied to the logs. Other handlers may keep views of a request.
-      if (request.pipelined) lease?.release()
+      if (request.pipelined && request.hasThrown !== true) lease?.release()
       this.bytes -= bytes
       request.leaving?.()
       if (response === undefined) request.sent?.()

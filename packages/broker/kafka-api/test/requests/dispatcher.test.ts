@@ -47,7 +47,8 @@ function dispatcherOf(...apis: readonly ServedApi[]) {
     const response = await dispatcher.prepare(frame.subarray(4), { connection, onGone: () => () => {} }).run()
     return response && Buffer.concat(response).subarray(4)
   }
-  return { run, logger, counts: metrics.counts }
+  const prepare = (frame: Buffer) => dispatcher.prepare(frame.subarray(4), { connection, onGone: () => () => {} })
+  return { run, prepare, logger, counts: metrics.counts }
 }
 
 const heartbeat = Buffer.concat(
@@ -178,4 +179,11 @@ test('simultaneous requests from many clients are time-sliced, but requests that
     beats.map(() => 0)
   )
   expect(handled).toHaveLength(101)
+})
+
+test.each([true, false])('a request is marked if its handler throws (synchronously: %s)', async (now) => {
+  const request = dispatcherOf(failing(new Error('a bug'), now)).prepare(heartbeat)
+  expect(request.hasThrown).toBe(false)
+  await expect(async () => request.run()).rejects.toThrow('a bug')
+  expect(request.hasThrown).toBe(true)
 })

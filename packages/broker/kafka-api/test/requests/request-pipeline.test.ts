@@ -56,7 +56,7 @@ class Story {
 
   private prepare(word: string, origin: RequestOrigin): PreparedRequest {
     this.origin = origin
-    return { pipelined: word.startsWith('p'), run: () => this.run(word) }
+    return { pipelined: word.startsWith('p'), hasThrown: word.endsWith('thrown'), run: () => this.run(word) }
   }
 
   private run(word: string): Promise<ResponseFrame> {
@@ -87,9 +87,12 @@ describe('the pooled buffer of a request', () => {
     expect(pool.idleBytes).toBe(4096)
   })
 
-  test('is never reused after any other request', async () => {
-    const { story, pool } = storyWith('a')
-    await story.answer('a')
+  test.each([
+    ['a request that is not pipelined', 'a'],
+    ['a request whose handler has thrown', 'p-thrown']
+  ])('is never reused after %s', async (_, word) => {
+    const { story, pool } = storyWith(word)
+    await story.answer(word)
     expect(pool.idleBytes).toBe(0)
   })
 

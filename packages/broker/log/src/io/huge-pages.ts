@@ -14,30 +14,44 @@ interface Libc {
   madvise(pointer: bigint, bytes: bigint, advice: number): number
 }
 
+interface Native {
+  readonly ffi: Ffi
+  readonly libc: ReturnType<Ffi['dlopen']>
+}
+
 const SIGNATURES = {
   aligned_alloc: { arguments: ['u64', 'u64'], return: 'pointer' },
   madvise: { arguments: ['pointer', 'u64', 'i32'], return: 'i32' }
 }
 
 /** Null if this process cannot call the C library. */
-let native: { readonly ffi: Ffi; readonly libc: { readonly functions: Libc } } | null | undefined
+let native: Native | null | undefined
 
 /**
  * Allocates one aligned, physically contiguous huge page, which is never freed. Returns undefined unless the process
  * runs on 64-bit Linux with `node:ffi`.
  */
 export function allocateHugePage(): Buffer | undefined {
-  if (native === undefined) native = load()
-  if (native === null) return undefined
-  const bytes = BigInt(HUGE_PAGE_BYTES)
-  const pointer = native.libc.functions.aligned_alloc(bytes, bytes)
-  if (pointer === 0n) return undefined
-  // If the kernel has no huge page available, ordinary pages are used. They are slower but still correct.
-  native.libc.functions.madvise(pointer, bytes, MADV_HUGEPAGE)
-  return native.ffi.toBuffer(pointer, HUGE_PAGE_BYTES, false)
+  try {
+    if (native === undefined) native = load()
+    return native === null ? undefined : allocate(native)
+  } catch {
+    // The permission model forbids FFI, or the experimental API has changed.
+    native = null
+    return undefined
+  }
 }
 
-function load(): NonNullable<typeof native> | null {
+function allocate({ ffi, libc: { functions } }: Native): Buffer | undefined {
+  const bytes = BigInt(HUGE_PAGE_BYTES)
+  const pointer = functions.aligned_alloc(bytes, bytes)
+  if (pointer === 0n) return undefined
+  // If the kernel has no huge page available, it provides ordinary pages, which are slower but still correct.
+  functions.madvise(pointer, bytes, MADV_HUGEPAGE)
+  return ffi.toBuffer(pointer, HUGE_PAGE_BYTES, false)
+}
+
+function load(): Native | null {
   if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch)) return null
   // Node warns that the module is experimental. That line is not JSON, and an operator could not act on it.
   // oxlint-disable-next-line typescript/unbound-method -- it is only stored and put back
@@ -46,9 +60,6 @@ function load(): NonNullable<typeof native> | null {
   try {
     const ffi = process.getBuiltinModule('node:ffi') as Ffi | undefined
     return ffi === undefined ? null : { ffi, libc: ffi.dlopen(null, SIGNATURES) }
-  } catch {
-    // The permission model forbids FFI, or the experimental API has changed.
-    return null
   } finally {
     process.emitWarning = emitWarning
   }

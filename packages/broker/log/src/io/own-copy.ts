@@ -50,7 +50,7 @@ export function copyOnWrite(shared: FileHandle, path: string, open: () => Promis
     read: (target, position) => current.read(target, position),
     size: () => current.size(),
     sync: () => current.sync(),
-    write: async (chunks, position) => (await own()).write(chunks, position),
+    write: async (chunks, position, hint) => (await own()).write(chunks, position, hint),
     truncate: async (size) => (await own()).truncate(size),
     async close() {
       // Reads that started before the copy keep using the shared file until they finish.

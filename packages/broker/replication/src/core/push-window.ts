@@ -1,4 +1,4 @@
-import type { Lease, Offset } from '@gregor/base'
+import { type Lease, type Offset, POOLED_BYTES_MAX } from '@gregor/base'
 
 /** Bytes in flight to a follower, up to `endOffset`. */
 interface Sent {
@@ -6,8 +6,8 @@ interface Sent {
   bytes: number
   readonly catchUp: boolean
   readonly atMs: number
-  /** Released when the acknowledgement arrives, which proves that the connection has finished with the records. */
-  readonly lease: Lease | undefined
+  /** Released on acknowledgement, which proves that the connection has finished with the records. */
+  lease: Lease | undefined
 }
 
 /** Bytes in flight: the total, and how many of them are catch-up traffic. */
@@ -40,7 +40,9 @@ export class PushWindow {
   }
 
   sent(endOffset: Offset, bytes: number, catchUp: boolean, atMs: number, lease?: Lease): void {
-    this.#sent.push({ endOffset, bytes, catchUp, atMs, lease })
+    // A buffer that is too large for the pool gains nothing from a release, and should not wait for one.
+    const isPooled = lease !== undefined && lease.bytes.length <= POOLED_BYTES_MAX
+    this.#sent.push({ endOffset, bytes, catchUp, atMs, lease: isPooled ? lease : undefined })
     this.#total += bytes
     if (catchUp) this.#catchUp += bytes
   }
@@ -66,6 +68,8 @@ export class PushWindow {
       this.#total -= sent.bytes
       if (sent.catchUp) this.#catchUp -= sent.bytes
       sent.bytes = 0
+      // The window no longer limits this push's memory, so leave its buffer to the garbage collector.
+      sent.lease = undefined
     }
     return { total: before.total - this.#total, catchUp: before.catchUp - this.#catchUp }
   }

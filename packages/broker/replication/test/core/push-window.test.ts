@@ -19,10 +19,12 @@ describe('the buffer of a push', () => {
     expect(pool.idleBytes).toBe(PUSH_BYTES)
   })
 
-  test('is not released when the push is overdue or its session ends', () => {
+  test.each([
+    ['the push is overdue', (window: PushWindow) => window.discount(1)],
+    ['the session has ended', (window: PushWindow) => window.clear()]
+  ])('is left to the garbage collector once %s', (_, abandon) => {
     const { pool, window } = windowWithTwoPushes()
-    window.discount(1)
-    window.clear()
+    abandon(window)
     window.acknowledge(Offset(20))
     expect(pool.idleBytes).toBe(0)
   })
