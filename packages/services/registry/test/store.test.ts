@@ -36,7 +36,7 @@ test('reads and rejected changes do not create the _schemas topic', async () => 
   expect(log.current).toBeUndefined()
 })
 
-test('the first change is still applied if it is slow, as it is in a large registry', async () => {
+test('the first change is applied even if a large registry makes it slow', async () => {
   const registries = new Registries()
   registries.log.beforeAppend = async () => (registries.nowMs += 60_000)
   expect(await registries.register('a', a)).toBe(1)

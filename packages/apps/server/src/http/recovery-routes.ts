@@ -69,7 +69,7 @@ async function restore({ query, caller }: HttpRequest, recovery: Recovery): Retu
   caller.require(permissions.cluster.alter)
   caller.require(permissions.cluster.create)
   const from = query.get('from')
-  if (from === null) throw new HttpError(400, `The bucket is missing: ${restorePath}?from=s3://NAME/PREFIX`)
+  if (from === null) throw new HttpError(400, `No bucket was specified. Use ${restorePath}?from=s3://NAME/PREFIX`)
   const request = { ...optionsOf(query), from, topics: query.getAll('topic'), force: flag(query, 'force') }
   const report = await recovery.restore(request)
   if (!request.dryRun) caller.changed({ operation: 'Restore', resource: 'cluster', details: query.toString() })

@@ -16,7 +16,7 @@ function onsetAfter(...isrs: number[][]) {
   return onsets.partitions.get(states.at(-1)!)
 }
 
-test('records when a partition first lost a replica and when it last lost one', () => {
+test('the first and the most recent loss of a replica are both remembered', () => {
   expect(onsetAfter([1, 2, 3], [1, 2], [1], [1, 3])).toEqual({ lackingMs: 1, worseMs: 2 })
 })
 

@@ -89,7 +89,7 @@ export class Relocation<Record> {
     return this.#isAllowed(partnerOf(partition, this.#options.partitionCount()), partition)
   }
 
-  /** Serves a request from a partition's partner partition. */
+  /** Handles a request that the partner partition has sent. */
   async serve({ partition, releases }: MisplacedStateRequest): Promise<MisplacedStateResponse> {
     const { submit, partitionCount } = this.#options
     const count = partitionCount()

@@ -41,7 +41,7 @@ export class UndoLog {
 
   /** Makes all changes before `position` final. */
   commit(position: number): void {
-    invariant(position <= this.position, 'only changes that were made can be committed', {
+    invariant(position <= this.position, 'the commit position must not exceed the end of the undo log', {
       position,
       end: this.position
     })

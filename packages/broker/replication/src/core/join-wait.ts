@@ -4,7 +4,7 @@ const CLOSE_MS = 1000
 const UNAIDED_MS = 3000
 /** Extra time to account for the delay before records are pushed. */
 const SLACK_MS = 20
-/** If a follower fails to catch up while writes wait for it, they do not wait again until this backoff has passed. */
+/** If a follower fails to catch up in time, the leader does not delay writes for that follower during this backoff. */
 const RETRY_MS = 5000
 
 export interface FollowerLag {
