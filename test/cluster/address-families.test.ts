@@ -61,10 +61,10 @@ inNetworks.each([
   test('three brokers form a cluster and respond on every port', async () => {
     const healthy = async (): Promise<RunResult | undefined> => {
       const result = await run(...ask('doctor'))
-      return result.code === 0 ? result : undefined
+      // Until the third broker has registered, it looks like a controller-only node, and the cluster is healthy.
+      return result.code === 0 && result.stdout.includes('3 brokers reachable') ? result : undefined
     }
-    const { stdout } = await until('the doctor finds nothing', healthy, 60_000)
-    expect(stdout).toContain('3 brokers reachable')
+    const { stdout } = await until('the doctor finds three brokers and no problems', healthy, 60_000)
     expect(stdout).toContain('3 clocks')
   }, 90_000)
 
