@@ -20,8 +20,8 @@ const CURVES = '## Load and size\n'
 
 const AT_ONCE = `## Bursts of requests
 
-Clients send many requests at the same time, while another producer sends a record every 50 ms. Its longest wait shows how
-much the work delays others.
+Clients send many requests at the same time, while another producer sends a record every 50 ms. That producer's longest
+wait shows how much the burst delays other clients.
 `
 
 /** Returns the page and one plot per measured experiment, keyed by their paths in docs. */
