@@ -156,11 +156,14 @@ describe('a share group with a member', () => {
       expect(ofPartition[0]!.key).toMatchObject({ type: 0, data: { groupId: 'workers' } })
       const released = { firstOffset: 4, lastOffset: 5, deliveryState: 0, deliveryCount: 1 }
       const accepted = { firstOffset: 6, lastOffset: 9, deliveryState: 2 }
-      expect(ofPartition.at(-1)!.value!.data).toMatchObject({
-        startOffset: 4,
-        deliveryCompleteCount: 4,
-        stateBatches: expect.arrayContaining([released, expect.objectContaining(accepted)])
-      })
+      // This need not be the last record. The member may have prefetched the released records, whose locks then expire.
+      expect(ofPartition.map(({ value }) => value?.data)).toContainEqual(
+        expect.objectContaining({
+          startOffset: 4,
+          deliveryCompleteCount: 4,
+          stateBatches: expect.arrayContaining([released, expect.objectContaining(accepted)])
+        })
+      )
     })
 
     test("decode the group's records in __consumer_offsets", async () => {
