@@ -358,6 +358,6 @@ describe('losing a broker', () => {
         todo: 'start broker 3'
       })
     )
-    expect(found.some(({ what }) => what.includes('would reject acks=all after the next failure'))).toBe(true)
+    expect(found.some(({ what }) => what.includes('would reject acks=all writes after the next failure'))).toBe(true)
   })
 })

@@ -83,7 +83,7 @@ describe('a healthy cluster', () => {
     await margin.getByText('3 of 3 voters up: 1 may fail').waitFor()
     await checkPage(page, 'quorum')
     await press(page, 'Remove voter 3')
-    await page.getByRole('dialog').getByText('2 of 2 voters up: one failure stops metadata changes').waitFor()
+    await page.getByRole('dialog').getByText('2 of 2 voters up: one failure would stop metadata changes').waitFor()
     await confirm(page, 'Remove voter 3')
     await margin.getByText('2 of 2 voters up').waitFor()
     await page.getByRole('dialog').waitFor({ state: 'detached' })

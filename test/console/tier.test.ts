@@ -35,10 +35,10 @@ afterAll(async () => {
 test('the overview links to the topic page, which explains why uploads are delayed', async () => {
   const page = await browser.open(consoleUrl(cluster, '/topics/orders/partitions'))
   await sees(page, /^To upload\s*1\.1 MiB$/)
-  await sees(page, /stand still in orders-0 .*AccessDenied.*Grant s3:PutObject/)
+  await sees(page, /are stalled in orders-0 .*AccessDenied.*Grant s3:PutObject/)
   await checkPage(page, 'topic-tiered')
   await goTo(page, '/')
-  await sees(page, 'Uploads and retention stand still in 1 tiered partition')
+  await sees(page, 'Uploads and retention are stalled in 1 tiered partition')
   await checkPage(page, 'overview-bucket-fails')
   await follow(page, 'Why')
   await sees(page, /2 closed segments .* are waiting for upload/)

@@ -203,6 +203,6 @@ describe('a consumer instance', () => {
       refused(422, 422, 'regular expression')
     )
     await curl.call('DELETE', `${instance}/subscription`)
-    expect(await read(instance)).toMatchObject(refused(409, 40903, 'nothing to read'))
+    expect(await read(instance)).toMatchObject(refused(409, 40903, 'no partitions to read'))
   })
 })

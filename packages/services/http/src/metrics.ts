@@ -10,7 +10,7 @@ export const httpMetrics = defineMetrics({
   seconds: {
     name: 'gregor_http_request_seconds',
     type: 'histogram',
-    help: 'Time until the response to an HTTP request starts.',
+    help: 'The time from an HTTP request to the start of its response.',
     labels: ['route'],
     buckets: [0.005, 0.025, 0.1, 0.5, 2.5, 10]
   },

@@ -20,7 +20,7 @@ export function addBrokers(program: Command): void {
     "move all of a broker's replicas to other brokers and show the progress; with --json, print only the current state"
   )
     .addArgument(brokerId())
-    .option('--dry-run', 'only check whether other brokers have enough space')
+    .option('--dry-run', 'only check whether the other brokers have enough disk space')
     .option('--no-wait', 'start the drain and return immediately')
     .action(clusterAction(async () => (await import('../commands/brokers/drain.ts')).drain))
   clusterCommand(brokers, 'undrain', 'stop draining a broker, so that it keeps its replicas and accepts new ones')

@@ -5,7 +5,7 @@ export function addProduce(program: Command): void {
   const command = clusterCommand(program, 'produce', 'read standard input and write one record per line to a topic')
   withRecordOptions(command.argument('<topic>'))
     .addOption(
-      new Option('-a, --acks <acks>', 'replicas that must acknowledge a record')
+      new Option('-a, --acks <acks>', 'the replicas that must acknowledge a record')
         .choices(['all', '1', '0'])
         .default('all')
     )

@@ -19,7 +19,7 @@ export function addTopics(program: Command): void {
   clusterCommand(
     topics,
     'describe',
-    "show each partition's leader, replicas, ISR and ELR, and the topic's explicit configs and size in tiered storage"
+    "show each partition's leader, replicas, ISR and ELR; also show the topic's explicit configs and its size in tiered storage"
   )
     .argument('<topic...>')
     .action(clusterAction(async () => (await import('../commands/topics/describe.ts')).describe))

@@ -216,7 +216,7 @@ function readLogDirs({ values, explicit }: BrokerConfig, reject: Reject): string
   if (texts.some((text) => text.trim() === ''))
     reject(key, 'has an empty entry: put a directory before and after each comma')
   const twice = directories.find((directory, index) => directories.indexOf(directory) !== index)
-  if (twice !== undefined) reject(key, `has ${twice} twice`)
+  if (twice !== undefined) reject(key, `lists ${twice} twice`)
   return directories
 }
 
@@ -227,7 +227,7 @@ function readListeners(texts: readonly string[], reject: (message: string) => vo
     if (listener === undefined) reject(`"${text}" is not of the form NAME://host:port, as in PLAINTEXT://:9092`)
     else if (found.some(({ name }) => name === listener.name)) reject(`has two listeners named ${listener.name}`)
     else if (listener.port !== 0 && found.some((other) => other.port === listener.port && sameHost(other, listener))) {
-      reject(`has port ${listener.port} twice`)
+      reject(`lists port ${listener.port} twice`)
     } else found.push(listener)
   }
   return found
@@ -269,7 +269,8 @@ function readQuorum(
     const voter = parseVoter(text)
     if (voter === undefined)
       reject('controller.quorum.voters', `"${text}" is not of the form id@host:port, as in 1@127.0.0.1:9093`)
-    else if (voters.some(({ id }) => id === voter.id)) reject('controller.quorum.voters', `has node ${voter.id} twice`)
+    else if (voters.some(({ id }) => id === voter.id))
+      reject('controller.quorum.voters', `lists node ${voter.id} twice`)
     else voters.push(voter)
   }
   return { voters, bootstrapServers: [] }

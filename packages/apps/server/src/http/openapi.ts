@@ -9,8 +9,8 @@ export const errorStatuses = {
   404: 'The resource does not exist.',
   405: 'The path does not support the method.',
   409: 'The current state of the cluster does not allow the operation.',
-  415: 'The request is not sent as application/json.',
-  421: 'The Host header names a host that this broker does not serve (see console.hosts).',
+  415: 'The Content-Type of the request is not application/json.',
+  421: 'The Host header contains a host name that this broker does not accept (see console.hosts).',
   503: 'A broker is unavailable. The request may succeed later.'
 } as const
 

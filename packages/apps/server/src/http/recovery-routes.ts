@@ -21,14 +21,14 @@ export const routes = (wiring: Wiring): readonly Route[] => [
   {
     method: 'POST',
     path: undeletePath,
-    doc: 'Restores the deleted topic given by `?topic=NAME`, as `gregor topics undelete` does. Also takes `dry-run` and `accept-loss`.',
+    doc: 'Restores the deleted topic given by `?topic=NAME`, as `gregor topics undelete` does. Also accepts the parameters `dry-run` and `accept-loss`.',
     permission: 'Create on the topic or the cluster',
     handle: async (request) => json(await undelete(request, recoveryOf(wiring, request)).catch(explain))
   },
   {
     method: 'POST',
     path: restorePath,
-    doc: "Restores a lost cluster's topics from the bucket given by `?from=BUCKET`, as `gregor restore` does. Also takes `topic`, `dry-run`, `accept-loss` and `force`.",
+    doc: "Restores a lost cluster's topics from the bucket given by `?from=BUCKET`, as `gregor restore` does. Also accepts the parameters `topic`, `dry-run`, `accept-loss` and `force`.",
     permission: 'Alter and Create on the cluster',
     handle: async (request) => json(await restore(request, recoveryOf(wiring, request)).catch(explain))
   }
@@ -48,7 +48,7 @@ function recoveryOf(wiring: Wiring, { query, node }: HttpRequest): Recovery {
 
 async function undelete({ query, caller }: HttpRequest, recovery: Recovery): Promise<RecoveredTopic> {
   const wanted = query.get('topic')
-  if (wanted === null) throw new HttpError(400, `The topic is missing: ${undeletePath}?topic=NAME`)
+  if (wanted === null) throw new HttpError(400, `No topic was specified. Use ${undeletePath}?topic=NAME`)
   const options = optionsOf(query)
   const deleted = recovery.deletedTopics().find(({ name, topicId }) => name === wanted || topicId === wanted)
   const name = deleted?.name ?? wanted

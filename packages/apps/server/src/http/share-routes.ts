@@ -18,7 +18,7 @@ export const routes = (wiring: Wiring): readonly Route[] =>
 function parseQuery({ query, caller }: HttpRequest): ReportQuestion {
   const group = query.get('group')
   const topic = query.get('topic') ?? undefined
-  if (group === null) throw new HttpError(400, `The group is missing: ${reportsPath}?group=NAME`)
+  if (group === null) throw new HttpError(400, `No group was specified. Use ${reportsPath}?group=NAME`)
   caller.require(permissions.group.describe, group)
   if (topic !== undefined) caller.require(permissions.topic.describe, topic)
   return {

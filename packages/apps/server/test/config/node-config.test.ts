@@ -75,8 +75,8 @@ describe('node config', () => {
   })
 
   test.each([
-    ['/a,/a', 'has /a twice'],
-    ['/a,/a/', 'has /a twice'],
+    ['/a,/a', 'lists /a twice'],
+    ['/a,/a/', 'lists /a twice'],
     ['/a,', 'expected a comma-separated list']
   ])('log.dirs: %s is rejected', (value, message) => {
     expect(problemsOf(combined.replace('/data/a,/data/b', value))).toEqual([expect.stringContaining(message)])
@@ -354,7 +354,7 @@ controller.listener.names=CONTROLLER
     [
       'PLAINTEXT://127.0.0.1:9093,CONTROLLER://127.0.0.1:19093',
       'PLAINTEXT://0.0.0.0:9093,CONTROLLER://:9093',
-      /has port 9093 twice/
+      /lists port 9093 twice/
     ],
     [
       'process.roles=broker,controller',

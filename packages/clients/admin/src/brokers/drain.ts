@@ -24,7 +24,7 @@ export const drainBroker = operation({
 export const previewDrain = operation({
   name: 'brokers drain preview',
   summary:
-    "Checks whether other brokers have space for a broker's replicas. If they do not, the request fails and lists the reasons.",
+    "Checks whether the other brokers have enough disk space for a broker's replicas. If they do not, the request fails with a list of reasons.",
   route: 'POST /brokers/{id}/drain/preview',
   isReadOnly: true,
   permission: { cluster: ['Describe', 'AlterConfigs'] },

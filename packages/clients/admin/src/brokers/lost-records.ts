@@ -11,7 +11,10 @@ export const lostRecordsSchema = s.object(
   {
     ...s.partitionFields,
     replicas: s.array(s.integer()),
-    incomplete: s.array(s.integer(), 'Running brokers that have some of the records. If empty, all records are lost.'),
+    incomplete: s.array(
+      s.integer(),
+      'The running brokers that have some of the records. If this list is empty, all records are lost.'
+    ),
     complete: s.array(s.integer(), 'Other brokers that have all records but are also down.')
   },
   'A partition that has no leader, because every broker with a complete copy is down.'

@@ -9,7 +9,7 @@ const quorumMember = s.object({
   adminPort: s.nullable(s.integer('Reported only for an active controller that is not also a broker.')),
   role: s.oneOf(['leader', 'follower', 'observer']),
   logEndOffset: s.integer(),
-  lag: s.integer('The number of records by which the node trails the leader.'),
+  lag: s.integer('The number of records by which the node lags behind the leader.'),
   lastFetchMs: s.nullable(s.integer("A timestamp from the leader's clock. Null if the leader does not report it.")),
   lastCaughtUpMs: s.nullable(s.integer())
 })

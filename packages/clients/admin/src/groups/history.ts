@@ -28,7 +28,7 @@ const groupHistory = s.object({
   members: s.optional(
     s.array(
       s.object({ member: s.string(), heardAtMs: s.number() }),
-      'The last contact with each member. Earlier versions of Gregor do not report this field.'
+      'The time of the last contact with each member. Earlier versions of Gregor do not report this field.'
     )
   )
 })

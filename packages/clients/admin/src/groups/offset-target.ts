@@ -31,7 +31,7 @@ export const offsetTarget = s.union(
     }),
     s.object({ kind: s.oneOf(['group']), group: s.string('The group whose offsets are copied.') })
   ],
-  'The position at which the group resumes.'
+  'The position from which the group resumes.'
 )
 
 export type OffsetTarget =

@@ -44,7 +44,7 @@ export function checkPartitions(facts: Facts): CheckResult {
   const minimums = [...new Set(underMinIsr.map(({ minIsr }) => minIsr))].join(' or ')
   const tooFew = `fewer replicas are in sync than \`min.insync.replicas\`, which is ${minimums}`
   const atRisk = underReplicated.filter(({ isr, minIsr }) => isr.length === minIsr).length
-  const risk = `${plural(atRisk, 'partition')} would reject acks=all after the next failure`
+  const risk = `${plural(atRisk, 'partition')} would reject acks=all writes after the next failure`
   const observations = [
     unhealthy('offline-partitions', offline, 'has no leader', 'clients can neither produce nor consume'),
     unhealthy('leader-log-failed', failed, 'is offline', "the leader's log is corrupt or its disk is missing"),
@@ -61,7 +61,7 @@ function adviceFor(led: readonly PartitionFacts[]): (Observation | false)[] {
   const noSpare = led.filter(({ required, minIsr }) => required > 1 && required <= minIsr)
   const single = led.filter(({ required }) => required === 1)
   const rebalance = 'if this persists, check that `auto.leader.rebalance.enable` is true'
-  const lower = "lower the topic's min.insync.replicas, or every broker restart will stop its writes"
+  const lower = "lower the topic's min.insync.replicas; otherwise every broker restart will block writes to the topic"
   return [
     observe('preferred-leaders', misplaced, 'is not led by the preferred replica', rebalance),
     observe('no-spare-replica', noSpare, 'has no replica beyond min.insync.replicas', lower),

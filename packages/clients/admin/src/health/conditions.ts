@@ -44,7 +44,7 @@ export const conditions = {
   'mixed-clusters': problem('critical', 'Brokers report different cluster ids.'),
   'log-dir-offline': problemAlert('critical', 'A log directory has failed.'),
   'disk-short': problemAlert('critical', 'A log directory has less than `log.dir.reserved.bytes` free.'),
-  'broker-not-ready': problem('critical', 'A broker delays or rejects clients because it is low on a resource.'),
+  'broker-not-ready': problem('critical', 'A broker is delaying or rejecting clients because it is low on a resource.'),
   'unclean-election': remarkAlert('critical', 'An out-of-sync replica became leader in the last 15 minutes.'),
   'fetch-fails': remarkAlert('critical', 'Fetch requests keep failing on a broker.', 0, 4),
   'broker-down': problemAlert('critical', 'A broker does not respond.'),
@@ -85,12 +85,12 @@ export const conditions = {
   'open-node-port': remark('info', 'Client listeners are secured, but the listener between nodes is not.'),
   'mixed-versions': remark('info', 'Brokers support different API versions.'),
   'even-voters': remark('info', 'The quorum has an even number of voters.'),
-  'no-spare-replica': remark('info', 'A replicated partition needs all of its replicas for `acks=all`.'),
+  'no-spare-replica': remark('info', 'Writes with `acks=all` to a replicated partition need all of its replicas.'),
   'single-replica': remark('info', 'A partition has only one replica.'),
-  'move-idle': remark('info', 'The target broker of a reassignment copied nothing during the check.'),
+  'move-idle': remark('info', 'The target broker of a reassignment copied no data during the check.'),
   'broker-drained': remark('info', 'A broker is drained but still registered.'),
   'queue-waits': remark('info', 'A share group is waiting for workers, acknowledgements or a transaction.'),
-  'not-checked': remark('info', 'The facts for a check could not be collected.')
+  'not-checked': remark('info', 'The data for a health check could not be collected.')
 }
 
 export type ConditionId = keyof typeof conditions

@@ -35,6 +35,6 @@ export const checkHealth = operation({
 /** A broker opens its client ports only after it has registered, and it cannot register without a quorum. */
 function explainClosedPort(error: unknown): never {
   if (!(error instanceof KafkaError) || !error.message.includes('nothing listens')) throw error
-  const hint = `A broker that is waiting for the quorum reports this in its log and at /readyz. ${recoveryHint}`
+  const hint = `If a broker is waiting for the quorum, it says so in its log and at /readyz. ${recoveryHint}`
   throw new KafkaError(`${error.message}. ${hint}`, { cause: error })
 }

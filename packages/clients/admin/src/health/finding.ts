@@ -1,7 +1,10 @@
 import * as s from '../schema.ts'
 
 export const finding = s.object({
-  level: s.oneOf(['problem', 'remark'], 'A problem makes the command exit with code 1; a remark does not.'),
+  level: s.oneOf(
+    ['problem', 'remark'],
+    'The level "problem" makes the command exit with code 1. The level "remark" does not.'
+  ),
   what: s.string(),
   todo: s.string('The suggested action.')
 })

@@ -11,16 +11,16 @@ const subject = s.union([
 export type Subject = s.Infer<typeof subject>
 
 const finding = s.object({
-  level: s.oneOf(['problem', 'remark'], 'Only a problem makes the cluster unhealthy.'),
+  level: s.oneOf(['problem', 'remark'], 'Only findings with the level "problem" make the cluster unhealthy.'),
   what: s.string('A one-line summary made up of the title, the affected partitions and the detail.'),
   todo: s.string('The next step.'),
-  id: s.string('Does not change for as long as the finding persists.'),
+  id: s.string('Stays the same for as long as the finding persists.'),
   condition: s.string('The matching row in the table of health conditions.'),
   severity: s.oneOf(['critical', 'warning', 'info']),
-  isPending: s.boolean('True if the condition is not known to have lasted for its minimum duration.'),
+  isPending: s.boolean('True if it is not yet known that the condition has lasted for its minimum duration.'),
   title: s.string(),
   detail: s.optional(s.string()),
-  sinceMs: s.optional(s.number('When the condition began, if that is known.')),
+  sinceMs: s.optional(s.number('The time at which the condition began, if known.')),
   runbook: s.nullable(s.string('The name of a page in docs/runbooks.')),
   subjects: s.array(subject, 'The first few affected resources.'),
   moreSubjects: s.integer('The number of affected resources that are not listed.')
@@ -28,7 +28,9 @@ const finding = s.object({
 
 export const checkSchema = s.object({
   name: s.string(),
-  summary: s.nullable(s.string('What the check verified. Null if it did not pass or is incomplete.')),
+  summary: s.nullable(
+    s.string('A description of what the check verified. Null if the check did not pass or is incomplete.')
+  ),
   findings: s.array(finding)
 })
 

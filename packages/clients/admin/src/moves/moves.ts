@@ -8,7 +8,7 @@ export const moveFields = {
   ...s.partitionFields,
   replicas: s.array(s.integer(), 'The union of the old and the new replicas.'),
   adding: s.array(s.integer(), 'The brokers that receive a replica.'),
-  removing: s.array(s.integer(), 'The brokers that lose their replica.')
+  removing: s.array(s.integer(), 'The brokers from which a replica is removed.')
 }
 
 /** A partition reassignment in progress (KIP-455). */

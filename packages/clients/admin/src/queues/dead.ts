@@ -55,7 +55,7 @@ export const listDeadLetters = operation({
     topic: s.string('The dead-letter topic.'),
     total: s.integer('The number of dead letters, including those that are not listed.'),
     letters: s.array(s.object({ ...letterFields, redriven: s.boolean('True if the job was resent.') })),
-    allHaveCopies: s.boolean('False if a listed dead letter has no copy of its job.'),
+    allHaveCopies: s.boolean('False if any listed dead letter lacks a copy of its job.'),
     fault: s.optional({ ...finding, description: 'The reason why new dead letters cannot be written.' })
   }),
   async run(session, { group, all = false, count = 100 }) {

@@ -20,7 +20,7 @@ export const recoveredTopic = s.object({
   topicId: s.string(),
   outcome: s.oneOf(
     ['restored', 'exists', 'deleted', 'failed'],
-    'In a dry run, "restored" means that the topic can be restored.'
+    'In a dry run, the value "restored" means that the topic can be restored.'
   ),
   remarks: s.array(s.string(), 'Differences from the original topic, or the reason for the failure.'),
   partitions: s.array(
@@ -29,7 +29,7 @@ export const recoveredTopic = s.object({
       startOffset: s.integer(),
       endOffset: s.integer('The offset of the next record.'),
       bytes: s.integer(),
-      newestMs: s.nullable(s.number('The largest timestamp in the last object.')),
+      newestMs: s.nullable(s.number('The largest record timestamp in the last object.')),
       gaps: s.array(
         s.object({ startOffset: s.integer(), endOffset: s.integer() }),
         'The offset ranges that are missing from the bucket.'

@@ -6,7 +6,7 @@ import { callRecovery, deletedPath, recoveredTopic, recoveryFields, undeletePath
 
 export const listDeletedTopics = operation({
   name: 'topics deleted',
-  summary: 'Lists the deleted tiered topics that can be undeleted.',
+  summary: 'Lists the deleted tiered topics that can be restored.',
   route: 'GET /deleted-topics',
   runsOn: 'any broker',
   permission: { topic: 'Describe' },

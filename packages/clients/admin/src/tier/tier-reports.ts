@@ -48,7 +48,10 @@ export const tierReportsSchema = s.object({
       logEndOffset: s.integer(),
       localBytes: s.integer(),
       remote: s.optional(
-        s.object({ objects: s.integer(), bytes: s.integer() }, 'Absent until the leader has listed the bucket.')
+        s.object(
+          { objects: s.integer(), bytes: s.integer() },
+          'Absent until the leader has listed the objects in the bucket.'
+        )
       ),
       toUpload: s.object(
         {
@@ -81,16 +84,16 @@ export const tierReportsSchema = s.object({
   ),
   withoutBucket: s.array(
     s.object({ broker: s.integer(), message: s.string() }),
-    'The brokers that have not been able to use the bucket since they started.'
+    'The brokers that have been unable to use the bucket ever since they started.'
   ),
-  missing: s.array(s.string(), 'The reasons why partitions may be missing.')
+  missing: s.array(s.string(), 'The reasons why some partitions may be missing.')
 })
 
 export type TierState = s.Infer<typeof tierReportsSchema>
 
 export const describeTier = operation({
   name: 'tier describe',
-  summary: 'Returns the local and remote size, the upload backlog and the failures of each tiered partition.',
+  summary: 'For each tiered partition, returns its local size, remote size, upload backlog and failures.',
   route: 'GET /tier',
   runsOn: 'leaders',
   permission: { cluster: 'Describe', topic: 'Describe' },

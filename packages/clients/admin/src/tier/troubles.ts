@@ -18,10 +18,10 @@ export interface TierTrouble {
 }
 
 const failures: Readonly<Record<Activity, string>> = {
-  list: 'uploads and retention stand still',
+  list: 'uploads and retention are stalled',
   upload: 'uploads fail',
   delete: 'expired objects are not deleted',
-  read: 'consumers get no old records'
+  read: 'consumers cannot read old records'
 }
 
 /** Groups partitions that have the same problem. Each group uses the message of its first partition. */

@@ -14,8 +14,8 @@ const result = s.object({
   deleted: s.array(s.string()),
   undeletable: s.optional(
     s.object(
-      { topics: s.array(s.string()), forMs: s.integer('How long the topics can still be undeleted.') },
-      'The tiered topics that can be undeleted.'
+      { topics: s.array(s.string()), forMs: s.integer('How long the topics can still be restored.') },
+      'The deleted tiered topics that can be restored.'
     )
   )
 })

@@ -9,13 +9,13 @@ import { surveyTransactions } from './survey.ts'
 export const listTransactions = operation({
   name: 'transactions list',
   summary:
-    'Lists the open transactions, oldest first. Those without a coordinator are listed only if the caller may describe all transactional ids.',
+    'Lists the open transactions, oldest first. Transactions without a coordinator are listed only if the caller may describe all transactional ids.',
   route: 'GET /transactions',
   permission: { transactionalId: 'Describe', topic: ['Describe', 'Read'] },
   input: s.object({}),
   result: s.object({
     transactions: s.array(openTransaction),
-    missing: s.array(s.string(), 'The reasons why transactions may be missing.')
+    missing: s.array(s.string(), 'The reasons why some transactions may be missing.')
   }),
   async run(session) {
     const { cluster, clock } = session

@@ -13,7 +13,7 @@ export interface LeaderReport extends SharePartitionReport {
 
 export const leaderReport: Schema<LeaderReport> = {
   type: 'object',
-  description: "The leader's report on the partition, in the form that GET /groups/deliveries returns."
+  description: "The leader's report on the partition, in the same format as the response of GET /groups/deliveries."
 }
 
 /** A leader has state for a partition only while members are fetching from that partition. */

@@ -24,7 +24,7 @@ export const explainQueue = operation({
     members: s.array(groupMember),
     partitions: s.array(s.object({ ...sharePartitionFields, report: s.nullable(leaderReport) })),
     findings: s.array(finding),
-    missing: s.array(s.string(), "The reasons why leaders' reports may be missing."),
+    missing: s.array(s.string(), 'The reasons why reports from some leaders may be missing.'),
     offsetReset: s.optional(
       s.string("The value of share.auto.offset.reset, if the caller may read the group's configs.")
     )

@@ -36,7 +36,7 @@ export const explainRecord = operation({
   result: s.object({
     group: s.string(),
     ...positionFields,
-    status: s.string('The state of the record in a few words.'),
+    status: s.string('A short description of the state of the record.'),
     details: s.array(s.string()),
     report: s.nullable(leaderReport),
     deadLetter: s.nullable(s.object(positionFields, 'The position of its dead letter.')),
@@ -84,7 +84,7 @@ export function judgeRecord(facts: RecordFacts): RecordSentences {
   if (deadLetter !== undefined && (isDone || report === undefined)) return deadLetterSentences(deadLetter)
   if (question.offset < logStart)
     return {
-      status: 'it is deleted',
+      status: 'it has been deleted',
       details: [`${name} begins at offset ${logStart}. Retention deletes records whether they are done or not.`]
     }
   if (isDone) return doneSentences(facts, startOffset!)
@@ -108,7 +108,7 @@ function deadLetterSentences({ letter, wasRedriven }: NonNullable<RecordFacts['d
     status: 'it is a dead letter',
     details: [
       `The group gave up on it at ${time(letter.diedMs)}${tries}: ${printable(letter.reason)}.`,
-      wasRedriven ? 'It was sent again, as a new record.' : `Run \`gregor queue redrive ${letter.group}\` to resend it.`
+      wasRedriven ? 'It was resent as a new record.' : `Run \`gregor queue redrive ${letter.group}\` to resend it.`
     ]
   }
 }

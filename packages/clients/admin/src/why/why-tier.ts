@@ -7,7 +7,7 @@ import type { PartitionFacts, ReplicaFacts } from './verdict.ts'
 
 const leaderTier: s.Schema<LeaderTier> = {
   type: 'object',
-  description: "The leader's report, in the form that `tier describe` returns."
+  description: "The leader's report, in the same format as the result of `tier describe`."
 }
 
 export const tierVerdict = s.object({

@@ -222,7 +222,7 @@ describe('the partition check', () => {
     [
       'just enough in-sync replicas',
       { isr: [1, 2] },
-      /^problem: 1 partition is under-replicated \(t-0\): .*1 partition would reject acks=all after the next failure$/
+      /^problem: 1 partition is under-replicated \(t-0\): .*1 partition would reject acks=all writes after the next failure$/
     ],
     ['no spare replica', { minIsr: 3 }, /^remark: 1 partition has no replica beyond min.insync.replicas \(t-0\)$/],
     [

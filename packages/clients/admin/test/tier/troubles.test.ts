@@ -85,7 +85,7 @@ test('the health check reports each cause only once, even if it affects several 
 test('a failure to list the bucket is shown instead of earlier upload failures', () => {
   const [upload] = full(0, 3).problems
   const report = { ...full(0, 3), problems: [upload!, { ...upload!, activity: 'list' as const }] }
-  expect(judgeTier(told(report), replicas).troubles).toEqual(['uploads and retention stand still'])
+  expect(judgeTier(told(report), replicas).troubles).toEqual(['uploads and retention are stalled'])
 })
 
 test('the remote state is reported as unknown if a leader does not respond', () => {

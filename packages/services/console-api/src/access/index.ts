@@ -16,7 +16,7 @@ export const accessRoutes: readonly Route[] = [
   ),
   route.ask(
     'access/losses',
-    'Lists the clients that would lose a permission if a change were applied. Covers the last hour of activity.',
+    'Lists the clients that would lose a permission if a change were applied. Only clients that were active in the last hour are considered.',
     toChange,
     lossesOf
   ),

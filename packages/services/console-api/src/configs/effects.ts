@@ -72,7 +72,7 @@ function inSyncReplicas({ before, after, partitions }: TopicChange): ConfigEffec
   const refusing = partitions.filter(({ inSync, replicas }) => inSync < Math.min(least, replicas)).length
   if (refusing > 0)
     return harm(`${count(refusing, 'partition')} will reject writes with acks=all: too few replicas are in sync.`)
-  if (least === 1) return harm('A record may be acknowledged while only one broker has it.')
+  if (least === 1) return harm('A record may be acknowledged when it is stored on only one broker.')
   const isTight = partitions.some(({ inSync }) => inSync <= least)
   return isTight ? harm('Writes with acks=all are rejected as soon as one replica is unavailable.') : undefined
 }
@@ -82,7 +82,7 @@ function durability({ before, after }: TopicChange): ConfigEffect | undefined {
     return harm('An out-of-sync replica may become leader. Any records that it has not replicated are then lost.')
   }
   if (after['flush.before.ack'] || !before['flush.before.ack']) return undefined
-  return harm('Acknowledged records may be lost when all their replicas lose power.')
+  return harm('Acknowledged records may be lost if all their replicas lose power.')
 }
 
 function batchSize({ before, after }: TopicChange): ConfigEffect | undefined {

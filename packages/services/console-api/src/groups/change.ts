@@ -24,7 +24,7 @@ export async function moveOffsets(request: HttpRequest, group: string): Promise<
   const body = await bodyOf(request, s.object(movesFields), MOVES_BYTES_MAX)
   const requested = movesIn(body)
   const moves = requested.filter(({ from, to }) => from !== to)
-  if (moves.length === 0) throw new HttpError(400, 'moves must change at least one offset.')
+  if (moves.length === 0) throw new HttpError(400, 'The field "moves" must change at least one offset.')
   requirePossible(request, group, moves)
   return changeGroup(request, group, async (coordinator, state) => {
     const store = storeOf(state, body.isShare ?? false)

@@ -31,7 +31,7 @@ export const groupsRoutes: readonly Route[] = [
   {
     method: 'DELETE',
     path: apiPath('group'),
-    doc: 'Deletes the group `id`. Its offsets can be restored for a day.',
+    doc: 'Deletes the group `id`. Its offsets can be restored within one day.',
     permission: 'Delete on the group',
     handle: (request) => deleteWithUndo(request, groupOf(request))
   },
@@ -44,7 +44,7 @@ export const groupsRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: apiPath('group/offsets'),
-    doc: 'Resets the offsets of the group `id` if they have not changed since the preview. The old offsets can be restored for a day.',
+    doc: 'Resets the offsets of the group `id`, provided that they have not changed since the preview. The old offsets can be restored within one day.',
     permission: 'Read on the group and its topics',
     handle: (request) => moveOffsets(request, groupOf(request))
   },

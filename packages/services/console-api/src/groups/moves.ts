@@ -26,7 +26,7 @@ export function movesIn(body: s.ObjectOf<typeof movesFields>): Move[] {
   const { moves: given = [] } = body
   const moves = given.map(({ topic, partition, from = null, to = null }) => ({ topic, partition, from, to }))
   if (new Set(moves.map(partitionText)).size < moves.length)
-    throw new HttpError(400, 'moves must name each partition once.')
+    throw new HttpError(400, 'The field "moves" must not list a partition twice.')
   return moves
 }
 

@@ -19,7 +19,7 @@ export class RecordProcess {
     const { partition, from } = task.slice.span
     throw new HttpError(
       422,
-      `The records near offset ${from} of partition ${partition} need too much time or memory. Read them as hex, or use a simpler filter.`
+      `Reading the records near offset ${from} of partition ${partition} takes too much time or memory. Read them as hex, or use a simpler filter.`
     )
   }
 

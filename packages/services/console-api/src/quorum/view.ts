@@ -54,7 +54,7 @@ export function marginOf(
   const spare = up - Math.floor(voters.length / 2) - 1
   if (voters.length === 1 && up === 1) return { spare, summary: 'A single voter, so no failure is tolerated' }
   const noSpare =
-    spare < 0 ? 'not a majority' : `one ${up < voters.length ? 'more ' : ''}failure stops metadata changes`
+    spare < 0 ? 'not a majority' : `one ${up < voters.length ? 'more ' : ''}failure would stop metadata changes`
   return {
     spare,
     summary: `${up} of ${plural(voters.length, 'voter')} up: ${spare > 0 ? `${spare} may fail` : noSpare}`

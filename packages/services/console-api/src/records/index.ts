@@ -45,7 +45,7 @@ export const recordsRoutes: readonly Route[] = [
   route.post(
     `${records}/resend`,
     'Resends records to the same topic or to another one.',
-    'Read on the topic, Write on the target',
+    'Read on the source topic and Write on the target topic',
     resendRecords
   ),
   route.get(

@@ -13,14 +13,14 @@ export const topicsRoutes = (local: LocalNode): readonly Route[] => [
   route.get(
     'topic-figures',
     'Returns the size, rate, last write and consumer groups of all topics.',
-    'Describe on each topic and group, and on the cluster for sizes',
+    'Describe on each topic and group. Sizes also need Describe on the cluster',
     (request) => topicFigures(request, visibleTopics(request))
   ),
   route.get(topic, 'Describes a topic.', 'Describe on the topic', describeTopic),
   route.get(
     `${topic}/figures`,
     'Returns the size, rate, last write and consumer groups of a topic.',
-    'Describe on the topic and each group, and on the cluster for the size',
+    'Describe on the topic and on each group. The size also needs Describe on the cluster',
     (request) => topicFigures(request, [topicOf(request, permissions.topic.describe)])
   ),
   route.get(
@@ -32,7 +32,7 @@ export const topicsRoutes = (local: LocalNode): readonly Route[] => [
   route.get(
     `${topic}/partitions`,
     'Lists partitions and explains why any replicas are out of sync.',
-    'Describe on the topic, and on the cluster for sizes',
+    'Describe on the topic. Sizes also need Describe on the cluster',
     (request) => describePartitions(request, local)
   )
 ]

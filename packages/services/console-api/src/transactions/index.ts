@@ -17,7 +17,7 @@ export const transactionsRoutes: readonly Route[] = [
   ),
   route.post(
     'transactions/abort',
-    'Aborts a transaction that is unknown to all coordinators.',
+    'Aborts a transaction that no coordinator knows about.',
     'Alter on the cluster and Read on the topic',
     abortOrphan
   )

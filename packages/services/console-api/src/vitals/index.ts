@@ -16,7 +16,7 @@ export const vitalsRoutes = (local: LocalNode): readonly Route[] => [
   {
     method: 'GET',
     path,
-    doc: "Returns this broker's disks, memory and recent metrics to another broker.",
+    doc: "Returns information about this broker's disks and memory, and its recent metrics. Called by other brokers.",
     permission: 'Describe on the cluster',
     access: 'brokers',
     async handle({ caller }) {

@@ -25,5 +25,5 @@ test('rejects two moves for the same partition', () => {
     { ...place, to: 1 },
     { ...place, to: 2 }
   ]
-  expect(() => movesIn({ moves })).toThrow('each partition once')
+  expect(() => movesIn({ moves })).toThrow('must not list a partition twice')
 })

@@ -57,7 +57,7 @@ function tlsObstacle(listener: KafkaListener, arrival: Arrival): string | undefi
 function networkObstacle(listener: KafkaListener, arrival: Arrival): string | undefined {
   if (isFromThisHost(arrival)) return undefined
   const { name, address, sasl } = listener
-  const remedy = `Set http.listener.names=${name} to treat every client that reaches this port as a client of that listener.`
+  const remedy = `Set http.listener.names=${name} to treat all clients on this port as clients of that listener.`
   if (!isAnyHost(address) && address !== arrival.localAddress)
     return `Kafka clients cannot connect at this address. ${remedy}`
   const isAnonymous = sasl === undefined && certifiedUser(listener, arrival) === undefined

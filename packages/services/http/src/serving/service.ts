@@ -201,7 +201,7 @@ export class HttpService {
     if (this.#streams >= streamsMax) {
       throw new HttpError(
         503,
-        `This broker has ${streamsMax} open streams, which is its limit. Close one, or use another broker.`
+        `This broker has reached its limit of ${streamsMax} open streams. Close one, or use another broker.`
       )
     }
     this.#streams++

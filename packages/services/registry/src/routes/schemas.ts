@@ -14,7 +14,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/schemas',
-    doc: 'Lists the versions of all subjects. Takes `subjectPrefix`, `latestOnly` and `deleted`.',
+    doc: 'Lists the versions of all subjects. Accepts the parameters `subjectPrefix`, `latestOnly` and `deleted`.',
     permission: needs.list,
     respond: listSchemas
   },
@@ -28,7 +28,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/schemas/ids/{id}',
-    doc: 'Returns the schema with this id. Takes `subject`, `format`, `fetchMaxId` and `includeSubjects`.',
+    doc: 'Returns the schema with this id. Accepts the parameters `subject`, `format`, `fetchMaxId` and `includeSubjects`.',
     permission: needs.read,
     respond: (call) => schemaResponse(call, idIn(call))
   },
@@ -42,21 +42,21 @@ export const schemaEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/schemas/ids/{id}/subjects',
-    doc: 'Lists the subjects that use this id. Takes `deleted`.',
+    doc: 'Lists the subjects that use this id. Accepts the parameter `deleted`.',
     permission: needs.list,
     respond: async (call) => call.page(await subjectsOf(call, idIn(call)))
   },
   {
     method: 'GET',
     path: '/schemas/ids/{id}/versions',
-    doc: 'Lists the subjects and versions that use this id. Takes `deleted`.',
+    doc: 'Lists the subjects and versions that use this id. Accepts the parameter `deleted`.',
     permission: needs.list,
     respond: async (call) => call.page(await usesOfId(call)).map(({ subject, version }) => ({ subject, version }))
   },
   {
     method: 'GET',
     path: '/schemas/guids/{guid}',
-    doc: 'Returns the schema with this GUID. Takes `format`.',
+    doc: 'Returns the schema with this GUID. Accepts the parameter `format`.',
     permission: needs.read,
     respond: (call) => schemaResponse(call, guidIn(call))
   },

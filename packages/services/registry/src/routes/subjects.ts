@@ -13,14 +13,14 @@ export const subjectEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/subjects',
-    doc: 'Lists the subjects. Takes `subjectPrefix`, `deleted` and `deletedOnly`.',
+    doc: 'Lists the subjects. Accepts the parameters `subjectPrefix`, `deleted` and `deletedOnly`.',
     permission: needs.list,
     respond: listSubjects
   },
   {
     method: 'POST',
     path: '/subjects/{subject}',
-    doc: 'Looks up the version under which a schema is registered. Takes `normalize`, `deleted` and `format`.',
+    doc: 'Looks up the version under which a schema is registered. Accepts the parameters `normalize`, `deleted` and `format`.',
     permission: needs.read,
     isReadOnly: true,
     respond: lookUp
@@ -28,7 +28,7 @@ export const subjectEndpoints: readonly Endpoint[] = [
   {
     method: 'DELETE',
     path: '/subjects/{subject}',
-    doc: 'Soft-deletes all versions of a subject. After that, `permanent=true` removes them.',
+    doc: 'Soft-deletes all versions of a subject. A second request with `permanent=true` deletes them permanently.',
     permission: needs.delete,
     respond: async (call) => call.change('DeleteSubject', await deletion(call))
   },
@@ -42,28 +42,28 @@ export const subjectEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/subjects/{subject}/versions',
-    doc: 'Lists the versions of a subject. Takes `deleted` and `deletedOnly`.',
+    doc: 'Lists the versions of a subject. Accepts the parameters `deleted` and `deletedOnly`.',
     permission: needs.read,
     respond: listVersions
   },
   {
     method: 'POST',
     path: '/subjects/{subject}/versions',
-    doc: 'Registers a schema and returns its id. Takes `normalize`.',
+    doc: 'Registers a schema and returns its id. Accepts the parameter `normalize`.',
     permission: needs.register,
     respond: register
   },
   {
     method: 'GET',
     path: '/subjects/{subject}/versions/{version}',
-    doc: 'Returns a version, which may be `latest`. Takes `deleted` and `format`.',
+    doc: 'Returns a version, which may be `latest`. Accepts the parameters `deleted` and `format`.',
     permission: needs.read,
     respond: async (call) => versionResponse(call, await namedVersion(call))
   },
   {
     method: 'DELETE',
     path: '/subjects/{subject}/versions/{version}',
-    doc: 'Soft-deletes a version. After that, `permanent=true` removes it.',
+    doc: 'Soft-deletes a version. A second request with `permanent=true` deletes it permanently.',
     permission: needs.delete,
     respond: async (call) => call.change('DeleteSchemaVersion', { version: call.version, ...(await deletion(call)) })
   },

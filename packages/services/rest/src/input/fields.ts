@@ -19,7 +19,7 @@ const ITEMS_MAX = 10_000
 
 /** Parses JSON without losing the precision of numbers. */
 export function parsed(bytes: Buffer, what = 'The body'): Json {
-  if (!isUtf8(bytes)) throw errors.malformed(`${what} is not JSON: it is not UTF-8.`)
+  if (!isUtf8(bytes)) throw errors.malformed(`${what} is not valid UTF-8, so it is not JSON.`)
   const result = parseJson(bytes.toString(), DEPTH_MAX)
   if (!result.ok) throw errors.malformed(`${what} is not JSON: ${result.error}.`)
   return result.value

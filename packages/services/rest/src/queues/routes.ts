@@ -17,12 +17,18 @@ export const queueRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: '/v1/queues/{group}/take',
-    doc: "Waits for a share group's records and locks them. Returns each record with a receipt.",
+    doc: 'Waits for records of a share group and locks them. Returns a receipt with each record.',
     permission,
     handle: take
   },
-  acknowledging('renew', 'Renews record locks. The body lists the receipts of the records.'),
-  acknowledging('accept', 'Marks records as processed. The body lists their receipts.'),
-  acknowledging('release', 'Releases records so that they are delivered again. The body lists their receipts.'),
-  acknowledging('reject', 'Rejects records so that they are not delivered again. The body lists their receipts.')
+  acknowledging('renew', 'Renews the locks on records. The request body lists the receipts of those records.'),
+  acknowledging('accept', 'Marks records as processed. The request body lists the receipts of those records.'),
+  acknowledging(
+    'release',
+    'Releases records so that they are delivered again. The request body lists the receipts of those records.'
+  ),
+  acknowledging(
+    'reject',
+    'Rejects records so that they are not delivered again. The request body lists the receipts of those records.'
+  )
 ]

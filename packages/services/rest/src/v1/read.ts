@@ -20,7 +20,7 @@ const SPACE_EVERY_MS = 15_000
 
 export async function readTopic(request: HttpRequest): Promise<HttpResponse> {
   const type = preferred(request.headers['accept'], [eventsType, linesType])
-  if (type === undefined) throw errors.notAcceptable(`Accept must allow ${eventsType} or ${linesType}.`)
+  if (type === undefined) throw errors.notAcceptable(`The Accept header must allow ${eventsType} or ${linesType}.`)
   const plan = await planStream(request, readOptionsOf(request))
   return (type === eventsType ? eventStream : lineStream)(request, (send) =>
     new TopicStream(request, plan).run(send).catch((error: unknown) => Promise.reject(restErrorOf(error)))

@@ -44,7 +44,7 @@ async function valueOf(
 ): Promise<Buffer | null> {
   if (contentType === 'application/json') parsed(body)
   if (encoder === undefined) return body
-  if (!isUtf8(body)) throw errors.malformed('The body is not JSON: it is not UTF-8.')
+  if (!isUtf8(body)) throw errors.malformed('The body is not valid UTF-8, so it is not JSON.')
   const [value = null] = await encoder.encodeOrFail([{ text: body.toString(), header }], () => 'The body')
   return value
 }

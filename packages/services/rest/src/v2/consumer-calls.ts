@@ -55,7 +55,7 @@ export async function subscribe({ request, body, instance }: Call): Promise<void
   }
   const names = [...new Set(topics ?? body.missing('topics'))]
   if (names.length > SUBSCRIBED_TOPICS_MAX || names.some(({ length }) => length > NAME_LENGTH_MAX))
-    throw body.wrong('topics', `at most ${SUBSCRIBED_TOPICS_MAX} topic names. Use "topic_pattern" to match more`)
+    throw body.wrong('topics', `at most ${SUBSCRIBED_TOPICS_MAX} topic names. Use "topic_pattern" to match more topics`)
   for (const name of names) request.caller.require(permissions.topic.read, name)
   return names.length === 0 ? instance.unsubscribe() : instance.subscribe({ subscribedTopicNames: names })
 }
@@ -77,7 +77,9 @@ export async function read(request: HttpRequest, instance: ConsumerInstance): Pr
   const { format } = instance.settings
   const type = preferred(request.headers['accept'], [typeOf(format), ...plainTypes])
   if (type === undefined)
-    throw errors.otherFormat(`The instance has the format ${format}, so Accept must allow ${typeOf(format)}.`)
+    throw errors.otherFormat(
+      `This consumer instance uses the format ${format}, so the Accept header must allow ${typeOf(format)}.`
+    )
   return content(type, await instance.exclusively(() => instance.read(request)))
 }
 

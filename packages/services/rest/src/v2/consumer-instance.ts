@@ -127,7 +127,9 @@ export class ConsumerInstance {
 
   async read(request: HttpRequest): Promise<string> {
     if (this.#subscription === undefined && this.partitions.length === 0)
-      throw errors.wrongState('The instance has nothing to read. POST to its subscription or assignments first.')
+      throw errors.wrongState(
+        'This consumer instance has no partitions to read. Subscribe to topics or assign partitions first.'
+      )
     // Prefetched records must not be returned after the Read permission is revoked.
     if (this.partitions.some(({ topic }) => !request.caller.may(permissions.topic.read, topic)))
       this.#consumer.dropBuffered()
@@ -223,5 +225,5 @@ export class ConsumerInstance {
 
 const otherwise = (state: string): Error =>
   errors.subscribedOtherwise(
-    `The instance ${state}. First DELETE its subscription, which also clears manual assignments.`
+    `The consumer instance ${state}. First DELETE its subscription, which also clears manual assignments.`
   )

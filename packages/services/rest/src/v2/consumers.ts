@@ -58,10 +58,15 @@ export const v2ConsumerRoutes: readonly Route[] = [
   onInstance(
     'POST',
     'offsets',
-    'Commits the given offsets. By default, commits the offsets of all records read so far.',
+    'Commits the given offsets. If none are given, commits the offsets of all records that have been read.',
     commit
   ),
-  onInstance('GET', 'offsets', 'Shows the committed offsets for the partitions that the body lists.', committed),
+  onInstance(
+    'GET',
+    'offsets',
+    'Shows the committed offsets of the partitions that are listed in the request body.',
+    committed
+  ),
   onInstance('POST', 'positions', 'Seeks to offsets or timestamps.', seek),
   onInstance('POST', 'positions/beginning', 'Seeks to the beginning.', (call) => seekTo(call, logPlace.earliest)),
   onInstance('POST', 'positions/end', 'Seeks to the end.', (call) => seekTo(call, logPlace.latest)),

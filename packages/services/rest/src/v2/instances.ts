@@ -30,7 +30,7 @@ export class Instances<Instance extends Closable> {
   add(key: string, create: () => Instance): void {
     if (this.#entries.size >= INSTANCES_MAX)
       throw errors.tooMany(
-        `This broker has ${INSTANCES_MAX} consumer instances. Delete unused ones, or use another broker.`
+        `This broker has reached its limit of ${INSTANCES_MAX} consumer instances. Delete unused instances, or use another broker.`
       )
     const entry = { instance: create(), calls: 0 }
     this.#entries.set(key, entry)

@@ -29,7 +29,7 @@ export function formatOf(type: string): Format {
 
 export function responseType({ headers }: HttpRequest, offers = [...plainTypes, ...formats.map(typeOf)]): string {
   const type = preferred(headers['accept'], offers)
-  if (type === undefined) throw errors.notAcceptable(`Accept must allow ${offers[0]}.`)
+  if (type === undefined) throw errors.notAcceptable(`The Accept header must allow ${offers[0]}.`)
   return type
 }
 

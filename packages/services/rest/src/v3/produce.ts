@@ -18,7 +18,7 @@ const route = (name: string, doc: string, handle: (request: HttpRequest) => Prom
 export const v3ProduceRoutes: readonly Route[] = [
   route(
     'records',
-    'Writes a stream of records from the body. Returns a result as each record is written.',
+    'Writes a stream of records from the request body. Returns a result for each record as soon as it is written.',
     produceStream
   ),
   route('records:batch', `Writes up to ${ENTRIES_MAX} \`entries\`.`, produceBatch)
@@ -60,7 +60,7 @@ async function produceBatch(request: HttpRequest): Promise<HttpResponse> {
   if (entries.length === 0 || entries.length > ENTRIES_MAX)
     throw body.wrong(
       'entries',
-      `a list of 1 to ${ENTRIES_MAX} records. The same path without :batch accepts any number`
+      `a list of 1 to ${ENTRIES_MAX} records. The same path without :batch accepts any number of records`
     )
   const ids = entries.map((entry) => entry.text('id') ?? entry.missing('id'))
   if (new Set(ids).size < ids.length) throw body.wrong('entries', 'records with unique ids')

@@ -54,7 +54,9 @@ export function clusterRoute(row: Row & Pick<Route, 'method'>, handle: Handler<H
     async handle(request) {
       const id = await clusterIdOf(request)
       if (request.param('cluster') !== id)
-        throw errors.notFound(`This is not cluster ${request.param('cluster')}. GET /v3/clusters shows its id.`)
+        throw errors.notFound(
+          `The id of this cluster is not ${request.param('cluster')}. GET /v3/clusters shows the correct id.`
+        )
       return (await handle(request, ResourcePath.ofCluster(request, id))) ?? noContent
     }
   }

@@ -34,7 +34,7 @@ test("a deleted instance's timer cannot close a new instance that has the same n
 test('limits the number of instances and closes them all on shutdown', async () => {
   const { instances, closed, add } = table()
   for (let count = 0; count < INSTANCES_MAX; count++) add(String(count))
-  expect(() => add('more')).toThrow('Delete unused ones')
+  expect(() => add('more')).toThrow('Delete unused instances')
   await instances.close()
   expect(closed).toHaveLength(INSTANCES_MAX)
 })

@@ -119,7 +119,7 @@ function DeleteRule({ rule }: { readonly rule: Rule }) {
       )}
       <RuleSentences acls={acls} />
       {rule.deny && (
-        <Status tone="warn">The operations that this rule denies will be permitted if another ACL allows them.</Status>
+        <Status tone="warn">The operations that this ACL denies will be permitted if another ACL allows them.</Status>
       )}
       <Losses preview={losses} />
     </ActDialog>

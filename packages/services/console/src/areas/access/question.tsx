@@ -31,7 +31,7 @@ export function Question({ access }: { readonly access: AccessResponse }) {
         <TextField label="From address" placeholder="Any" {...bound(host)} />
       </div>
       <div role="status">
-        <Previewed preview={verdict} idle="As you type, the result appears with the rule that caused it.">
+        <Previewed preview={verdict} idle="As you type, the result appears along with the rule that determined it.">
           {(response) => <Verdict {...response} />}
         </Previewed>
       </div>
@@ -49,7 +49,7 @@ function Verdict({ allowed, sentence, reason, exceptFrom }: AccessVerdict) {
       </p>
       <Text value={reason} />{' '}
       {exceptFrom.length > 0 && (
-        <Text value={`From ${exceptFrom.join(', ')} the answer is ${allowed ? 'no' : 'yes'}.`} />
+        <Text value={`From ${exceptFrom.join(', ')}, the operation is ${allowed ? 'denied' : 'allowed'}.`} />
       )}
     </Callout>
   )

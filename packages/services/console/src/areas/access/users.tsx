@@ -52,7 +52,8 @@ export function Users({ access }: { readonly access: AccessResponse }) {
   if (access.users.length === 0)
     return (
       <Empty title="No users yet">
-        Users log in with a password, using SCRAM. Clients with a certificate or a token need no entry here.
+        These users log in with a password (SCRAM). Clients that use a certificate or a token do not need to be listed
+        here.
       </Empty>
     )
   return (

@@ -81,8 +81,8 @@ function DrainDialog({ id }: DialogProps) {
       onAct={drain}
     >
       <p>
-        All of the broker's replicas move to other brokers. It is assigned no new replicas. Clients are not interrupted.
-        You can cancel the drain at any time.
+        All of the broker's replicas move to other brokers, and no new replicas are assigned to it. Clients are not
+        interrupted. You can cancel the drain at any time.
       </p>
       <DrainCallout {...preview} textOf={previewText} />
     </ActDialog>

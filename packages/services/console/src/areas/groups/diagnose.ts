@@ -53,7 +53,7 @@ function deserted(group: Observed, nowMs: number): Reason | undefined {
   const left = group.history?.events.find(({ what }) => what === 'left')
   const text =
     left === undefined
-      ? 'No consumer is reading, except any that assign their partitions manually.'
+      ? 'Only consumers that assign their partitions manually may still be reading.'
       : `The last member left ${durationText(Math.max(1000, nowMs - left.atMs))} ago${left.detail === 'left' ? '' : `: ${left.detail}`}.`
   return { tone: 'info', title: 'This group has no members.', text }
 }

@@ -127,7 +127,7 @@ function headlineOf(balance: Balance): string {
   if (balance.reason !== undefined) return `The balancer is waiting: ${balance.reason}.`
   return balance.moving.length > 0
     ? 'The cluster is being balanced.'
-    : 'The cluster is not balanced. Moves start within a minute.'
+    : 'The cluster is not balanced. Moves will start within a minute.'
 }
 
 function Balancer() {

@@ -98,7 +98,7 @@ function Nothing({ state, question }: { readonly state: SearchState; readonly qu
     return (
       <Empty title="Nothing found so far">
         <Meter share={Number(passed) / Number(passed + left)}>
-          {stop === undefined ? 'Searching…' : '"Continue" resumes from the same position.'}
+          {stop === undefined ? 'Searching…' : 'Click "Continue" to resume the search from the same position.'}
         </Meter>
       </Empty>
     )

@@ -80,7 +80,7 @@ function NoRecords({ topic, view }: Props) {
   if (view.partition !== '') return <Empty title={`Partition ${view.partition} has no records`} />
   return (
     <Empty title="No records yet">
-      <p>Write a record with the button above or from a shell. New records appear here automatically.</p>
+      <p>To write a record, use the button above or a shell. New records appear here automatically.</p>
       <Command line={`echo hello | ${gregor('produce', topic.name)}`} />
     </Empty>
   )

@@ -22,7 +22,7 @@ export function Abort({ transaction }: { readonly transaction: TransactionRow })
       </p>
       <Callout tone={id === null ? 'info' : 'warn'}>
         {id === null
-          ? 'This transaction is unknown to all coordinators, so only an abort can end it.'
+          ? 'No coordinator knows about this transaction, so only an abort can end it.'
           : 'If the producer is still running, it is fenced: its next request fails, and it must be restarted.'}
       </Callout>
     </ActDialog>

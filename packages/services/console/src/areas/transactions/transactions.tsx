@@ -109,7 +109,8 @@ function NoneOpen({ isFiltered }: Pick<TransactionsResponse, 'isFiltered'>) {
     <Empty title={isFiltered ? 'No open transactions are visible to you' : 'No transaction is open'}>
       {isFiltered && <p>You need the Describe permission on a transactional id to see its transaction.</p>}
       <p>
-        A producer with a <code>transactional.id</code> appears here from its first record until it commits.
+        A producer with a <code>transactional.id</code> is listed here from the time it writes its first record until it
+        commits.
       </p>
     </Empty>
   )
