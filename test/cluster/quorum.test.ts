@@ -119,9 +119,13 @@ describe('a broker that lost its data directory', () => {
     [
       'is missing',
       (folder: string) => rm(folder, { recursive: true }),
-      /is missing, although node 2 has been a member of the quorum/
+      /is missing, although node 2 was already a member of the quorum/
     ],
-    ['has a flipped bit', flipBit, /is missing data that was written to it|has lost durable data at its end/]
+    [
+      'has a flipped bit',
+      flipBit,
+      /is missing data that was written to it|the end of the metadata log was lost after it had been synced/
+    ]
   ])(
     'rejoins and keeps its records if its metadata log %s but its other data is intact',
     async (_, damage, says) => {

@@ -116,9 +116,7 @@ upgrading(
     await workload.runAfterUpgrade()
     await workload.checkAll()
     await until('the copies are deleted', () => workload.hasNoDuplicates(), 120_000)
-    expect([...lines, ...errors].join('\n')).toContain(
-      'Recovered state from another partition, where an earlier migration'
-    )
+    expect([...lines, ...errors].join('\n')).toContain('Recovered state that an earlier migration')
     await stop()
 
     start(second)

@@ -5,7 +5,7 @@ export const controllerMetrics = defineMetrics({
   active: {
     name: 'kafka_controller_kafkacontroller_activecontrollercount',
     type: 'gauge',
-    help: '1 on the active controller, 0 on other nodes.'
+    help: 'The value is 1 on the active controller and 0 on other nodes.'
   },
   activeBrokers: {
     name: 'kafka_controller_kafkacontroller_activebrokercount',
@@ -65,7 +65,7 @@ export const controllerMetrics = defineMetrics({
   uncleanElections: {
     name: 'kafka_controller_controllerstats_uncleanleaderelections_total',
     type: 'counter',
-    help: 'Number of unclean leader elections that this node ran as the active controller. The new leader was neither in sync nor eligible, so acknowledged records may have been lost.'
+    help: 'Number of unclean leader elections that this node ran as the active controller. Such an election can lose acknowledged records, because the new leader is neither in sync nor eligible.'
   },
   eligibleElections: {
     name: 'kafka_controller_controllerstats_electionfromeligibleleaderreplicas_total',
@@ -90,7 +90,7 @@ export const controllerMetrics = defineMetrics({
   raftState: {
     name: 'kafka_server_raft_metrics_current_state_info',
     type: 'gauge',
-    help: '1 for the role that this node currently has in the quorum: leader, candidate, prospective (in a pre-vote), follower or observer.',
+    help: "The value is 1 for this node's current quorum role: leader, candidate, prospective (in a pre-vote), follower or observer.",
     labels: ['state']
   },
   raftHighWatermark: {
@@ -126,17 +126,17 @@ export const controllerMetrics = defineMetrics({
   appendRate: {
     name: 'kafka_server_raft_metrics_append_records_rate',
     type: 'gauge',
-    help: 'Entries per second that the leader of the quorum appends; 0 on other nodes.'
+    help: 'Entries appended per second by the quorum leader. Other nodes report 0.'
   },
   fetchRate: {
     name: 'kafka_server_raft_metrics_fetch_records_rate',
     type: 'gauge',
-    help: 'Entries per second that a follower of the quorum receives; 0 on the leader.'
+    help: 'Entries received per second by a quorum follower. The leader reports 0.'
   },
   raftMemberLag: {
     name: 'gregor_raft_member_lag_entries',
     type: 'gauge',
-    help: 'Number of metadata log entries by which a member lags. Reported by the quorum leader; 0 on other nodes.',
+    help: 'Number of metadata log entries by which a quorum member is behind the leader. The leader reports this metric. Other nodes report 0.',
     labels: ['member']
   },
   metadataLogLosses: {
@@ -153,7 +153,7 @@ export const controllerMetrics = defineMetrics({
   fencings: {
     name: 'gregor_controller_broker_fencings_total',
     type: 'counter',
-    help: 'Number of brokers that this node has fenced as the active controller.'
+    help: 'Number of brokers that this node has fenced while it was the active controller.'
   },
   operationSeconds: {
     name: 'gregor_controller_operation_seconds',

@@ -25,7 +25,7 @@ export const groupCoordinatorMetrics = defineMetrics({
   groupsStable: {
     name: 'kafka_coordinator_group_groupmetadatamanager_numgroupsstable',
     type: 'gauge',
-    help: 'Groups whose members have their assignments.'
+    help: 'Groups in which every member has received its assignment.'
   },
   offsets: {
     name: 'kafka_coordinator_group_groupmetadatamanager_numoffsets',
@@ -94,7 +94,7 @@ export const groupCoordinatorMetrics = defineMetrics({
   lagRecords: {
     name: 'gregor_group_lag_records',
     type: 'gauge',
-    help: 'Number of records up to the last stable offset that a group has not yet committed (for a share group: completed). Measured at the previous scrape.',
+    help: "Number of records between a group's committed offset and the last stable offset. For a share group, the number of records up to the last stable offset that are not yet completed. Measured at the previous scrape.",
     labels: ['group']
   },
   lagSeconds: {
@@ -106,7 +106,7 @@ export const groupCoordinatorMetrics = defineMetrics({
   retentionUsed: {
     name: 'gregor_share_retention_used_ratio',
     type: 'gauge',
-    help: "Age of a share group's oldest unfinished batch, divided by the topic's retention.ms. Measured at the previous scrape. At 1 or above, records may be deleted before they are delivered.",
+    help: "Age of a share group's oldest unfinished batch, divided by the topic's retention.ms. Measured at the previous scrape. If the value reaches 1, records may be deleted before they are delivered.",
     labels: ['group']
   },
   lagGroupsLeftOut: {

@@ -57,7 +57,7 @@ export const brokerMetrics = defineMetrics({
   bufferedBytes: {
     name: 'gregor_listener_buffered_bytes',
     type: 'gauge',
-    help: 'Bytes of requests in flight and of responses that clients have not read yet.',
+    help: 'Bytes held for in-flight requests and for responses that clients have not read yet.',
     labels: ['listener']
   },
   connections: {
@@ -87,7 +87,7 @@ export const brokerMetrics = defineMetrics({
   connectionsRefused: {
     name: 'gregor_listener_connections_refused_total',
     type: 'counter',
-    help: 'Connections refused because of a connection limit, connection_creation_rate or a shortage of file descriptors.',
+    help: 'Connections that were refused because of a connection limit, connection_creation_rate, or a shortage of file descriptors.',
     labels: ['listener']
   },
   connectionWait: {
@@ -99,7 +99,7 @@ export const brokerMetrics = defineMetrics({
   addressWait: {
     name: 'kafka_server_socket_server_metrics_ip_connection_accept_throttle_time',
     type: 'gauge',
-    help: 'Recent average time in milliseconds that connections over connection_creation_rate were held before they were refused.',
+    help: 'Recent average delay in milliseconds before the broker refused a connection that exceeded connection_creation_rate.',
     labels: ['listener']
   },
   connectionsKilled: {
@@ -135,19 +135,19 @@ export const brokerMetrics = defineMetrics({
   memoryUsed: {
     name: 'gregor_memory_share_used_bytes',
     type: 'gauge',
-    help: 'Bytes in use in each pool of gregor.memory.max.bytes. The pools are requests and answers (for responses).',
+    help: 'Bytes in use in each memory pool within gregor.memory.max.bytes. The "requests" pool holds requests, and the "answers" pool holds responses.',
     labels: ['share']
   },
   memoryMax: {
     name: 'gregor_memory_share_max_bytes',
     type: 'gauge',
-    help: 'Size of each pool of gregor.memory.max.bytes. The pools are requests and answers (for responses).',
+    help: 'The size of each memory pool within gregor.memory.max.bytes. The "requests" pool holds requests, and the "answers" pool holds responses.',
     labels: ['share']
   },
   memoryWaiting: {
     name: 'gregor_memory_share_waiting',
     type: 'gauge',
-    help: 'Connections that are waiting for memory, by pool: requests (to send a request) or answers (to receive records).',
+    help: 'Connections that are waiting for memory, by pool. They wait for the "requests" pool to send a request, or for the "answers" pool to receive records.',
     labels: ['share']
   },
   memoryWaits: {
@@ -174,7 +174,7 @@ export const brokerMetrics = defineMetrics({
   quotaByteRate: {
     name: 'kafka_server_quota_byte_rate',
     type: 'gauge',
-    help: 'Bytes per second that clients with a quota produce (Produce) or fetch (Fetch). A label is empty when all users or all client ids share the quota.',
+    help: 'Bytes per second that clients with a quota produce (Produce) or fetch (Fetch). A label is empty if the quota is shared by all users or by all client ids.',
     labels: ofQuotas
   },
   quotaRequestTime: {
@@ -186,7 +186,7 @@ export const brokerMetrics = defineMetrics({
   quotaThrottleTime: {
     name: 'kafka_server_quota_throttle_time',
     type: 'gauge',
-    help: 'Recent average time in milliseconds for which a quota throttled clients. ControllerMutation refers to controller_mutation_rate.',
+    help: 'Recent average throttle time in milliseconds caused by a quota. ControllerMutation refers to controller_mutation_rate.',
     labels: ofQuotas
   },
   telemetryClients: {
@@ -202,6 +202,6 @@ export const brokerMetrics = defineMetrics({
   telemetryDropped: {
     name: 'gregor_telemetry_dropped_total',
     type: 'counter',
-    help: 'Client data points that were dropped because metrics.client.series.max was reached or another client uses the same name with a different type.'
+    help: 'Client data points that were dropped. The cause is either that metrics.client.series.max was reached or that another client uses the same metric name with a different type.'
   }
 })

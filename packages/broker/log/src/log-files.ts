@@ -98,7 +98,7 @@ export class LogFiles {
     } else {
       const message = `disk failure in ${logName(this.#state)}: ${cause.message}`
       this.#state.failure = new LogUnusableError(message, { cause })
-      logger.error(fields, 'the log failed and rejects appends until a restart')
+      logger.error(fields, 'the log failed and rejects appends until the broker restarts')
     }
     this.#log.failed()
   }

@@ -247,7 +247,7 @@ class FileLogManager implements LogManager {
       if (endOffset === undefined || isNew) continue
       this.#context.services.logger.error(
         { folder: dir.path, partition: name, endOffset },
-        'a log that had records is starting empty because its directory is missing. Records are lost unless another replica or the bucket has them. If this was unintended, stop the broker and restore the directory'
+        'the directory of a log is missing, so the log is starting empty although it had records. Records are lost unless another replica or the bucket has them. If this was unintended, stop the broker and restore the directory'
       )
     }
   }
@@ -301,7 +301,7 @@ class FileLogManager implements LogManager {
           asideEpoch: state.epochs.latestEpoch,
           asideEnd: state.logEndOffset
         },
-        'two log dirs have a copy of this log: one was set aside; remove it when it is no longer needed'
+        'two log dirs have a copy of this log: one copy was renamed; remove that copy when it is no longer needed'
       )
     }
     background.run(() => this.#forgetMissed())

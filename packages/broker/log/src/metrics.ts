@@ -37,7 +37,7 @@ export const logMetrics = defineMetrics({
   flushTime: {
     name: 'kafka_log_logflushstats_logflushrateandtimems',
     type: 'summary',
-    help: 'Time in milliseconds from writing a group of batches to a partition until they are durable.'
+    help: 'Time in milliseconds that a group of batches takes to become durable after it is written to a partition.'
   },
   journalCommits: {
     name: 'gregor_log_journal_commits_total',
@@ -69,18 +69,18 @@ export const logMetrics = defineMetrics({
   dirShort: {
     name: 'gregor_log_dir_short',
     type: 'gauge',
-    help: '1 while a log dir rejects produce requests because its free space is below log.dir.reserved.bytes.',
+    help: 'The value is 1 while a log dir rejects produce requests because its free space is below log.dir.reserved.bytes.',
     labels: ['dir']
   },
   offlineDirs: {
     name: 'kafka_log_logmanager_offlinelogdirectorycount',
     type: 'gauge',
-    help: 'Log dirs that are offline until a restart, because their disks failed.'
+    help: 'Log dirs that have had a disk failure. They stay offline until the broker restarts.'
   },
   dirOffline: {
     name: 'kafka_log_logmanager_logdirectoryoffline',
     type: 'gauge',
-    help: '1 when a log dir is offline until a restart, because its disk failed.',
+    help: 'The value is 1 if a log dir has had a disk failure. The log dir stays offline until the broker restarts.',
     labels: ['logDirectory']
   },
   leftOut: {
@@ -96,7 +96,7 @@ export const logMetrics = defineMetrics({
   cleanerIdle: {
     name: 'kafka_log_logcleanermanager_time_since_last_run_ms',
     type: 'gauge',
-    help: 'Milliseconds since the cleaner last checked for logs to compact; 0 while no partition needs compaction.'
+    help: 'Milliseconds since the cleaner last checked for logs to compact. The value is 0 if no partition needs compaction.'
   },
   cleanerFailures: {
     name: 'kafka_log_logcleanermanager_uncleanable_partitions_count',
@@ -112,17 +112,17 @@ export const logMetrics = defineMetrics({
   failedLogs: {
     name: 'gregor_log_failed',
     type: 'gauge',
-    help: 'Number of logs with a disk failure or detected damage since the broker started.'
+    help: 'Number of logs that have had a disk failure or were found to be damaged since the broker started.'
   },
   damages: {
     name: 'gregor_log_damaged_batches_total',
     type: 'counter',
-    help: 'Damaged record batches found at startup, by a read or by the scrubber. At most one is counted per log.'
+    help: 'Damaged record batches that were found during startup, during a read, or during a background scrub. At most one is counted per log.'
   },
   repairs: {
     name: 'gregor_log_repairs_total',
     type: 'counter',
-    help: 'Damaged logs that were set aside so that their records could be copied again from the leader.'
+    help: 'Damaged logs whose directories were renamed so that their records could be copied again from the leader.'
   },
   scrubbedBytes: {
     name: 'gregor_log_scrubbed_bytes_total',

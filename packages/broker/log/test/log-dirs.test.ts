@@ -235,7 +235,9 @@ describe('startup with a missing log dir', () => {
   test('continues with the other dirs, and logs a warning', async () => {
     const { logs, lines } = await restarted(await stopped())
     expect(logs.offlineDirs).toEqual(['/b'])
-    expect(lines).toEqual([expect.stringContaining('warn a log dir cannot be used and is skipped until a restart')])
+    expect(lines).toEqual([
+      expect.stringContaining('warn a log dir cannot be used and is skipped until the broker restarts')
+    ])
     expect(logs.found.map(({ partition: index }) => index)).toEqual([0, 2])
     expect(logs.cleanShutdown).toBe(false)
     expect(await valuesOf(await logs.open(partition(0), smallLog))).toEqual(['0:first'])

@@ -65,7 +65,7 @@ describe('a damaged replica', () => {
     await expectRepaired(cluster, 3)
     const aside = (await foldersOf(cluster, 3))[1]!
     expect(await cluster.node(3).disk.readFile(segment.replace('orders-0', aside))).toEqual(content)
-    const told = lines.find((line) => line.startsWith('The damaged log of a replica was set aside'))
+    const told = lines.find((line) => line.startsWith('The directory of a damaged replica was renamed'))
     expect(told).toContain(`"folder":"/data/${aside}"`)
   })
 

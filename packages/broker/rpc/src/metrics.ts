@@ -29,7 +29,7 @@ export const rpcMetrics = defineMetrics({
   windowFull: {
     name: 'gregor_rpc_window_full_total',
     type: 'counter',
-    help: 'Number of times a message filled the send window of its stream.',
+    help: 'Number of times that the send window of a stream became full.',
     labels: ['method']
   },
   refusedConnections: {
@@ -41,7 +41,7 @@ export const rpcMetrics = defineMetrics({
   callSeconds: {
     name: 'gregor_rpc_call_duration_seconds',
     type: 'histogram',
-    help: 'Duration in seconds of a call to a peer, until it returns or fails.',
+    help: 'Duration in seconds of a call to a peer, whether the call succeeds or fails.',
     labels: ['method'],
     buckets: [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30]
   }

@@ -54,7 +54,7 @@ export function whyRefusedByNodes(
   // The value is undefined if the usage is unrestricted, but Node's types omit that case.
   const usages = certificate!.keyUsage as readonly string[] | undefined
   if (usages?.includes(clientAuth) === false) {
-    return 'it is valid for server authentication only, but nodes also use it as a client certificate: issue one that also has the extended key usage clientAuth'
+    return 'it is valid for server authentication only, but nodes also use it as a client certificate: issue a certificate that also has the extended key usage clientAuth'
   }
   const isTrusted = own!.chain.some((link) =>
     trusted.some((one) => one.raw.equals(link.raw) || (link.checkIssued(one) && link.verify(one.publicKey)))

@@ -297,7 +297,7 @@ export class SharePartition implements LogWatcher {
       const fields = { ...this.key, startOffset: state.startOffset, logEndOffset: this.log.logEndOffset }
       ports.logger.warn(
         fields,
-        "a share group's start offset is beyond the end of the log, so it will skip all records up to that offset. Use `gregor groups reset-offsets` to move it"
+        "a share group's start offset is beyond the end of the log, so the group will skip all records up to that offset. Use `gregor groups reset-offsets` to move the offset"
       )
     }
     this.state = state

@@ -113,7 +113,7 @@ export class StatePersister {
     if (fromOffset === undefined) return saved
     ports.logger.warn(
       { ...key, fromOffset, endOffset },
-      'the log has lost records that a share group had received. The records that now have these offsets will be delivered'
+      'the log has lost records that a share group had received. The new records at the same offsets will be delivered'
     )
     const { stateEpoch } = saved
     const kept = progressBefore(saved, fromOffset)

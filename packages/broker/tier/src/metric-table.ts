@@ -17,7 +17,7 @@ const gauge = (name: string, help: string): MetricDefinition => ({
 const percent = (name: string, help: string): MetricDefinition => ({
   name: `kafka_log_remote_remotelogmanager_${name}`,
   type: 'gauge',
-  help: `${help} Only partitions with that limit have a series, up to metrics.partitions.max.`,
+  help: `${help} Reported only for partitions that have this limit, and for at most metrics.partitions.max partitions.`,
   labels: ['topic', 'partition']
 })
 
@@ -44,7 +44,7 @@ export const tierMetrics = defineMetrics({
   failing: {
     name: 'gregor_tier_failing_partitions',
     type: 'gauge',
-    help: 'Partitions whose most recent list, upload, delete or read operation on the bucket failed.',
+    help: 'Partitions whose most recent bucket operation (list, upload, delete or read) failed.',
     labels: ['activity']
   },
   causes: {
@@ -56,7 +56,7 @@ export const tierMetrics = defineMetrics({
   behindSeconds: {
     name: 'gregor_tier_uploads_behind_seconds',
     type: 'gauge',
-    help: 'How long the upload backlog of a partition of the topic has lasted. The backlog consists of closed segments that are not yet uploaded.',
+    help: 'How long a partition of the topic has had an upload backlog. The backlog consists of closed segments that are not yet uploaded.',
     labels
   },
   retentionPercent: percent(

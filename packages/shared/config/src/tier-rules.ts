@@ -22,7 +22,7 @@ function limitProblem(config: TopicConfigValues, unit: 'ms' | 'bytes'): string |
     return `${localKey} (${local === UNLIMITED ? '-1, no limit' : local}) must not be above ${totalKey} (${total}), which applies to local and remote data together`
   }
   if (config['remote.log.copy.disable'] && local !== AS_RETENTION && local !== total) {
-    return `With remote.log.copy.disable=true, new records stay on the brokers until ${totalKey} is reached: set ${localKey} to -2, or set both to the same value`
+    return `With remote.log.copy.disable=true, new records stay on the brokers until ${totalKey} is reached: set ${localKey} to -2, or set both configs to the same value`
   }
   const [keptKey, kept] = local === AS_RETENTION ? [totalKey, total] : [localKey, local]
   if (kept < 0 || lag <= kept) return undefined

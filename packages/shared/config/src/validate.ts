@@ -139,7 +139,7 @@ function checkAll(configs: ReadonlyMap<string, string>, keys: KnownKeys, scope: 
     if (key.unsupported !== undefined && (value === undefined || !isDefault)) {
       // An empty value is treated as the default.
       if (text.trim() === '') continue
-      return wrong(`${name} takes only its default, ${defaultConfigText(key) || 'none'}: ${key.unsupported}`)
+      return wrong(`${name} supports only its default value, ${defaultConfigText(key) || 'none'}: ${key.unsupported}`)
     }
     if (value === undefined) {
       // Use Kafka's wording for a list that has its own format.

@@ -246,7 +246,7 @@ export const ERRORS: readonly ErrorInfo[] = [
   ),
   error(
     'DELEGATION_TOKEN_REQUEST_NOT_ALLOWED',
-    'Delegation token requests need a secure connection. The connection must not be authenticated with a delegation token.'
+    'Delegation token requests require a secure connection that was not itself authenticated with a delegation token.'
   ),
   error('DELEGATION_TOKEN_AUTHORIZATION_FAILED', 'Not authorized for the delegation token.'),
   error('DELEGATION_TOKEN_EXPIRED', 'The delegation token has expired.'),

@@ -4,7 +4,7 @@ export const tlsMetrics = defineMetrics({
   daysLeft: {
     name: 'gregor_certificate_days_left',
     type: 'gauge',
-    help: "Days until a listener's certificate or any certificate in its chain expires. Negative if one has already expired.",
+    help: "Days until a listener's certificate or any certificate in its chain expires. The value is negative if a certificate has already expired.",
     labels: ['listener']
   },
   refused: {

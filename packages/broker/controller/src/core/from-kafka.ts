@@ -25,7 +25,7 @@ export function wrongDirectories(awaited: BrokerRegistration, run: KafkaRun | un
   const problem =
     run === undefined
       ? `This cluster was migrated from Apache Kafka, but the directories of broker ${id} were not`
-      : `The directories of broker ${id} are not the ones it last used in the migrated Kafka cluster. They are older or newer, or they belong to another cluster`
+      : `The directories of broker ${id} are not the ones it last used in the migrated Kafka cluster. They are from a different point in time or from another cluster`
   return refusal(
     ErrorCode.INVALID_REGISTRATION,
     `${problem}. Delete the directories that Gregor has used on that host, and run \`gregor migrate\` there on Kafka's directories. ` +

@@ -283,7 +283,7 @@ class LevelRaftStorage implements RaftStorage {
     if (named.size + entries.length === 0) {
       if (!expectExisting) return nothing
       throw new DamagedRaftLogError(
-        `the metadata log in ${directory} is missing, although node ${nodeId} has been a member of the quorum`
+        `the metadata log in ${directory} is missing, although node ${nodeId} was already a member of the quorum`
       )
     }
     if (end !== undefined) checkIntact(seal, this.#sum.total, end)

@@ -245,11 +245,11 @@ export class QuorumMembership {
     const what =
       voters.length === 0
         ? mayBootstrap
-          ? 'waiting for the controllers at controller.quorum.bootstrap.servers: they form a quorum once all of them are running with the same list of servers'
+          ? 'waiting for the controllers at controller.quorum.bootstrap.servers: they will form a quorum once all of them are running with the same list of servers'
           : 'waiting for controller.quorum.bootstrap.servers to report a quorum'
         : this.#lost === undefined
           ? 'waiting for voters of the quorum: this node has no metadata log yet, and on the first start every node in controller.quorum.voters must be running'
-          : 'waiting for voters of the quorum that still have their metadata log, because this node has lost its log'
+          : 'waiting for voters of the quorum: this node has lost its metadata log and must copy it from them'
     logger.warn({ missing: addresses.map(placeOf) }, `${what}; missing: ${names.join('; ')}${this.#remedy}`)
   }
 
@@ -272,7 +272,7 @@ export class QuorumMembership {
     if (known || alone) return
     logger.warn(
       { voters: voters.map(placeOf), members: [...members] },
-      'controller.quorum.voters lists none of the other quorum members that this metadata log contains. The log takes precedence. Does this directory belong to another cluster? To join the configured cluster, correct log.dirs or empty the directories'
+      'this metadata log contains other quorum members, but none of them is listed in controller.quorum.voters. The log takes precedence. Does this directory belong to another cluster? To join the configured cluster, correct log.dirs or empty the directories'
     )
   }
 

@@ -236,7 +236,7 @@ describe('a lost metadata log', () => {
 
   test('is detected if the log is missing', async () => {
     expect(await loss({ expectExisting: true })).toMatch(
-      /is missing, although node 1 has been a member.*restore .* from a backup$/
+      /is missing, although node 1 was already a member.*restore .* from a backup$/
     )
   })
 
@@ -279,7 +279,7 @@ describe('a lost metadata log', () => {
     await rm(directory, { recursive: true })
     await rename(join(root, 'copy'), directory)
     expect(await loss()).toMatch(
-      /has lost durable data at its end: write 3 \(up to entry 5\) is missing; .* or remove .*metadata\.end to continue .* after entry 4 will then be lost/
+      /the end of the metadata log was lost after it had been synced to disk: write 3 \(up to entry 5\) is missing; .* or remove .*metadata\.end to continue .* after entry 4 will then be lost/
     )
     // Do what the advice tells the operator to do.
     await rm(`${directory}.end`)

@@ -184,7 +184,7 @@ export class MarkerWriter {
     if (outcome === 'superseded') {
       this.options.logger.warn(
         fields,
-        'A partition has a newer producer epoch, so the transaction has already ended on that partition'
+        'The transaction has already ended on one of its partitions, which has a newer producer epoch'
       )
       return this.done(item)
     }

@@ -102,7 +102,7 @@ export class AdoptionJob<Record> {
     } catch (error) {
       const { logger, topic, partition, partner } = this.#options
       const level = ++this.#failureCount === ATTEMPTS_BEFORE_WARNING ? 'warn' : 'debug'
-      const message = 'Cannot check whether a migration from Kafka left state in another partition; retrying'
+      const message = 'Cannot check whether a migration from Kafka left this state in the wrong partition; retrying'
       logger[level]({ topic, partition, from: partner, err: error }, message)
     }
     const isUrgent = this.isLoading || this.#awaited.size > 0
@@ -159,7 +159,7 @@ export class AdoptionJob<Record> {
     const { logger, topic, partition, partner } = this.#options
     logger.info(
       { topic, partition, from: partner, count: keys.length, keys: keys.slice(0, LOGGED_KEYS_MAX) },
-      'Recovered state from another partition, where an earlier migration from Kafka had left it'
+      'Recovered state that an earlier migration from Kafka had left in the wrong partition'
     )
   }
 

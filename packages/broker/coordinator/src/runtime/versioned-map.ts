@@ -65,7 +65,7 @@ export class VersionedMap<Key, Value> {
   /** Called by the undo log only. */
   commitOldest(key: Key): void {
     const previous = this.previous.get(key)
-    invariant(previous !== undefined, 'a committed change has a previous value')
+    invariant(previous !== undefined, 'a committed change must have a previous value')
     if (previous.length === 1) this.previous.delete(key)
     else previous.shift()
   }
@@ -73,7 +73,7 @@ export class VersionedMap<Key, Value> {
   /** Called by the undo log only. */
   rollbackNewest(key: Key): void {
     const previous = this.previous.get(key)
-    invariant(previous !== undefined, 'a rolled back change has a previous value')
+    invariant(previous !== undefined, 'a change that is rolled back must have a previous value')
     const value = previous.pop()
     if (previous.length === 0) this.previous.delete(key)
     if (value === undefined) this.newest.delete(key)

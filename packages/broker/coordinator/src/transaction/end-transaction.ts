@@ -58,7 +58,7 @@ export function prepareFencingAbort(
   const needsNext = isExhausted(transaction.producerEpoch)
   invariant(
     !needsNext || freshProducerId !== undefined,
-    'a producer id has a successor once its epochs are exhausted',
+    'a new producer id must be available when the epochs are exhausted',
     {
       transactionalId
     }

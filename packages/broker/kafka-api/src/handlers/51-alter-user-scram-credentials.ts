@@ -28,7 +28,7 @@ type Ports = ForwardPorts & PortsOf<'metadata'>
 export const alterUserScramCredentialsHandler = serve(AlterUserScramCredentialsApi, (ports: Ports) => ({
   handle: (request, context) => {
     if (context.connection.sasl?.login?.byToken === true) {
-      const errorMessage = 'Log in with a password to change users: a delegation token is not enough'
+      const errorMessage = 'Delegation tokens cannot be used to change users. Log in with a password'
       return refuse({ errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage }, request)
     }
     return alter(ports, request, context)

@@ -231,7 +231,7 @@ export class LogDir implements LogHost {
     })
     this.#context.services.logger.warn(
       { folder: this.path, partition: name, topicId, wanted: identity.topicId },
-      'setting aside a directory that belongs to a deleted topic of the same name'
+      'renaming a directory that was left behind by a deleted topic with the same name'
     )
     await this.setAside(name, { suffix: strayDirectory, delayMs: undefined })
   }
@@ -453,7 +453,7 @@ export class LogDir implements LogHost {
     const { logs } = this
     services.logger.error(
       { dir: this.path, logs: logs.length, reason: asError(failure.cause).message },
-      'a log dir failed and is offline until a restart: its logs reject appends, and other brokers take over their partitions'
+      'a log dir failed and is offline until the broker restarts: its logs reject appends, and other brokers take over their partitions'
     )
     this.#logs.clear()
     for (const metric of [logMetrics.freeBytes, logMetrics.dirShort])

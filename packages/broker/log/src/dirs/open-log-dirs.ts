@@ -71,7 +71,7 @@ async function findLogDir(path: string, context: LogDirContext): Promise<FoundLo
     if (path === (settings.metadataDirectory ?? settings.directories[0])) throw fatalFailure(failure, 'metadata')
     settings.logger.warn(
       { dir: path, reason: asError(failure.cause).message },
-      'a log dir cannot be used and is skipped until a restart: its partitions will be copied from other replicas'
+      'a log dir cannot be used and is skipped until the broker restarts: its partitions will be copied from other replicas'
     )
     return undefined
   }

@@ -240,7 +240,10 @@ export class Journal {
       this.#full = undefined
       if (this.#isPurgeDue) this.purge()
     } catch (error) {
-      logger.error({ path: file.path, error }, 'cannot release a full journal file, so it is kept until the next start')
+      logger.error(
+        { path: file.path, error },
+        'cannot release a full journal file, so the file is kept until the next startup'
+      )
     }
   }
 }

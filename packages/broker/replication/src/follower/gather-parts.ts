@@ -17,7 +17,9 @@ export function gather(
   const expected = before?.filledBytes ?? 0
   const filledBytes = position + part.length
   if (position !== expected || filledBytes > size || (before !== undefined && before.records.length !== size)) {
-    return err(`the leader sent bytes ${position} to ${filledBytes} of ${size}, after the first ${expected}`)
+    return err(
+      `the leader sent bytes ${position} to ${filledBytes} of ${size}, but the next byte should have been ${expected}`
+    )
   }
   const records = before?.records ?? tryAllocate(size)
   if (records === undefined) return err(`not enough memory for ${size} bytes of records`)

@@ -151,7 +151,7 @@ export class LeaderStream {
     const partition = this.#host.partitions.get(TopicId(request.topicId), PartitionIndex(request.partition))
     const admission = admit(partition, request, this.follower)
     if (admission.kind === 'parked') return this.#park(request)
-    invariant(partition !== undefined, 'only a known partition can be admitted or rejected', { request })
+    invariant(partition !== undefined, 'a partition must be known before it is admitted or rejected', { request })
     if (admission.kind === 'admitted') this.#begin(partition, request, admission)
     else this.#decline(partition, request, admission)
   }

@@ -91,7 +91,7 @@ export class DamagedReplicas {
     this.forget(partition)
     context.logger.warn(
       { partition: partition.name, leader, leaderEpoch, folder: directory },
-      'The damaged log of a replica was set aside, and its records are being copied from the leader; remove that directory when it is no longer needed'
+      'The directory of a damaged replica was renamed, and its records are being copied from the leader. Remove the renamed directory when it is no longer needed'
     )
   }
 
@@ -116,7 +116,7 @@ export class DamagedReplicas {
     damaged.refusals = 0
     damaged.withdrawnIn = leaderEpoch
     const fields = { partition: partition.name, leader, leaderEpoch, isr }
-    this.#ports.context.logger.info(fields, 'A damaged replica was withdrawn and can no longer become leader')
+    this.#ports.context.logger.info(fields, 'A damaged replica can no longer be elected leader')
     this.#ports.onWithdrawn(partition)
     return undefined
   }
@@ -128,7 +128,8 @@ export class DamagedReplicas {
       const advice =
         'A replica is unusable, and no other replica can lead its partition. No data is discarded. The partition stays offline until another replica returns or the directory is restored'
       if (damaged.refusals === 0) logger.error({ ...fields, reason: damaged.damage.message }, advice)
-    } else logger.info(fields, 'The controller has not withdrawn a damaged replica yet; retrying soon')
+    } else
+      logger.info(fields, 'The controller has not yet made a damaged replica ineligible for leadership; retrying soon')
     return Math.min(RETRY_MS_MAX, limits.isrRetryMs * 2 ** Math.min(damaged.refusals++, 10))
   }
 }

@@ -227,7 +227,7 @@ export class PartitionLifecycle implements PartitionHost {
       try {
         await this.#damaged.setAside(partition)
       } catch (error) {
-        const reason = `${damage.message} Its directory cannot be set aside: ${asError(error).message}`
+        const reason = `${damage.message} Its directory cannot be renamed: ${asError(error).message}`
         this.#takeOffline(partition, reason, 'error')
       }
     })

@@ -43,7 +43,7 @@ export class Resignation implements AlterPartitionItem {
     // An earlier change was applied first, and will soon appear in the metadata.
     if (errorCode === ErrorCode.INVALID_UPDATE_VERSION) return limits.isrRetryMs
     const fields = { partition: this.#partition.name, error: errorInfo(errorCode).name }
-    logger.warn(fields, 'The controller rejected the resignation of an offline leader replica')
+    logger.warn(fields, 'The controller rejected a request to move leadership away from an offline replica')
     return undefined
   }
 

@@ -20,12 +20,12 @@ export const replicationMetrics = defineMetrics({
   offlineReplicaCount: {
     name: 'kafka_server_replicamanager_offlinereplicacount',
     type: 'gauge',
-    help: 'Replicas that this broker cannot use, because their disk failed.'
+    help: 'Replicas that this broker cannot use because their disk failed.'
   },
   underReplicatedPartitions: {
     name: 'kafka_server_replicamanager_underreplicatedpartitions',
     type: 'gauge',
-    help: 'Under-replicated partitions that this broker leads. Replicas that a reassignment is adding are ignored.'
+    help: 'Under-replicated partitions that this broker leads. Replicas that are being added by a reassignment are not counted.'
   },
   underMinIsrPartitionCount: {
     name: 'kafka_server_replicamanager_underminisrpartitioncount',
@@ -97,7 +97,7 @@ export const replicationMetrics = defineMetrics({
   failedProduces: {
     name: 'kafka_server_brokertopicmetrics_failedproducerequests_total',
     type: 'counter',
-    help: 'Batches from producers that failed or were rejected. This excludes errors that the client causes or resolves, such as an oversized batch or a leader change.',
+    help: 'Batches from producers that failed or were rejected. This excludes errors that clients cause (such as an oversized batch) or handle themselves (such as a leader change).',
     labels: ['topic']
   },
   failedFetches: {
@@ -144,13 +144,13 @@ export const replicationMetrics = defineMetrics({
   delayedOperations: {
     name: 'kafka_server_delayedoperationpurgatory_numdelayedoperations',
     type: 'gauge',
-    help: 'Delayed requests. They wait for their records to be committed (Produce), for new records (Fetch) or for followers (DeleteRecords).',
+    help: 'Number of delayed requests. A Produce request waits for its records to be committed, a Fetch request waits for new records, and a DeleteRecords request waits for followers.',
     labels: ['delayedOperation']
   },
   purgatorySize: {
     name: 'kafka_server_delayedoperationpurgatory_purgatorysize',
     type: 'gauge',
-    help: 'Same as numdelayedoperations, because completed requests are removed immediately.',
+    help: 'Always equal to numdelayedoperations, because completed requests are removed immediately.',
     labels: ['delayedOperation']
   },
   maxLag: {
@@ -162,19 +162,19 @@ export const replicationMetrics = defineMetrics({
   partitionUnderReplicated: {
     name: 'kafka_cluster_partition_underreplicated',
     type: 'gauge',
-    help: '1 on the leader of an under-replicated partition. Replicas that a reassignment is adding are ignored.',
+    help: 'The value is 1 on the leader of an under-replicated partition. Replicas that are being added by a reassignment are not counted.',
     labels: byPartition
   },
   partitionUnderMinIsr: {
     name: 'kafka_cluster_partition_underminisr',
     type: 'gauge',
-    help: '1 on the leader of a partition with fewer in-sync replicas than min.insync.replicas.',
+    help: 'The value is 1 on the leader of a partition that has fewer in-sync replicas than min.insync.replicas.',
     labels: byPartition
   },
   partitionAtMinIsr: {
     name: 'kafka_cluster_partition_atminisr',
     type: 'gauge',
-    help: '1 on the leader of a partition with exactly min.insync.replicas in-sync replicas.',
+    help: 'The value is 1 on the leader of a partition that has exactly min.insync.replicas in-sync replicas.',
     labels: byPartition
   },
   partitionReplicas: {
@@ -192,7 +192,7 @@ export const replicationMetrics = defineMetrics({
   partitionStableLag: {
     name: 'kafka_cluster_partition_laststableoffsetlag',
     type: 'gauge',
-    help: 'Records that open transactions hold back: those between the last stable offset and the high watermark. Reported by the leader.',
+    help: 'Number of records between the last stable offset and the high watermark. These records are held back by open transactions. Reported by the leader.',
     labels: byPartition
   },
   followerLag: {
@@ -204,24 +204,24 @@ export const replicationMetrics = defineMetrics({
   windowBytes: {
     name: 'gregor_replication_stream_window_bytes',
     type: 'gauge',
-    help: 'Unacknowledged bytes that were pushed to a follower. Pushing pauses when this reaches replica.fetch.response.max.bytes.',
+    help: 'Unacknowledged bytes that were pushed to a follower. The leader pauses when this value reaches replica.fetch.response.max.bytes.',
     labels: ['follower']
   },
   catchingUp: {
     name: 'gregor_replication_stream_partitions_catching_up',
     type: 'gauge',
-    help: 'Partitions for which a follower is served from disk because its next records are no longer in memory.',
+    help: 'Partitions with a follower that must be served from disk, because the records that it needs are no longer in memory.',
     labels: ['follower']
   },
   followerBytesOut: {
     name: 'gregor_replication_follower_read_bytes_total',
     type: 'counter',
-    help: 'Bytes of record batches that follower replicas on this broker have served to consumers in the same rack (replica.selector.class).'
+    help: 'Bytes of record batches that this broker has served as a follower to consumers in the same rack (replica.selector.class).'
   },
   catchUpBytesLeft: {
     name: 'gregor_replication_catchup_bytes_left',
     type: 'gauge',
-    help: 'Approximate lag of a follower in bytes. This is the sum over the partitions that this broker leads, counting only those where the follower is out of sync.',
+    help: 'Approximate lag of a follower in bytes, summed over the partitions that this broker leads. Only partitions in which the follower is out of sync are counted.',
     labels: ['follower']
   },
   catchUpBytes: {
@@ -232,7 +232,7 @@ export const replicationMetrics = defineMetrics({
   catchUpLimit: {
     name: 'gregor_replication_catchup_limit_bytes',
     type: 'gauge',
-    help: 'Current rate in bytes per second at which out-of-sync followers catch up, excluding new records. The limit is replica.catchup.max.bytes.per.second. The broker lowers the rate while catch-up slows down producers.'
+    help: 'Current rate in bytes per second at which out-of-sync followers catch up, excluding new records. The limit is replica.catchup.max.bytes.per.second. The broker lowers the rate if the catch-up traffic is slowing down producers.'
   },
   partitionsLeftOut: {
     name: 'gregor_replication_partitions_without_series',

@@ -57,13 +57,13 @@ export const shareMetrics = defineMetrics({
   records: {
     name: 'gregor_share_records',
     type: 'gauge',
-    help: 'Records of a share group by state: acquired, available, scheduled, backoff, blocked by their key, or archiving to the dead-letter topic.',
+    help: 'Number of records in a share group, by state: acquired, available, scheduled, backoff, blocked (waiting for an earlier record with the same key) or archiving (waiting to be written to the dead-letter topic).',
     labels: [...labels, 'state']
   },
   stalled: {
     name: 'gregor_share_stalled_partitions',
     type: 'gauge',
-    help: 'Partitions from which a share group receives no new records, by cause: locks, waiting-records, memory or coordinator.',
+    help: 'Partitions in which delivery of new records to a share group is blocked, by cause: locks, waiting-records, memory or coordinator.',
     labels: [...labels, 'reason']
   },
   lastTries: {

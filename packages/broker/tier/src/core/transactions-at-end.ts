@@ -36,11 +36,11 @@ export function transactionRemarks(
     cutFrom.map(
       (offset) =>
         `In partition ${partition}, the committed transaction that starts at offset ${offset} may be incomplete: ` +
-        `its records from offset ${endOffset} onward were not uploaded. Consumers with read_committed receive only the earlier records.`
+        `its records from offset ${endOffset} onward were not uploaded. Consumers that use read_committed receive only the earlier records.`
     )
   )
   return [
     ...cut,
-    'The topic was written with transactions. Each partition ends at its own last upload, so a recent transaction that also wrote to other partitions or topics may be only partly restored.'
+    'The topic was written with transactions. Each partition is restored up to its own last upload. A recent transaction may be only partly restored if it also wrote to other partitions or topics.'
   ]
 }

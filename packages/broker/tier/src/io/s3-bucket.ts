@@ -104,7 +104,7 @@ class S3Client implements S3Bucket {
       token = page.continuationToken
       if (token === undefined) break
     }
-    throw unexpectedResponse(this.#address, action, 'a listing that never ends')
+    throw unexpectedResponse(this.#address, action, 'a listing with too many pages')
   }
 
   async delete(key: string): Promise<void> {

@@ -47,7 +47,7 @@ export async function recoverTopic(
   const gaps = surveys.flatMap((survey, partition) => gapText(survey, partition) ?? [])
   if (gaps.length > 0 && !acceptLoss) {
     const advice =
-      'Restore the missing objects, or accept the loss, which permanently discards the records before the gaps.'
+      'Restore the missing objects, or accept the loss. Accepting it permanently discards the records before the gaps.'
     return { ...found, outcome: 'failed', remarks: [...gaps, advice] }
   }
   const { fitted, changes } = fit(ports, manifest, surveys)

@@ -64,7 +64,7 @@ function checkLocation({ config: { values } }: TopicPorts, from: string): string
   const place = `s3://${values['gregor.tier.bucket']}/${own}`.slice(0, -1)
   if (name === values['gregor.tier.bucket'] && (directory === '' || directory === own)) return place
   throw new RestoreRefusedError(
-    `This cluster uses ${place}, and a restore does not move records. To restore from ${from}, start all nodes with that gregor.tier.bucket and gregor.tier.prefix.`
+    `This cluster uses ${place}. A restore does not copy records between locations. To restore from ${from}, start all nodes with that gregor.tier.bucket and gregor.tier.prefix.`
   )
 }
 

@@ -14,7 +14,7 @@ export const clientMetricsKeys = configKeys({
   }),
   match: listKey({
     defaultValue: [],
-    doc: 'Selects the clients that send the metrics, as name=expression entries. All expressions must match. Valid names are client_instance_id, client_id, client_software_name, client_software_version, client_source_address and client_source_port. Empty = all clients.'
+    doc: 'Selects the clients that send the metrics, as name=expression entries. A client is selected only if it matches all expressions. Valid names are client_instance_id, client_id, client_software_name, client_software_version, client_source_address and client_source_port. Empty = all clients.'
   })
 })
 

@@ -12,6 +12,7 @@ type Shared = Pick<ConfigKey, 'scope'> &
   ({ readonly ignored: true; readonly doc: string } | { readonly unsupported: string })
 
 export function keyRows(shared: Shared, rows: readonly KeyRow[]): [string, ConfigKey][] {
-  const common = 'doc' in shared ? shared : { ...shared, doc: `Takes only its default: ${shared.unsupported}` }
+  const common =
+    'doc' in shared ? shared : { ...shared, doc: `Only the default value is supported: ${shared.unsupported}` }
   return rows.map(([name, type, defaultValue, more]) => [name, { name, type, defaultValue, ...more, ...common }])
 }

@@ -63,7 +63,7 @@ export const shareGroupKeys = configKeys({
   'share.partition.max.record.locks': limited(
     'partition.max.record.locks',
     2000,
-    'The maximum number of records per partition that the members can hold locks on at the same time.'
+    'The maximum number of records in a partition that can be locked by members at the same time.'
   ),
   'share.renew.acknowledge.enable': booleanKey({
     defaultValue: true,
@@ -79,13 +79,13 @@ export const shareGroupKeys = configKeys({
     defaultValue: 'none',
     allowed: ['none', 'fixed', 'linear', 'exponential'],
     own: true,
-    doc: 'How the backoff before a redelivery grows with the delivery count. The backoff starts when a record is released or its lock expires. It has 20% jitter.'
+    doc: 'How the backoff before a redelivery grows with the delivery count. The backoff has 20% jitter and starts when a record is released or its lock expires.'
   }),
   'share.release.backoff.ms': intKey({
     defaultValue: 1000,
     min: 1,
     own: true,
-    doc: 'The backoff after the first delivery.'
+    doc: 'The backoff before the first redelivery.'
   }),
   'share.release.backoff.max.ms': intKey({
     defaultValue: 60_000,
@@ -96,17 +96,17 @@ export const shareGroupKeys = configKeys({
   'share.time.headers.enable': booleanKey({
     defaultValue: true,
     own: true,
-    doc: 'Whether the group honors the deliver-at and expires-at headers. If this is off and share.ordering is not used, the broker does not decompress batches.'
+    doc: 'Whether the group honors the deliver-at and expires-at headers. The broker decompresses batches only if this is true or share.ordering is used.'
   }),
   'share.topic.priority': listKey({
     defaultValue: [],
     own: true,
-    doc: 'Topics whose records are delivered first, in descending priority. One response in ten uses the reverse order, so that no topic starves.'
+    doc: 'The topics whose records are delivered first, listed from highest to lowest priority. To keep any topic from starving, every tenth response uses the reverse order.'
   }),
   'errors.deadletterqueue.topic.name': stringKey({
     defaultValue: '',
     form: { pattern: /^(?!__)[\w.-]{0,249}$/, words: 'the name of a topic that does not start with __' },
-    doc: 'The topic for records that have been rejected, have expired or have reached the delivery limit (KIP-1191). The topic must have errors.deadletterqueue.group.enable set. If this key is empty, such records are dropped.'
+    doc: 'The dead-letter topic (KIP-1191). It receives records that were rejected, expired or reached the delivery limit. The topic must have errors.deadletterqueue.group.enable=true. If no topic is set, such records are dropped.'
   }),
   'errors.deadletterqueue.copy.record.enable': booleanKey({
     defaultValue: false,

@@ -39,7 +39,7 @@ const subjectNameStrategy = (field: string): ReturnType<typeof stringKey> =>
     defaultValue: strategyClass('TopicName'),
     allowed: ['TopicName', 'RecordName', 'TopicRecordName'].map(strategyClass),
     own: true,
-    doc: `The subject that confluent.${field}.schema.validation checks: TOPIC-${field}, the name of the record type, or TOPIC-NAME.`
+    doc: `The subject that is checked by confluent.${field}.schema.validation: TOPIC-${field}, the name of the record type, or TOPIC-NAME.`
   })
 
 /** Every topic config that Gregor acts on, with Kafka's names, defaults and bounds. */
@@ -86,7 +86,7 @@ export const topicKeys = configKeys({
     defaultValue: 86_400_000,
     min: 0,
     brokerDefault: 'log.cleaner.delete.retention.ms',
-    doc: 'How long a compacted topic keeps a tombstone after the earlier records with the same key have been removed. To see every deletion, a consumer that starts from the beginning must reach the end within this time.'
+    doc: 'How long a compacted topic keeps a tombstone after the earlier records with the same key have been removed. To see every deletion, a consumer that starts at the beginning of the log must reach the end within this time.'
   }),
   'file.delete.delay.ms': longKey({
     defaultValue: 60_000,
@@ -115,7 +115,7 @@ export const topicKeys = configKeys({
     doc: 'Accepted for compatibility, without effect: flush.before.ack decides when records are flushed.'
   }),
   'follower.replication.throttled.replicas': throttledReplicas(
-    "Follower replicas that are throttled to their broker's follower.replication.throttled.rate while they are out of sync"
+    'The follower replicas to which follower.replication.throttled.rate applies while they are out of sync'
   ),
   'remote.storage.enable': booleanKey({
     defaultValue: false,
@@ -131,7 +131,7 @@ export const topicKeys = configKeys({
     defaultValue: -2,
     min: -2,
     brokerDefault: 'log.local.retention.bytes',
-    doc: 'The size above which a replica deletes local segments that have been uploaded to the bucket. -2 = same as retention.bytes; -1 = no limit.'
+    doc: 'When the local log exceeds this size, the replica deletes local segments that have already been uploaded to the bucket. -2 = same as retention.bytes; -1 = no limit.'
   }),
   'remote.log.copy.disable': booleanKey({
     defaultValue: false,
@@ -139,7 +139,7 @@ export const topicKeys = configKeys({
   }),
   'remote.log.delete.on.disable': booleanKey({
     defaultValue: false,
-    doc: 'Confirms that records may be deleted if they exist only in the bucket. You can turn off remote.storage.enable only if this is true.'
+    doc: 'Must be true before you can turn off remote.storage.enable. Turning it off deletes the records that exist only in the bucket.'
   }),
   'remote.copy.lag.ms': longKey({
     defaultValue: 0,
@@ -151,7 +151,7 @@ export const topicKeys = configKeys({
     defaultValue: -1,
     min: -1,
     brokerDefault: 'log.remote.copy.lag.bytes',
-    doc: 'A segment is also copied to the bucket once the local log has this many bytes after it. 0 = immediately; -1 = same as local.retention.bytes.'
+    doc: 'A segment is also copied to the bucket once this many bytes of newer data follow it in the local log. 0 = immediately; -1 = same as local.retention.bytes.'
   }),
   'errors.deadletterqueue.group.enable': booleanKey({
     defaultValue: false,
@@ -160,7 +160,7 @@ export const topicKeys = configKeys({
   'gregor.protected': booleanKey({
     defaultValue: false,
     own: true,
-    doc: 'Whether only super.users can write to the topic, add partitions, and delete the topic or its records. If true, ACLs cannot grant these operations. The schema registry sets this config on _schemas.'
+    doc: 'If true, only super.users can write to the topic, add partitions, and delete the topic or its records. ACLs cannot grant these operations to anyone else. The schema registry sets this config on _schemas.'
   }),
   'index.interval.bytes': intKey({
     defaultValue: 4096,
@@ -169,7 +169,7 @@ export const topicKeys = configKeys({
     doc: 'The approximate number of log bytes between two index entries.'
   }),
   'leader.replication.throttled.replicas': throttledReplicas(
-    "Leader replicas that are throttled to their broker's leader.replication.throttled.rate when they send records to out-of-sync followers"
+    'The leader replicas to which leader.replication.throttled.rate applies when they send records to out-of-sync followers'
   ),
   'max.compaction.lag.ms': longKey({
     defaultValue: LONG_MAX,
@@ -265,7 +265,7 @@ export const topicKeys = configKeys({
   'unclean.leader.election.enable': booleanKey({
     defaultValue: false,
     brokerDefault: 'unclean.leader.election.enable',
-    doc: 'Whether a replica can become leader even though it may be missing acknowledged records. This happens only when no other replica is available. Setting this to true favors availability over durability.'
+    doc: 'Whether a replica can become leader even though it may be missing acknowledged records. Such a replica is elected only when no other replica is available. Setting this to true favors availability over durability.'
   })
 })
 

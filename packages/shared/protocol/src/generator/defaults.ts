@@ -11,10 +11,12 @@ export function defaultOf(plan: MessagePlan, field: PlannedField): string {
   if (fallback === null) return 'null'
   switch (field.type.kind) {
     case 'array':
-      invariant(fallback === undefined, 'arrays default to empty or null', { field: field.path })
+      invariant(fallback === undefined, 'the default of an array must be empty or null', { field: field.path })
       return '[]'
     case 'struct':
-      invariant(fallback === undefined, 'structs default to their defaults or null', { field: field.path })
+      invariant(fallback === undefined, 'the default of a struct must be null or the defaults of its fields', {
+        field: field.path
+      })
       return defaultConstant(plan.planOf(field.type.struct))
     case 'scalar':
       return fallback === undefined ? zeroOf(field.type.scalar) : literal(fallback)

@@ -102,14 +102,17 @@ function nameStructs(roots: readonly Struct[]): Map<Struct, string> {
   for (const [struct, owner] of owners) {
     names.set(struct, byName.get(struct.name)!.size > 1 ? `${owner}${struct.name}` : struct.name)
   }
-  invariant(new Set(names.values()).size === names.size, 'interface names are unique', { names: [...names] })
+  invariant(new Set(names.values()).size === names.size, 'interface names must be unique', { names: [...names] })
   return names
 }
 
 function planStruct(struct: Struct, name: string, reach: VersionRange): PlannedStruct {
   const fields = struct.fields.map((field) => {
     const presence = intersect(parseVersions(field.versions), reach)
-    invariant(presence, 'each field is in some version of its message', { struct: name, field: field.name })
+    invariant(presence, 'each field must exist in at least one version of its message', {
+      struct: name,
+      field: field.name
+    })
     return planField(field, `${name}.${field.name}`, presence, reach)
   })
   return { schema: struct, name, reach, fields }
@@ -118,9 +121,13 @@ function planStruct(struct: Struct, name: string, reach: VersionRange): PlannedS
 function planField(field: Field, path: string, presence: VersionRange, reach: VersionRange): PlannedField {
   const { name, type, options } = field
   const nullable = options.nullable === undefined ? undefined : intersect(parseVersions(options.nullable), presence)
-  invariant(!options.nullable === !nullable, 'a nullable field is nullable in a version that includes it', {
-    field: path
-  })
+  invariant(
+    !options.nullable === !nullable,
+    'a nullable field must be nullable in at least one version that includes it',
+    {
+      field: path
+    }
+  )
   const variable = TAKEN.has(name) || RESERVED.has(name) ? `${name}Field` : name
   return { name, variable, path, type, options, presence, nullable, optional: isOptional(field, presence, reach) }
 }

@@ -24,7 +24,7 @@ export function elementBytesMin(
   for (let version = presence.min; version <= presence.max; version++) {
     const flexible = version >= plan.flexibleFrom
     const bytes = typeof element === 'string' ? scalarBytes(element, flexible) : structBytes(element, version, flexible)
-    invariant(bytes > 0, 'array elements take at least one byte, otherwise the array length would be unbounded', {
+    invariant(bytes > 0, 'array elements must take at least one byte, or the array length would be unbounded', {
       message: plan.schema.name
     })
     const form = flexible ? 'flexible' : 'classic'

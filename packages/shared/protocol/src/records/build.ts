@@ -48,7 +48,7 @@ interface RecordsSummary {
 
 /** Builds a batch that is ready to append. Used for the broker's own records, and by tools and tests. */
 export function buildRecordBatch({ records, ...options }: NewBatch): Buffer {
-  invariant(records.length > 0, 'a record batch has at least one record')
+  invariant(records.length > 0, 'a record batch must have at least one record')
   // Record timestamps are encoded relative to this value. A delete horizon replaces it.
   const baseTimestamp = options.deleteHorizon ?? records[0]!.timestamp
   return finishBatch(encodeRecords(records, baseTimestamp), {
@@ -83,7 +83,7 @@ function encodeRecords(records: readonly NewRecord[], baseTimestamp: number): Bu
     at = putVarint(buffer, at, lengths[index]!)
     at = putRecord(buffer, at, record, deltaOf(record, index, baseTimestamp))
   }
-  invariant(at === bytes, 'the encoded records match their computed size', { at, bytes })
+  invariant(at === bytes, 'the encoded records must match their computed size', { at, bytes })
   return buffer
 }
 

@@ -52,7 +52,7 @@ export function openRecords(buffer: Buffer, header: BatchHeader, bytesMax: numbe
   const compressed = buffer.subarray(header.position + BATCH_HEADER_BYTES, header.position + header.sizeBytes)
   const reader = new Reader(decompress(codec, compressed, bytesMax))
   if (header.count < 0 || header.count * RECORD_BYTES_MIN > reader.remaining) {
-    throw corrupt(header, `${header.count} records in ${reader.remaining} bytes`)
+    throw corrupt(header, `${header.count} records do not fit in ${reader.remaining} bytes`)
   }
   return reader
 }
@@ -84,7 +84,8 @@ const NO_HEADERS: readonly RecordHeader[] = []
 function readHeaders(reader: Reader, countMax: number): readonly RecordHeader[] {
   const count = readVarint(reader)
   if (count === 0) return NO_HEADERS
-  if (count < 0 || count * 2 > reader.remaining) throw new RangeError(`${count} headers in ${reader.remaining} bytes`)
+  if (count < 0 || count * 2 > reader.remaining)
+    throw new RangeError(`${count} headers do not fit in ${reader.remaining} bytes`)
   if (count > countMax) throw new ProtocolError(ErrorCode.CORRUPT_MESSAGE, `a record has more than ${countMax} headers`)
   const headers: RecordHeader[] = []
   for (let left = count; left > 0; left--) {

@@ -104,7 +104,7 @@ function checkAttributes({ attributes }: BatchHeader, { apiVersion }: ProduceLim
     return { code: ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, message: `Unknown compression type ${codec}.` }
   }
   if (codec === CompressionCodec.ZSTD && apiVersion !== undefined && apiVersion < ZSTD_VERSION_MIN) {
-    const message = `Produce version ${apiVersion} does not support zstd; version ${ZSTD_VERSION_MIN} does.`
+    const message = `Produce version ${apiVersion} does not support zstd. Use version ${ZSTD_VERSION_MIN} or later.`
     return { code: ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, message }
   }
   return undefined

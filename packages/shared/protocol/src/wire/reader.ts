@@ -179,7 +179,7 @@ export class Reader {
     const marker = this.int8()
     if (marker === 1) return true
     if (marker === -1) return false
-    throw malformed(`marker of a nullable struct at byte ${this.position - 1} is ${marker}; 1 and -1 are allowed`)
+    throw malformed(`the marker of a nullable struct at byte ${this.position - 1} is ${marker}, but must be 1 or -1`)
   }
 
   /** In a tagged field, Kafka writes 0 instead of -1 for a null struct. It treats any marker below 1 as null. */
@@ -190,7 +190,8 @@ export class Reader {
   taggedFieldCount(): number {
     const count = this.uvarint()
     if (count > TAGGED_FIELDS_MAX) throw malformed(`${count} tagged fields, at most ${TAGGED_FIELDS_MAX} are allowed`)
-    if (count * 2 > this.remaining) throw malformed(`${count} tagged fields in ${this.remaining} bytes`)
+    if (count * 2 > this.remaining)
+      throw malformed(`${count} tagged fields do not fit in the remaining ${this.remaining} bytes`)
     return count
   }
 
@@ -204,7 +205,8 @@ export class Reader {
   /** Reads the size of a tagged field and returns the field's end position. */
   taggedFieldEnd(): number {
     const size = this.uvarint()
-    if (size > this.remaining) throw malformed(`tagged field of ${size} bytes, ${this.remaining} remain`)
+    if (size > this.remaining)
+      throw malformed(`a tagged field of ${size} bytes does not fit in the remaining ${this.remaining} bytes`)
     return this.position + size
   }
 
@@ -244,10 +246,12 @@ export class Reader {
 
   private count(count: number, elementBytesMin: number): number {
     if (count > ARRAY_ELEMENTS_MAX || count > this.elementsLeft) {
-      throw malformed(`array of ${count} elements; ${Math.min(ARRAY_ELEMENTS_MAX, this.elementsLeft)} are allowed`)
+      throw malformed(
+        `an array of ${count} elements exceeds the limit of ${Math.min(ARRAY_ELEMENTS_MAX, this.elementsLeft)}`
+      )
     }
     if (count * elementBytesMin > this.remaining) {
-      throw malformed(`array of ${count} elements in the ${this.remaining} bytes that remain`)
+      throw malformed(`an array of ${count} elements does not fit in the remaining ${this.remaining} bytes`)
     }
     this.elementsLeft -= count
     return count

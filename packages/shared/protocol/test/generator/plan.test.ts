@@ -25,13 +25,13 @@ describe('message planning', () => {
 
   test('a schema is invalid if a field exists in no version', () => {
     const schema = data({ name: 'Thing', versions: '3-5', flexible: 'none', fields: [int32('gone', '0-2')] })
-    expect(() => planMessage(schema)).toThrow(/each field is in some version/)
+    expect(() => planMessage(schema)).toThrow(/each field must exist in at least one version/)
   })
 
   test('a schema is invalid if an array element can be zero bytes long', () => {
     const empty = struct('Empty', [int32('later', '1+')])
     const schema = data({ name: 'Thing', versions: '0-1', flexible: 'none', fields: [array('items', '0+', empty)] })
-    expect(() => emitFile(schema)).toThrow(/elements take at least one byte/)
+    expect(() => emitFile(schema)).toThrow(/elements must take at least one byte/)
   })
 
   test('an encoder requires every field in the newest version unless the field has a default', () => {

@@ -83,7 +83,9 @@ describe('lengths and counts that exceed the available bytes', () => {
   })
 
   test('a count of tagged fields is rejected if the remaining bytes cannot hold that many', () => {
-    expect(() => decodeRequestHeader(flexibleHeader(3, 0, 0))).toThrow(/3 tagged fields in 2 bytes/)
+    expect(() => decodeRequestHeader(flexibleHeader(3, 0, 0))).toThrow(
+      /3 tagged fields do not fit in the remaining 2 bytes/
+    )
   })
 
   test('a tagged field is rejected if its size exceeds the remaining bytes', () => {
@@ -103,7 +105,9 @@ describe('lengths and counts that exceed the available bytes', () => {
 
   test('an array count is rejected if the remaining bytes cannot hold that many elements (CVE-2026-111108)', () => {
     const metadataV1 = Buffer.from([0x00, 0x00, 0x00, 0x08, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0])
-    expect(() => MetadataApi.decodeRequest(new Reader(metadataV1), 1)).toThrow(/8 elements in the 10 bytes/)
+    expect(() => MetadataApi.decodeRequest(new Reader(metadataV1), 1)).toThrow(
+      /8 elements does not fit in the remaining 10 bytes/
+    )
   })
 
   test.each([
@@ -117,7 +121,7 @@ describe('lengths and counts that exceed the available bytes', () => {
   test('an array that exceeds the element limit is rejected even if all its bytes are present', () => {
     const million = Buffer.alloc(4 + 2 * 1_000_001)
     million.writeInt32BE(1_000_001)
-    expect(() => MetadataApi.decodeRequest(new Reader(million), 1)).toThrow(/1000000 are allowed/)
+    expect(() => MetadataApi.decodeRequest(new Reader(million), 1)).toThrow(/exceeds the limit of 1000000\b/)
   })
 
   test('nested arrays share one limit, which the caller may lower for unauthenticated clients', () => {

@@ -155,7 +155,7 @@ class Difference {
         const code = writtenOneofs.has(oneof) ? 'FIELD_MOVED_TO_EXISTING_ONEOF' : 'MULTIPLE_FIELDS_MOVED_TO_ONEOF'
         this.#reject(
           code,
-          `${subject} keeps only one of ${namesOf(known)}, but ${writerName} may set several. Do not move these fields into the oneof.`
+          `${subject} can hold only one of ${namesOf(known)}, but ${writerName} may set several of them. Do not move these fields into the oneof.`
         )
       }
     }

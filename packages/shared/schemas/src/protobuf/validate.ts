@@ -87,7 +87,7 @@ function validateMessage(name: string, message: Message): void {
   }
   const used = new Set(message.fields.map(({ oneof }) => oneof))
   const empty = message.oneofs.find((oneof) => !used.has(oneof.name))
-  if (empty !== undefined) invalid(`The oneof ${name}.${empty.name} needs a field.`)
+  if (empty !== undefined) invalid(`The oneof ${name}.${empty.name} needs at least one field.`)
   validateReserved(
     name,
     { ...message, reservedRanges: [...message.reservedRanges, ...message.extensionRanges] },
@@ -97,14 +97,14 @@ function validateMessage(name: string, message: Message): void {
 
 function validateEnum(name: string, type: Enum, syntax: string): void {
   const [first] = type.values
-  if (first === undefined) invalid(`The enum ${name} needs a value.`)
+  if (first === undefined) invalid(`The enum ${name} needs at least one value.`)
   if (syntax === 'proto3' && first.number !== 0) invalid(`The first value of the enum ${name} must be 0 in proto3.`)
   const large = type.values.find(({ number }) => !includes([-ENUM_NUMBER_MAX - 1, ENUM_NUMBER_MAX], number))
   if (large !== undefined) invalid(`The number of ${name}.${large.name} does not fit in 32 bits.`)
   const twice = firstRepeated(type.values, ({ number }) => number)
   if (twice !== undefined && optionText(type, 'allow_alias') !== 'true') {
     invalid(
-      `The enum ${name} has the number ${twice.number} twice. If that is intended, add: option allow_alias = true;`
+      `The enum ${name} uses the number ${twice.number} twice. If that is intended, add: option allow_alias = true;`
     )
   }
   validateReserved(name, type, type.values)

@@ -165,7 +165,7 @@ function appended(stored: readonly Entry[], entries: readonly Entry[]): readonly
   if (first === undefined) return stored
   for (let at = 1; at < entries.length; at++) {
     if (entries[at]!.index !== first.index + at)
-      throw new Violation('R3', `a write of entries with a gap at ${entries[at]!.index}`)
+      throw new Violation('R3', `the entries to write have a gap at index ${entries[at]!.index}`)
   }
   const last = stored.at(-1)
   if (last === undefined || last.index < first.index) return [...stored, ...entries]

@@ -52,13 +52,13 @@ export function tierOfTopic(state: ControllerState, name: string, configs: Confi
   const leftover = topicId && leftoverOf(image, topicId)
   if (leftover && leftover.state !== 'swept') {
     return invalid(
-      `The earlier objects of topic ${name} are still being deleted from the bucket. Set remote.storage.enable=true when they are gone`
+      `The earlier objects of topic ${name} are still being deleted from the bucket. Set remote.storage.enable=true after the deletion has finished`
     )
   }
   const unaware = leftover && unawarePartition(state, topicId)
   if (unaware !== undefined) {
     return invalid(
-      `${name}-${unaware} has no leader, so its replicas may not know that their objects were deleted. Set remote.storage.enable=true once the partition has a leader`
+      `${name}-${unaware} has no leader, so its replicas may not know that their objects in the bucket were deleted. Set remote.storage.enable=true once the partition has a leader`
     )
   }
   const raised = raiseFeature(state, gregorVersion, TIER_LEVEL)
@@ -118,7 +118,7 @@ export function whatNeedsTier(state: ControllerState): string | undefined {
     return `Topic ${name} keeps records in a bucket, which that version cannot read. Disable remote.storage.enable for the topic first.`
   }
   if (leftovers(state.image).size === 0) return undefined
-  return 'The bucket contains objects of deleted topics, which that version would never remove. Set gregor.tier.undelete.ms=0, and wait 15 minutes.'
+  return 'The bucket contains objects of deleted topics. That version would never remove these objects. Set gregor.tier.undelete.ms=0, and wait 15 minutes.'
 }
 
 const problemsWith = (sources: BrokerConfigSources): ((overrides: Configs) => { problem: string | undefined }) =>

@@ -29,7 +29,7 @@ export const isCurrentGeneration = (group: ClassicGroup, memberId: string, gener
   generation === group.generation || generation === group.members.get(memberId)?.epochBefore
 
 export function addMember(group: ClassicGroup, member: Member): void {
-  invariant(!group.members.has(member.memberId), 'a member is added only once', { member: member.memberId })
+  invariant(!group.members.has(member.memberId), 'a member must be added only once', { member: member.memberId })
   group.members.set(member.memberId, member)
   if (member.groupInstanceId !== null) group.staticMembers.set(member.groupInstanceId, member.memberId)
   if (member.awaitingJoin !== undefined) group.awaitingJoinCount++

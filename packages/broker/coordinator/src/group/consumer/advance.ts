@@ -157,7 +157,10 @@ function reconcileMember(
     owned,
     isTaken: (topicId, partition) => (group.ownerOf(topicId, partition) ?? self) !== self
   })
-  invariant(current.memberEpoch >= known.current.memberEpoch, 'member epochs never decrease', { groupId, memberId })
+  invariant(current.memberEpoch >= known.current.memberEpoch, 'member epochs must never decrease', {
+    groupId,
+    memberId
+  })
   if (sameCurrent(known.current, current)) return known.current
   records.push({ type: 'consumer-current', group: groupId, member: memberId, value: current })
   return current

@@ -18,7 +18,7 @@ export const shareCoordinatorMetrics = defineMetrics({
   states: {
     name: 'gregor_share_coordinator_states',
     type: 'gauge',
-    help: 'Number of share partition states on this broker. Each share group has one for each of its partitions.'
+    help: 'Number of share partition states on this broker. There is one state per share group and partition.'
   },
   records: {
     name: 'gregor_share_coordinator_records_total',

@@ -13,7 +13,7 @@ export const authorizerKeys = configKeys({
   'authorizer.class.name': stringKey({
     defaultValue: '',
     allowed: ['', standardAuthorizer, ...formerAuthorizers],
-    doc: "The authorizer that decides what clients may do. If empty, everything is allowed. Kafka's class names select Gregor's authorizer, which evaluates ACLs in the same way."
+    doc: 'The authorizer that decides what clients may do. If empty, everything is allowed. If set to the class name of a Kafka authorizer, Gregor uses its own authorizer, which evaluates ACLs as Kafka does.'
   }),
   'super.users': stringKey({
     defaultValue: '',
@@ -21,7 +21,7 @@ export const authorizerKeys = configKeys({
       pattern: /^$|^\s*\w+:[^;]+(;\s*\w+:[^;]+)*;?\s*$/,
       words: 'principals separated by semicolons, as in User:admin;User:CN=tools'
     },
-    doc: 'A semicolon-separated list of principals that may do everything, regardless of ACLs. If nodes connect to each other over TLS, these principals are also the accepted node identities.'
+    doc: 'A semicolon-separated list of principals that are allowed all operations, regardless of ACLs. If nodes connect to each other over TLS, each node must authenticate as one of these principals.'
   }),
   'allow.everyone.if.no.acl.found': booleanKey({
     defaultValue: false,

@@ -83,7 +83,7 @@ export const groupKeys = configKeys({
     min: 0,
     max: 10_000,
     own: true,
-    doc: 'How many events per group the coordinator keeps in memory for `gregor groups describe --history`. At most 5000 events are kept per partition of __consumer_offsets. 0 = none.'
+    doc: 'The number of events per group that the coordinator keeps in memory for `gregor groups describe --history`. At most 5000 events are kept per partition of __consumer_offsets. 0 = none.'
   }),
   'group.consumer.migration.policy': stringKey({
     defaultValue: 'bidirectional',

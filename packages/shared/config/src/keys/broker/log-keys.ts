@@ -43,7 +43,7 @@ export const logKeys = configKeys({
   'cordoned.log.dirs': listKey({
     defaultValue: [],
     dynamic: true,
-    doc: 'A comma-separated list of log dirs that receive no new replicas, or * for all log dirs. Existing replicas stay and are still served. If all of its log dirs are cordoned, a broker gets new replicas only through an explicit assignment.'
+    doc: 'A comma-separated list of log dirs that receive no new replicas, or * for all log dirs. Existing replicas stay and are still served. A broker whose log dirs are all cordoned gets new replicas only through an explicit assignment.'
   }),
   'flush.before.ack': booleanKey({
     defaultValue: true,
@@ -65,7 +65,7 @@ export const logKeys = configKeys({
     defaultValue: 15_000,
     min: 0,
     dynamic: true,
-    doc: 'How often the broker checks for logs to compact. The effective minimum is 100 ms. Only logs that have rolled a segment or reached a compaction deadline are checked.'
+    doc: 'How often the broker checks for logs to compact. The effective minimum is 100 ms. The broker checks a log only if it has rolled a segment or reached a compaction deadline.'
   }),
   'log.cleaner.dedupe.buffer.size': longKey({
     defaultValue: 134_217_728,
@@ -158,7 +158,7 @@ export const logKeys = configKeys({
     defaultValue: 1,
     min: 0,
     own: true,
-    doc: 'The journal is used when at least this many partitions in a log dir have records to flush. The journal makes all of these records durable with one write. With fewer partitions, each file is synced separately. 0 = no journal.'
+    doc: 'If at least this many partitions in a log dir have records to flush, the broker makes the records durable with a single write to a shared journal. Otherwise, it syncs each file separately. 0 = no journal.'
   }),
   'log.message.timestamp.after.max.ms': longKey({
     defaultValue: 3_600_000,
@@ -252,7 +252,7 @@ export const logKeys = configKeys({
     defaultValue: 1_048_576,
     min: 0,
     own: true,
-    doc: 'The maximum rate at which the scrubber reads each log dir. The scrubber verifies the checksums of all records once a day, so that damage is repaired while another replica is still intact. 0 = no scrubbing.'
+    doc: 'The maximum rate at which the scrubber reads each log dir. The scrubber verifies the checksums of all records once a day. This allows damage to be repaired while another replica is still intact. 0 = no scrubbing.'
   }),
   'log.segment.bytes': intKey({
     defaultValue: 1_073_741_824,

@@ -12,14 +12,14 @@ export const networkKeys = configKeys({
   'socket.listen.backlog.size': intKey({
     defaultValue: 50,
     min: 1,
-    doc: 'How many connections may wait to be accepted. If the key is not set, the effective value is 4096.'
+    doc: 'How many connections may wait to be accepted. If this config is not set, the effective value is 4096.'
   }),
   'max.connections': intKey({
     defaultValue: INT_MAX,
     min: 0,
     dynamic: true,
     scope: 'listener',
-    doc: 'The maximum number of client connections. If there are several listeners, the one in inter.broker.listener.name is exempt, so that operators can still connect. A listener can also have its own limit, such as listener.name.external.max.connections.'
+    doc: 'The maximum number of client connections. If there are several listeners, the listener named by inter.broker.listener.name is exempt so that operators can still connect. A listener can also have its own limit, such as listener.name.external.max.connections.'
   }),
   'max.connections.per.ip': intKey({
     defaultValue: INT_MAX,
@@ -52,7 +52,7 @@ export const networkKeys = configKeys({
     defaultValue: 512 * 1024 * 1024,
     min: MEMORY_BYTES_MIN,
     own: true,
-    doc: "The approximate memory limit of the broker. Clients have to wait when the share for requests or responses is exhausted. If gregor.processes is above 1, the value is divided among the host's processes. If this key is not set, each process gets the default."
+    doc: "The approximate memory limit of the broker. Clients must wait when the memory for requests or responses is used up. If gregor.processes is above 1, the value is divided among the host's processes. If this key is not set, each process gets the default."
   }),
   'queued.max.requests': intKey({
     defaultValue: 500,
@@ -67,6 +67,6 @@ export const networkKeys = configKeys({
   'request.timeout.ms': intKey({
     defaultValue: 30_000,
     min: 1,
-    doc: 'How long a request to another node may take, including retries. A client connection that blocks other connections for this long is closed.'
+    doc: 'How long a request to another node may take, including retries. The broker also closes any client connection that blocks other connections for this long.'
   })
 })

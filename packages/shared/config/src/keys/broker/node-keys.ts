@@ -7,7 +7,7 @@ export const nodeKeys = configKeys({
   'process.roles': listKey({
     defaultValue: [],
     allowed: ['broker', 'controller'],
-    doc: 'The roles of this node. With broker,controller, the node serves clients and votes. With controller, it only votes. With broker, it only serves clients. Required.'
+    doc: 'The roles of this node. With "broker,controller", the node serves clients and votes in the metadata quorum. With "controller", it only votes. With "broker", it only serves clients. Required.'
   }),
   'node.id': intKey({
     defaultValue: -1,
@@ -24,29 +24,29 @@ export const nodeKeys = configKeys({
     min: 1,
     max: PROCESSES_MAX,
     own: true,
-    doc: 'How many broker processes `gregor server` runs on this host, up to one per core. The first process is the node that this file configures. Each additional process gets the next id and the next ports. It keeps its data in brokers/ID inside the log dirs. `gregor server --check` lists the processes.'
+    doc: 'The number of broker processes that `gregor server` starts on this host, up to one per core. The first process is the node that this file configures. Each additional process gets the next id and the next ports. It keeps its data in brokers/ID inside the log dirs. `gregor server --check` lists the processes.'
   }),
   'gregor.processes.id.step': intKey({
     defaultValue: 1,
     min: 1,
     max: 1_000_000,
     own: true,
-    doc: "The increment between the ids of a host's processes. With a value of 100, the processes of node 2 have the ids 2, 102, 202 and so on. Data is tied to an id, so set this key once, before you raise gregor.processes."
+    doc: 'The difference between the node ids of consecutive processes on the same host. With a value of 100, the processes of node 2 have the ids 2, 102, 202 and so on. Data is tied to an id, so set this key once, before you raise gregor.processes.'
   }),
   'broker.rack': optional(
     stringKey({
       defaultValue: '',
-      doc: 'The rack, zone or host of this broker. The replicas of a partition are spread across racks. If gregor.processes is above 1, the rack defaults to the advertised host.'
+      doc: 'The rack, zone or host of this broker. Gregor spreads the replicas of a partition across racks. If gregor.processes is above 1, the rack defaults to the advertised host.'
     })
   ),
   listeners: listKey({
     defaultValue: ['PLAINTEXT://:9092'],
-    doc: 'The addresses to listen on, each as NAME://host:port. Without a host, the listener accepts IPv4 and IPv6 on all interfaces.'
+    doc: 'The addresses to listen on, each as NAME://host:port. If the host is omitted, the listener accepts IPv4 and IPv6 on all interfaces.'
   }),
   'advertised.listeners': optional(
     listKey({
       defaultValue: [],
-      doc: 'The addresses that clients connect to. The default is the value of `listeners` without the listeners in controller.listener.names.'
+      doc: 'The addresses that clients connect to. Defaults to `listeners`, excluding those named in controller.listener.names.'
     })
   ),
   'listener.security.protocol.map': stringKey({
@@ -55,12 +55,12 @@ export const nodeKeys = configKeys({
   }),
   'controller.listener.names': listKey({
     defaultValue: [],
-    doc: "The listeners that other nodes connect to. The first one is this node's gRPC port. If none of them appears in `listeners`, the gRPC port is the client port plus 10000."
+    doc: "The listeners that other nodes connect to. The first one is this node's gRPC port. If none of these names appears in `listeners`, the gRPC port is the client port plus 10000."
   }),
   'inter.broker.listener.name': optional(
     stringKey({
       defaultValue: '',
-      doc: "The client listener that determines this node's gRPC address when `listeners` has no controller listener. Other brokers connect to that listener's host, on its port plus 10000."
+      doc: "The client listener that determines this node's gRPC address when `listeners` has no controller listener. The gRPC address has the same host as that listener, and its port number is 10000 higher."
     })
   ),
   'security.inter.broker.protocol': stringKey({
@@ -91,7 +91,7 @@ export const nodeKeys = configKeys({
       min: -1,
       max: 65_535,
       own: true,
-      doc: "The port of the admin server. 0 = any free port, -1 = no admin server. Defaults to 9644 for the first node in controller.quorum.voters, 9645 for the next, and so on. Nodes that are not in that list use the last voter's port plus one."
+      doc: "The port of the admin server. 0 = any free port, -1 = no admin server. Defaults to 9644 for the first node in controller.quorum.voters, 9645 for the next, and so on. Nodes that are not in that list default to one more than the last voter's port."
     })
   ),
   'schema.registry.port': intKey({
@@ -99,14 +99,14 @@ export const nodeKeys = configKeys({
     min: -1,
     max: 65_535,
     own: true,
-    doc: 'An additional port of the admin server, for clients that expect a schema registry on 8081. It serves all paths. -1 = none.'
+    doc: 'An additional port for the admin server, intended for clients that expect a schema registry on 8081. This port serves all paths. -1 = none.'
   }),
   'rest.port': intKey({
     defaultValue: -1,
     min: -1,
     max: 65_535,
     own: true,
-    doc: 'An additional port of the admin server, for clients that expect a REST proxy on 8082. It serves all paths. -1 = none.'
+    doc: 'An additional port for the admin server, intended for clients that expect a REST proxy on 8082. This port serves all paths. -1 = none.'
   }),
   'http.enable': booleanKey({
     defaultValue: true,
@@ -116,7 +116,7 @@ export const nodeKeys = configKeys({
   'http.listener.names': listKey({
     defaultValue: [],
     own: true,
-    doc: 'The listeners whose authentication and TLS settings apply to HTTP. Clients of the admin server are treated as clients of these listeners. If empty, the strictest listeners apply. If those listeners require no login, the admin port accepts only clients on the same host.'
+    doc: 'The admin server applies the authentication and TLS settings of these listeners to its HTTP clients. If the list is empty, it uses the strictest listeners. If the listeners require no login, the admin port accepts only clients on the same host.'
   }),
   'console.hosts': listKey({
     defaultValue: [],
@@ -132,13 +132,13 @@ export const nodeKeys = configKeys({
     defaultValue: 1_000,
     min: 0,
     own: true,
-    doc: 'The maximum number of partitions for which this broker exports per-partition metrics. gregor_log_partitions_without_series counts the remaining partitions.'
+    doc: 'The maximum number of partitions for which this broker exports per-partition metrics. The remaining partitions are counted in gregor_log_partitions_without_series.'
   }),
   'metrics.client.series.max': intKey({
     defaultValue: 10_000,
     min: 0,
     own: true,
-    doc: 'The maximum number of client metric series (KIP-714) that this broker exports. gregor_telemetry_dropped_total counts the data points that are dropped because of this limit.'
+    doc: 'The maximum number of client metric series (KIP-714) that this broker exports. Data points that are dropped because of this limit are counted in gregor_telemetry_dropped_total.'
   }),
   'telemetry.max.bytes': intKey({
     defaultValue: 1_048_576,
@@ -149,6 +149,6 @@ export const nodeKeys = configKeys({
     defaultValue: 1_000,
     min: 0,
     own: true,
-    doc: 'How long a broker process may be suspended (SIGSTOP) before its watchdog kills it. Killing the process makes clients switch to the new leaders immediately. 0 = never.'
+    doc: 'How long a broker process may be suspended (SIGSTOP) before its watchdog kills it. Once the process is killed, clients switch to the new leaders immediately. 0 = never.'
   })
 })

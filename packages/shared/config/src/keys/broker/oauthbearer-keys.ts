@@ -22,18 +22,18 @@ export const oauthBearerKeys = configKeys({
   'sasl.oauthbearer.allow.unverified.issuer': booleanKey({
     defaultValue: false,
     scope,
-    doc: 'Whether sasl.oauthbearer.expected.issuer may be omitted. If it is omitted, any issuer whose keys are at the JWKS URL is accepted.'
+    doc: 'Whether sasl.oauthbearer.expected.issuer may be omitted. Without an expected issuer, the broker accepts any issuer whose keys are at the JWKS URL.'
   }),
   'sasl.oauthbearer.allow.unverified.audience': booleanKey({
     defaultValue: false,
     scope,
-    doc: 'Whether sasl.oauthbearer.expected.audience may be omitted. If it is omitted, the broker also accepts tokens that were issued for other services.'
+    doc: 'Whether sasl.oauthbearer.expected.audience may be left unset. Without an expected audience, the broker also accepts tokens that were issued for other services.'
   }),
   'sasl.oauthbearer.jwt.validator.class': {
     type: 'class',
     defaultValue: 'org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator',
     scope,
-    doc: 'The Java class that validates tokens in Kafka. Gregor has built-in equivalents of DefaultJwtValidator and BrokerJwtValidator. With any other class, the broker does not start.'
+    doc: 'In Kafka, this names the Java class that validates tokens. Gregor has built-in equivalents of DefaultJwtValidator and BrokerJwtValidator. With any other class, the broker does not start.'
   },
   'sasl.oauthbearer.clock.skew.seconds': intKey({
     defaultValue: 30,

@@ -7,7 +7,7 @@ export const quorumKeys = configKeys({
   }),
   'controller.quorum.bootstrap.servers': listKey({
     defaultValue: [],
-    doc: 'The controllers to connect to, each as host:port. Used when controller.quorum.voters is not set. If the controllers at these addresses are new and all have the same list, they form a quorum. Other nodes join as observers.'
+    doc: 'The controllers to connect to, each as host:port. Used when controller.quorum.voters is not set. In a new cluster, the controllers at these addresses form a quorum if they are all configured with the same list. Other nodes join as observers.'
   }),
   'controller.quorum.election.timeout.ms': intKey({
     defaultValue: 1000,
@@ -34,7 +34,7 @@ export const quorumKeys = configKeys({
   'broker.session.timeout.ms': intKey({
     defaultValue: 9000,
     min: 1,
-    doc: 'How long a broker may go without a heartbeat before the active controller fences it. This is a last resort, because a broken connection is detected immediately.'
+    doc: 'How long a broker may go without a heartbeat before the active controller fences it. This timeout is only a fallback, because the controller detects a broken connection immediately.'
   }),
   'initial.broker.registration.timeout.ms': intKey({
     defaultValue: 60_000,

@@ -35,7 +35,7 @@ export const replicationKeys = configKeys({
     min: 1,
     dynamic: true,
     own: true,
-    doc: 'The maximum total rate at which this broker sends records to out-of-sync followers. This rate is in addition to the current write rate of producers. The broker sends less if catch-up traffic slows producers down. The limit does not apply to partitions that are rejecting writes.'
+    doc: 'The maximum total rate at which this broker sends records to out-of-sync followers. Newly produced records are replicated on top of this rate. The broker sends less if catch-up traffic slows producers down. The limit does not apply to partitions that are rejecting writes.'
   }),
   'leader.replication.throttled.rate': longKey({
     defaultValue: LONG_MAX,
@@ -69,6 +69,6 @@ export const replicationKeys = configKeys({
   'fetch.max.bytes': intKey({
     defaultValue: 57_671_680,
     min: 1024,
-    doc: 'The maximum size of a fetch response. A single batch may exceed this limit.'
+    doc: 'The maximum size of a fetch response. The limit may be exceeded if the first batch alone is larger.'
   })
 })

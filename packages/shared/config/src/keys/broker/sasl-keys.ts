@@ -5,20 +5,20 @@ export const saslKeys = configKeys({
   'sasl.enabled.mechanisms': listKey({
     defaultValue: ['GSSAPI'],
     scope: 'listener',
-    doc: "The SASL mechanisms that clients may use: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER. Gregor does not support Kafka's default, so this key must be set for a SASL listener."
+    doc: "The SASL mechanisms that clients may use: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER. You must set this key if you use a SASL listener, because Gregor does not support Kafka's default mechanism."
   }),
   'sasl.jaas.config': optional(
     passwordKey({
       defaultValue: '',
       scope: 'mechanism',
-      doc: 'The login module of a mechanism. It takes effect only with a listener and mechanism prefix, as in listener.name.external.plain.sasl.jaas.config. PLAIN users are defined here, as user_NAME="password".'
+      doc: 'The login module of a mechanism. This key takes effect only if it is prefixed with a listener and a mechanism, as in listener.name.external.plain.sasl.jaas.config. PLAIN users are defined here, as user_NAME="password".'
     })
   ),
   'sasl.server.callback.handler.class': optional<string>({
     type: 'class',
     defaultValue: '',
     scope: 'mechanism',
-    doc: "The Java class that validates logins in Kafka. For OAUTHBEARER, OAuthBearerValidatorCallbackHandler is accepted and matches Gregor's built-in behavior. With any other class, the broker does not start."
+    doc: 'In Kafka, this names the Java class that validates logins. For OAUTHBEARER, Gregor accepts OAuthBearerValidatorCallbackHandler, which matches its built-in behavior. With any other class, the broker does not start.'
   }),
   'connection.failed.authentication.delay.ms': intKey({
     defaultValue: 100,

@@ -79,7 +79,7 @@ export const shareKeys = configKeys({
     defaultValue: 2000,
     min: 100,
     max: 10_000,
-    doc: 'The maximum number of records per partition that the members of a share group can hold locks on at the same time.'
+    doc: 'The maximum number of records in a partition that can be locked by the members of a share group at the same time.'
   }),
   'group.share.min.partition.max.record.locks': intKey({
     defaultValue: 100,
@@ -98,7 +98,7 @@ export const shareKeys = configKeys({
     min: 1,
     max: 200_000,
     own: true,
-    doc: 'The maximum number of waiting records per partition in a share group. A record may be waiting for its delivery time, an earlier record with the same key, a retry, or the dead-letter topic. While the limit is reached, later records are not delivered.'
+    doc: 'The maximum number of waiting records per partition in a share group. A record may be waiting for its delivery time, an earlier record with the same key, a retry, or the dead-letter topic. Once the limit is reached, later records are not delivered until the number drops.'
   }),
   'group.share.max.share.sessions': intKey({
     defaultValue: 2000,

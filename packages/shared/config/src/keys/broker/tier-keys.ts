@@ -35,7 +35,7 @@ export const tierKeys = configKeys({
       defaultValue: '',
       own: true,
       form: { pattern: /^[\w-]+$/, words: 'the name of a region, as in eu-west-1' },
-      doc: 'The region used to sign requests. Defaults to the region in the host name of an AWS endpoint, otherwise us-east-1.'
+      doc: 'The region used to sign requests. For an AWS endpoint, the default is the region in its host name. Otherwise, the default is us-east-1.'
     })
   ),
   'gregor.tier.prefix': stringKey({
@@ -54,7 +54,7 @@ export const tierKeys = configKeys({
     defaultValue: 'keys',
     own: true,
     allowed: ['keys', 'web-identity', 'container', 'instance'],
-    doc: 'The source of the credentials for the bucket. With "keys", the broker uses gregor.tier.access.key.id if it is set. Otherwise it uses the environment variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. The other values select an AWS role: "web-identity" for a Kubernetes service account, "container" for ECS and EKS Pod Identity, and "instance" for EC2.'
+    doc: 'The source of the credentials for the bucket. With "keys", the broker uses gregor.tier.access.key.id if it is set. Otherwise, it uses the environment variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. The other values select an AWS role: "web-identity" for a Kubernetes service account, "container" for ECS and EKS Pod Identity, and "instance" for EC2.'
   }),
   'gregor.tier.access.key.id': optional(
     stringKey({ defaultValue: '', own: true, doc: 'The access key for the bucket.' })
@@ -73,7 +73,7 @@ export const tierKeys = configKeys({
     min: 0,
     own: true,
     dynamic: true,
-    doc: "How long a deleted topic's objects stay in the bucket, so that `gregor topics undelete` can restore the topic. 0 = delete them immediately."
+    doc: "How long a deleted topic's objects stay in the bucket. During this time, `gregor topics undelete` can restore the topic. 0 = delete the objects immediately."
   }),
   'remote.log.manager.task.interval.ms': longKey({
     defaultValue: 30_000,
@@ -88,7 +88,7 @@ export const tierKeys = configKeys({
     defaultValue: 500,
     min: 1,
     dynamic: true,
-    doc: 'How long a fetch waits for the bucket if it has no other records to return. This applies even if the request specifies a shorter wait.'
+    doc: 'How long a fetch waits for records from the bucket when there are no other records to return. This applies even if the request specifies a shorter wait.'
   }),
   'remote.list.offsets.request.timeout.ms': longKey({
     defaultValue: 30_000,

@@ -80,12 +80,12 @@ export const tlsKeys = configKeys({
   'ssl.endpoint.identification.algorithm': stringKey({
     defaultValue: 'https',
     scope: 'listener',
-    doc: 'Whether a node checks the host name in the certificate of a node that it connects to. Empty = no verification.'
+    doc: "Whether a node verifies the host name in a peer's certificate when it connects to that peer. Empty = no verification."
   }),
   'gregor.nodes.allow.plaintext': booleanKey({
     defaultValue: false,
     own: true,
-    doc: 'Whether a node also allows plaintext connections to and from other nodes when its inter-node port uses SSL. The port is unprotected while this key is true. Use it only while you migrate a running cluster from PLAINTEXT to SSL.'
+    doc: 'If true, a node whose inter-node port uses SSL also allows plaintext connections to and from other nodes. This leaves the port unprotected. Enable it only while you migrate a running cluster from PLAINTEXT to SSL.'
   }),
   'ssl.enabled.protocols': listKey({
     defaultValue: ['TLSv1.2', 'TLSv1.3'],

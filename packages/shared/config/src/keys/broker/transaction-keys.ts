@@ -24,12 +24,12 @@ export const transactionKeys = configKeys({
   'transaction.partition.verification.enable': booleanKey({
     defaultValue: true,
     dynamic: true,
-    doc: 'Whether a leader asks the coordinator to confirm that a partition is part of a transaction. The leader asks before it accepts the first batch. This applies to clients that add partitions to transactions themselves.'
+    doc: "If true, a leader checks with the coordinator that a partition is part of a transaction before accepting the transaction's first batch. This check applies only to clients that explicitly add partitions to transactions."
   }),
   'add.partitions.to.txn.retry.backoff.ms': intKey({
     defaultValue: 20,
     min: 1,
-    doc: 'How long a leader waits between requests to the coordinator while the previous transaction is still completing.'
+    doc: 'How long a partition leader waits before it retries a request to the coordinator, if the previous transaction is still completing.'
   }),
   'add.partitions.to.txn.retry.backoff.max.ms': intKey({
     defaultValue: 100,

@@ -20,7 +20,7 @@ export class LeaderCompleteness implements PartitionRule {
     if (last === undefined || copy.batches === undefined || last.baseOffset < hosted.logStart) return
     const held = copy.batches.findLast(({ baseOffset }) => baseOffset <= last.baseOffset)
     if (held === undefined || (held.baseOffset === last.baseOffset && held.epoch === last.epoch)) return
-    const differs = `at ${last.baseOffset} it has a batch of epoch ${held.epoch}, not the batch of epoch ${last.epoch}`
+    const differs = `its batch at offset ${last.baseOffset} has epoch ${held.epoch} instead of ${last.epoch}`
     throw new Violation('P7', `${whereOf(hosted)}: ${differs}, which is committed`)
   }
 

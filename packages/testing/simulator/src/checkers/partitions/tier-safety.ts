@@ -54,7 +54,7 @@ export class TierSafety implements PartitionRule {
       // Skip the replica if other objects have the records, or if its log was recreated (it will then leave the ISR).
       if (copy.logEnd === 0 || coveredFrom(history.objects.values(), copy.logStart) >= object.endOffset) continue
       const needs = `node ${member} may become leader, and its log starts at ${copy.logStart}`
-      throw new Violation('O3', `${nameOf(history, object)} is deleted, but ${needs}`)
+      throw new Violation('O3', `${nameOf(history, object)} was deleted, but ${needs}`)
     }
   }
 }

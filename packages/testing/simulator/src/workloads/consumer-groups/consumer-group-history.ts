@@ -40,7 +40,7 @@ export class ConsumerGroupHistory {
   joined(who: string, options: { readonly epoch: number; readonly before: number; readonly isNew: boolean }): void {
     const { epoch, before, isNew } = options
     if (epoch > before || (epoch === before && !isNew)) return this.hasEpoch(epoch)
-    throw this.violation('C1', `${who} joins in epoch ${epoch}, after epoch ${before} had been assigned`)
+    throw this.violation('C1', `${who} joined in epoch ${epoch}, after epoch ${before} had been assigned`)
   }
 
   hasEpoch(epoch: number): void {

@@ -169,7 +169,7 @@ export class ConsumerMember implements Holder {
     if (memberId !== null) this.#memberId = memberId
     if (joins) this.#history.joined(this.name, { epoch: memberEpoch, before, isNew })
     else if (memberEpoch < this.#epoch) {
-      throw this.#history.violation('C1', `${this.name} gets epoch ${memberEpoch} after ${this.#epoch}`)
+      throw this.#history.violation('C1', `${this.name} received epoch ${memberEpoch} after epoch ${this.#epoch}`)
     }
     this.#history.hasEpoch(memberEpoch)
     this.#epoch = memberEpoch

@@ -62,7 +62,7 @@ export async function commitAs(
   if (errorCode === ErrorCode.NONE) {
     if (rejectedBecause !== undefined) {
       const who = `${memberId} in epoch ${memberEpoch}`
-      throw history.violation('C3', `a commit of ${partition} by ${who} is acknowledged, though ${rejectedBecause}`)
+      throw history.violation('C3', `a commit of ${partition} by ${who} was acknowledged, although ${rejectedBecause}`)
     }
     commits.acknowledged(attempt, nodeId)
   }

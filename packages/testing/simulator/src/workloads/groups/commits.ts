@@ -84,7 +84,7 @@ export class Commits {
     const attempt = this.#attempts[offset - 1]
     const what = attempt === undefined ? `offset ${offset}, which was never committed,` : describe(attempt)
     const known = last === undefined ? 'nothing was committed' : `the latest commit is ${describe(last)}`
-    return new Violation('C3', `${this.#name}: ${what} is read, though ${known}`)
+    return new Violation('C3', `${this.#name}: ${what} was read, although ${known}`)
   }
 }
 

@@ -60,7 +60,7 @@ export class GroupHistory {
   /** C3: a commit must be rejected if its generation was superseded before the commit was sent. */
   committed(partition: string, attempt: CommitAttempt, before: number): void {
     if (attempt.generation < before) {
-      const message = `a commit of ${partition} in generation ${attempt.generation} is acknowledged after generation ${before}`
+      const message = `a commit of ${partition} in generation ${attempt.generation} was acknowledged after generation ${before}`
       throw this.#violation('C3', message)
     }
     this.commits(partition).acknowledged(attempt)

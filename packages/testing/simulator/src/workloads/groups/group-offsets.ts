@@ -52,7 +52,7 @@ export function commitOffset(
         const { memberId, instanceId } = identity
         const who = instanceId === null ? memberId : `${memberId}, which does not have ${instanceId},`
         const invariant = instanceId === null ? 'C3' : 'C4'
-        throw new Violation(invariant, `group ${history.groupId}: a commit by ${who} is acknowledged`)
+        throw new Violation(invariant, `group ${history.groupId}: a commit by ${who} was acknowledged`)
       }
       history.committed(partition, attempt, before)
     }

@@ -46,7 +46,8 @@ function* batchesOf(history: PartitionHistory, { start, end }: FinalRange): Gene
   let offset = start < end ? history.baseOf(start) : end
   while (offset < end) {
     const batch = history.served(offset)
-    if (batch === undefined) throw new Violation('P13', `${history.name} has nothing at offset ${offset} of ${end}`)
+    if (batch === undefined)
+      throw new Violation('P13', `${history.name} has no record at offset ${offset}, although it ends at ${end}`)
     yield batch
     offset = batch.header.lastOffset + 1
   }

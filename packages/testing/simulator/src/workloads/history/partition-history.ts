@@ -82,7 +82,7 @@ export class PartitionHistory {
   }
 
   acknowledged(send: Send, baseOffset: number): void {
-    if (baseOffset < 0) throw this.#violation('B29', `${describeSend(send)} is acknowledged at offset ${baseOffset}`)
+    if (baseOffset < 0) throw this.#violation('B29', `${describeSend(send)} was acknowledged at offset ${baseOffset}`)
     send.ackedAt = baseOffset
     this.#checkAckedOffset(send)
     if (send.kind === 'one') return
@@ -103,7 +103,7 @@ export class PartitionHistory {
       const contains = first ? baseOffset <= next && lastOffset >= next : baseOffset === next
       if (!contains) throw this.#violation('poll-skip', `requested offset ${next} and got ${baseOffset}-${lastOffset}`)
       if (lastOffset >= options.highWatermark) {
-        const message = `offset ${lastOffset} is served with a high watermark of ${options.highWatermark}`
+        const message = `offset ${lastOffset} was served with a high watermark of ${options.highWatermark}`
         throw this.#violation('P13', message)
       }
       this.#serve(header, records)
@@ -129,7 +129,7 @@ export class PartitionHistory {
     this.#own(send, baseOffset)
     this.servedEnd = Math.max(this.servedEnd, header.lastOffset + 1)
     send.places.push(baseOffset)
-    this.#checkPlaces(send, `it is read at offset ${baseOffset}`)
+    this.#checkPlaces(send, `it was read at offset ${baseOffset}`)
     this.#checkAckedOffset(send)
   }
 
@@ -178,7 +178,7 @@ export class PartitionHistory {
     const elsewhere = this.#offsetsLeft(send).find((place) => place !== ackedAt)
     if (elsewhere === undefined) return
     const invariant = kind === 'idempotent' && attempts > 1 ? 'B26' : 'ack-offset mismatch'
-    throw this.#violation(invariant, `${describeSend(send)} is read at offset ${elsewhere}`)
+    throw this.#violation(invariant, `${describeSend(send)} was read at offset ${elsewhere}`)
   }
 
   #violation(invariant: string, message: string): Violation {

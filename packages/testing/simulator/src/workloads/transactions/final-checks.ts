@@ -121,7 +121,7 @@ export function checkCopy(
       for (const offset of offsets) {
         const other = copied.get(offset)
         const who = describeTransaction(transaction)
-        const what = `${input.name}: offset ${offset} is copied by ${who}`
+        const what = `${input.name}: offset ${offset} was copied by ${who}`
         if (other !== undefined) throw new Violation('T8', `${what} and by ${describeTransaction(other)}`)
         if (offset >= committedOffset)
           throw new Violation('T8', `${what}, beyond the committed offset ${committedOffset}`)

@@ -40,7 +40,10 @@ export async function waitUntilEnded(
       const end = await endOf(process, log, 0)
       if (stable === end) break
       if (process.nowMs > deadlineMs) {
-        throw log.violation('T7', `an unfinished transaction holds the last stable offset at ${stable} of ${end}`)
+        throw log.violation(
+          'T7',
+          `an unfinished transaction holds the last stable offset at ${stable}, although the log ends at ${end}`
+        )
       }
       await process.sleep(POLL_INTERVAL_MS)
     }

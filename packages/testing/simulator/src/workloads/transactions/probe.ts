@@ -27,5 +27,5 @@ export async function commitOnce(
     else if (end === 'fenced') await client.initialize()
     await process.pause()
   }
-  throw new Violation('L1', `${producer.transactionalId}: no transaction commits after the faults have ended`)
+  throw new Violation('L1', `${producer.transactionalId}: no transaction was committed after the faults ended`)
 }

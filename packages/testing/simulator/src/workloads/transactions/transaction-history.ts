@@ -65,14 +65,17 @@ export class TransactionHistory {
     if (isOlder(identity, this.#newest.get(transactionalId)!)) return
     throw new Violation(
       'T2',
-      `${describeTransaction(transaction)} is fenced, although no other producer used its transactional id`
+      `${describeTransaction(transaction)} was fenced, although no other producer used its transactional id`
     )
   }
 
   /** Records the result of InitProducerId, and checks that an epoch is never assigned twice (T2). */
   initialized(transactionalId: string, identity: ProducerIdentity, fencedBefore: ProducerIdentity | undefined): void {
     if (fencedBefore !== undefined && !isOlder(fencedBefore, identity)) {
-      throw new Violation('T2', `${transactionalId} gets ${describe(identity)}, after ${describe(fencedBefore)}`)
+      throw new Violation(
+        'T2',
+        `${transactionalId} was assigned ${describe(identity)} after it had been assigned ${describe(fencedBefore)}`
+      )
     }
     const newest = this.#newest.get(transactionalId)
     if (newest === undefined || isOlder(newest, identity)) this.#newest.set(transactionalId, identity)
@@ -87,7 +90,7 @@ export class TransactionHistory {
   accepted(transaction: Transaction, what: string, fencedBefore: ProducerIdentity | undefined): void {
     if (fencedBefore === undefined || !isOlder(transaction.identity, fencedBefore)) return
     const who = describeTransaction(transaction)
-    throw new Violation('T2', `${what} of ${who} is accepted, after ${describe(fencedBefore)} had been assigned`)
+    throw new Violation('T2', `${what} of ${who} was accepted after ${describe(fencedBefore)} had been assigned`)
   }
 }
 

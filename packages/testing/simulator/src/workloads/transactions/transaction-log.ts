@@ -41,7 +41,7 @@ export class TransactionLog {
   }
 
   acknowledged(send: Send, baseOffset: number): void {
-    if (baseOffset < 0) throw this.violation('B29', `${describeSend(send)} is acknowledged at offset ${baseOffset}`)
+    if (baseOffset < 0) throw this.violation('B29', `${describeSend(send)} was acknowledged at offset ${baseOffset}`)
     send.ackedAt ??= baseOffset
     this.#checkPlaces(send)
   }
@@ -59,7 +59,7 @@ export class TransactionLog {
       if (!follows) throw this.violation('poll-skip', `requested offset ${next} and got ${baseOffset}-${lastOffset}`)
       if (lastOffset >= limit) {
         const invariant = limitName === 'last stable offset' ? 'T3' : 'P13'
-        throw this.violation(invariant, `offset ${lastOffset} is served with a ${limitName} of ${limit}`)
+        throw this.violation(invariant, `offset ${lastOffset} was served with a ${limitName} of ${limit}`)
       }
       items.push(this.#serve(header, records))
       next = lastOffset + 1
@@ -105,6 +105,6 @@ export class TransactionLog {
     const { places, ackedAt } = send
     if (places.length > 1) throw this.violation('T1', `${describeSend(send)} is at offsets ${places.join(', ')}`)
     const elsewhere = ackedAt === undefined ? undefined : places.find((place) => place !== ackedAt)
-    if (elsewhere !== undefined) throw this.violation('B26', `${describeSend(send)} is read at offset ${elsewhere}`)
+    if (elsewhere !== undefined) throw this.violation('B26', `${describeSend(send)} was read at offset ${elsewhere}`)
   }
 }

@@ -58,7 +58,7 @@ export class TransactionalClient implements ProducerState {
         return 'done'
       }
       if (errorCode === ErrorCode.PRODUCER_FENCED) {
-        if (!again) throw new Violation('B24', `${this.process.name}: a producer without an epoch is fenced`)
+        if (!again) throw new Violation('B24', `${this.process.name}: a producer was fenced before it had an epoch`)
         return 'fenced'
       }
       this.coordinator.isLost(errorCode)

@@ -34,7 +34,7 @@ export class Membership {
     if (response?.errorCode !== ErrorCode.NONE) return this.#failed(response?.errorCode)
     const { memberEpoch, assignment, heartbeatIntervalMs } = response
     if (memberEpoch < this.#epoch) {
-      throw new Violation('C1', `${this.#process.name} gets epoch ${memberEpoch} after ${this.#epoch}`)
+      throw new Violation('C1', `${this.#process.name} received epoch ${memberEpoch} after epoch ${this.#epoch}`)
     }
     this.#epoch = memberEpoch
     if (assignment !== null) this.assigned = assignment.topicPartitions.flatMap(({ partitions }) => partitions)

@@ -29,7 +29,7 @@ function checkAttemptCount(
   }
   if (attempts.length > deliveryLimit + leaderChanges) {
     const allowed = `a limit of ${deliveryLimit} and ${leaderChanges} leader changes`
-    throw history.violation('Q3', `offset ${last.offset} is delivered ${attempts.length} times, with ${allowed}`)
+    throw history.violation('Q3', `offset ${last.offset} was delivered ${attempts.length} times, with ${allowed}`)
   }
   if (last.count > seen + history.unansweredFetches) {
     const known = `${seen} deliveries and ${history.unansweredFetches} fetches without a response`

@@ -36,7 +36,7 @@ export function checkDeadLetters(evidence: Evidence): void {
         if (isAccepted && !mayRestart && !mayBeDeleted(evidence, record, Infinity)) return false
         return mayHaveDied(evidence, { letter, record, deliveries })
       })
-      if (!hasCause) fail('belongs to a record that was accepted, or that had no reason to be dead-lettered')
+      if (!hasCause) fail('belongs to a record that was accepted or should not have been dead-lettered')
     }
   }
 }
