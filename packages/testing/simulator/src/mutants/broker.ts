@@ -31,7 +31,7 @@ export const brokerMutants: readonly Mutant[] = [
     in: 'coordinatorLog',
     find: 'replicas.append({ acks: -1, timeoutMs',
     replace: 'replicas.append({ acks: 1, timeoutMs',
-    breaks: 'An offset commit is acknowledged before it is replicated from the coordinator’s broker.',
+    breaks: 'An offset commit is acknowledged before it is replicated to other brokers.',
     violates: ['C3']
   },
   {
@@ -56,7 +56,7 @@ export const brokerMutants: readonly Mutant[] = [
     in: 'imageRecords',
     find: 'if (image.nextProducerId > 0)',
     replace: 'if (image.nextProducerId < 0)',
-    breaks: 'A metadata snapshot omits which producer ids have been allocated.',
+    breaks: 'A metadata snapshot does not record which producer ids have been allocated.',
     violates: ['T1', 'P3']
   },
   {

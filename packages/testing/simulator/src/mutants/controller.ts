@@ -32,12 +32,11 @@ export const controllerMutants: readonly Mutant[] = [
     in: 'withdrawReplica',
     find: 'const wish = { isr, wiped: brokerId, newEpoch: true };',
     replace: 'const wish = { isr, wiped: brokerId };',
-    breaks:
-      'A leader that is unaware of the damage may add an emptied replica back to the ISR because of its old offset.',
+    breaks: "A leader that is unaware of the damage may use an emptied replica's old offset to add it back to the ISR.",
     violates: ['P6', 'P7'],
     outside: {
       suite: 'packages/broker/controller/test/core/alter-partition.test.ts',
-      why: 'The leader must ask to add the follower at the same moment that the follower withdraws.'
+      why: 'The leader must ask to add the follower at the moment when the damaged follower is withdrawn.'
     }
   },
   {
@@ -147,7 +146,7 @@ export const controllerMutants: readonly Mutant[] = [
     find: 'if (isr.length >= rules.minIsr)',
     replace: 'if (isr.length > rules.minIsr)',
     breaks:
-      'Replicas that left the ISR stay eligible although enough replicas are in sync. These eligible replicas miss later commits.',
+      'Replicas outside the ISR stay eligible for election although enough replicas are in sync, so they miss later commits.',
     violates: ['P7', 'P9']
   },
   {

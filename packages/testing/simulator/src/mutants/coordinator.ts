@@ -26,7 +26,7 @@ export const coordinatorMutants: readonly Mutant[] = [
     violates: ['C3'],
     outside: {
       suite: 'packages/broker/coordinator/test/group/offsets.test.ts',
-      why: 'A client must read during the few milliseconds that a commit is in progress, and that commit must then be lost.'
+      why: 'A client must read during the few milliseconds in which a commit is in progress. That commit must then be lost.'
     }
   },
   {
@@ -51,7 +51,7 @@ export const coordinatorMutants: readonly Mutant[] = [
     in: 'getOrCreateGroup',
     find: '(metadata.get(groupId) ?? metadata.committed(groupId))?.generation ?? 0',
     replace: 'metadata.has(groupId) ? 0 : 0',
-    breaks: 'A group that was empty restarts at generation 1.',
+    breaks: 'The generation of a group restarts at 1 after the group has been empty.',
     violates: ['C1']
   },
   {

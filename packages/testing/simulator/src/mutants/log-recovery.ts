@@ -168,7 +168,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
     in: 'truncateLog',
     find: 'state.producers = await loadProducers(state, services, snapshots);',
     replace: '',
-    breaks: 'A truncated batch stays in the producer state, so its retry is acknowledged without being appended.',
+    breaks: 'The producer state still lists a truncated batch, so a retry is acknowledged but not appended.',
     bug: 'B31',
     violates: ['P3', 'T1']
   },

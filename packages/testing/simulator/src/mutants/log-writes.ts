@@ -77,7 +77,7 @@ export const logWriteMutants: readonly Mutant[] = [
     in: 'truncateLog',
     find: 'if (state.epochs.truncateFromEnd(offset))',
     replace: 'if (offset < 0)',
-    breaks: 'Truncating at the log end offset keeps leader epochs that have no records.',
+    breaks: 'Truncation at the log end offset does not remove leader epochs that have no records.',
     bug: 'B13',
     violates: ['L1', 'P11']
   },

@@ -43,7 +43,7 @@ export const moveMutants: readonly Mutant[] = [
     in: 'movePartition',
     find: '!isSameMove(state.image.reassignment(topicId, index), next)',
     replace: '(state.image.reassignment(topicId, index) === undefined) !== (next === undefined)',
-    breaks: 'A partition that is already being reassigned keeps its previous target.',
+    breaks: 'If a partition is already being reassigned, a new reassignment does not replace its target replicas.',
     violates: ['P16', 'P17']
   },
   {
@@ -51,11 +51,11 @@ export const moveMutants: readonly Mutant[] = [
     in: 'move',
     find: 'if (awaited > 0 && ',
     replace: 'if (',
-    breaks: 'A cancellation removes the only complete replica while its broker is down.',
+    breaks: 'Canceling a reassignment removes the only complete replica while its broker is down.',
     violates: ['L1', 'P3'],
     outside: {
       suite: 'packages/broker/controller/test/core/reassignments.test.ts',
-      why: 'This requires a cancellation while every complete replica is both newly added and down.'
+      why: 'A reassignment must be canceled while every complete replica is both newly added and down.'
     }
   },
   {
@@ -63,7 +63,7 @@ export const moveMutants: readonly Mutant[] = [
     in: 'requiredReplicas',
     find: 'moving === undefined ? replicas.length : smallerFactor(moving)',
     replace: 'replicas.length',
-    breaks: 'The number of in-sync replicas that writes require also counts replicas that are still being added.',
+    breaks: 'The number of in-sync replicas required for a write includes replicas that are still being added.',
     violates: ['P6'],
     outside: {
       suite: 'packages/broker/controller/test/core/reassignments.test.ts',
@@ -75,7 +75,7 @@ export const moveMutants: readonly Mutant[] = [
     in: 'applyPartition',
     find: 'metadata.replicas.includes(context.self.brokerId)',
     replace: 'metadata.isr.includes(context.self.brokerId)',
-    breaks: 'A broker deletes its log when it leaves the ISR, although it is still a replica.',
+    breaks: 'A broker deletes its log when it leaves the ISR, although it is still a replica of the partition.',
     violates: ['L1', 'P3', 'P6']
   },
   {
@@ -83,7 +83,7 @@ export const moveMutants: readonly Mutant[] = [
     in: 'removeLeftBehind',
     find: 'if (!isBack)\n                lifecycle.removeMoved(found);',
     replace: '',
-    breaks: 'A broker never deletes the log of a partition that was moved to other brokers while it was down.',
+    breaks: 'A broker never deletes its log if the partition was moved away while the broker was down.',
     violates: ['P17']
   },
   {
@@ -91,7 +91,7 @@ export const moveMutants: readonly Mutant[] = [
     in: 'continuesLeading',
     find: 'leader?.leaderEpoch === metadata.leaderEpoch - 1',
     replace: 'leader !== undefined',
-    breaks: 'Requests keep waiting on a leader although it lost and regained leadership in the meantime.',
+    breaks: 'Pending requests are not completed when a broker loses leadership and then regains it.',
     violates: ['P3', 'P12'],
     outside: {
       suite: 'packages/broker/replication/test/moves.test.ts',

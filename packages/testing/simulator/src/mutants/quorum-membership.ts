@@ -19,7 +19,7 @@ export const quorumMembershipMutants: readonly Mutant[] = [
     in: 'handleVoteRequest',
     find: 'const granted = core.voting && (free || trial)',
     replace: 'const granted = (free || trial)',
-    breaks: 'A member that lost its disk votes, although it has forgotten its earlier votes and its log.',
+    breaks: 'A member that lost its disk still votes, although it has forgotten its earlier votes and its log.',
     bug: 'B6',
     violates: ['R1', 'R4'],
     outside: {

@@ -22,7 +22,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'acknowledgeOwnLog',
     find: 'own.accepted(core.log.durable)',
     replace: 'own.accepted(core.log.lastIndex())',
-    breaks: 'The leader counts its own entries before they are durable.',
+    breaks: 'The leader counts itself toward the quorum before its own entries are durable.',
     bug: 'B5',
     violates: ['R5', 'R7']
   },
@@ -40,7 +40,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'reachedByMajority',
     find: 'values[Math.floor(voters.length / 2)]',
     replace: 'values[Math.floor((voters.length - 1) / 2) - 1 + (voters.length % 2 === 0 ? 1 : 0)]',
-    breaks: 'An entry is committed when it is one member short of a majority.',
+    breaks: 'An entry is committed although the members that have it are one short of a majority.',
     violates: ['R4', 'R5']
   },
   {
@@ -76,7 +76,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'handleAppend',
     find: 'accept(core, from, lastIndex);',
     replace: 'accept(core, from, log.lastIndex());',
-    breaks: "A follower acknowledges its own entries beyond the point where its log is known to match the leader's.",
+    breaks: "A follower acknowledges entries that are not known to match the leader's log.",
     violates: ['R4', 'R5', 'R7'],
     outside: {
       suite: 'packages/shared/raft-ts/test/raft-paper.test.ts',
@@ -96,7 +96,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'overwrittenFrom',
     find: 'write.stableTo = Math.min(write.stableTo, index - 1);',
     replace: 'write.stableTo = Math.max(write.stableTo, 0 * index);',
-    breaks: 'When a write completes, it marks entries as durable although they replaced the ones that it wrote.',
+    breaks: 'Entries are marked as durable when the write of the entries that they replaced completes.',
     bug: 'B4',
     violates: ['R5', 'R7'],
     outside: {

@@ -14,7 +14,7 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     in: 'mayStartEmpty',
     find: 'damaged?.withdrawnIn === undefined || leaderEpoch < damaged.withdrawnIn',
     replace: 'damaged === undefined',
-    breaks: 'A damaged log is set aside while its replica is still in sync or eligible.',
+    breaks: 'A damaged log is replaced while its replica is still in sync or eligible for election.',
     bug: 'B22',
     violates: ['P3', 'P6', 'P7'],
     outside: {
@@ -27,8 +27,7 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     in: 'open',
     find: 'logs.open(identity, settings, { isNew })',
     replace: 'logs.open(identity, settings, { isNew: true })',
-    breaks:
-      'A log that may be in an offline log directory is recreated while its replica is still in sync or eligible.',
+    breaks: 'A log is recreated while its replica is in sync or eligible, although it may be in an offline directory.',
     violates: ['P3', 'P6', 'P7'],
     outside: {
       suite: 'packages/broker/replication/test/log-dirs.test.ts',
@@ -40,7 +39,7 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     in: 'compareLogs',
     find: 'known.epoch === follower.lastEpoch && known.endOffset >= follower.logEndOffset',
     replace: 'known.epoch === follower.lastEpoch',
-    breaks: 'A follower whose last epoch ended earlier on the leader is treated as matching the leader.',
+    breaks: "A follower's log is treated as matching, although its last epoch ends at a lower offset on the leader.",
     bug: 'B14',
     violates: ['P10', 'P11']
   },
@@ -49,7 +48,7 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     in: 'compareLogs',
     find: 'known.epoch === follower.lastEpoch && known.endOffset >= follower.logEndOffset',
     replace: 'known.endOffset >= follower.logEndOffset',
-    breaks: 'A follower with records from an epoch that the leader never saw is treated as matching the leader.',
+    breaks: "A follower's log is treated as matching, although it has records from an epoch that the leader never saw.",
     bug: 'B14',
     violates: ['P10', 'P11'],
     outside: {
@@ -62,7 +61,7 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     in: 'compareLogs',
     find: 'if (follower.lastEpoch < 0) {',
     replace: 'if (follower.lastEpoch < 0 || follower.logEndOffset <= logEndOffset) {',
-    breaks: 'A follower’s log is treated as matching the leader’s unless it is longer.',
+    breaks: "A follower's log is treated as matching as long as it is not longer than the leader's log.",
     bug: 'B14',
     violates: ['P10', 'P11']
   },

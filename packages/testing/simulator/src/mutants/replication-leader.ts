@@ -6,7 +6,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'committedEnd',
     find: 'end = follower.flushedOffset;',
     replace: 'end = Math.min(ownFlushedOffset, follower.flushedOffset + 1);',
-    breaks: 'The high watermark is one offset past the slowest ISR member.',
+    breaks: 'The high watermark is one offset ahead of the slowest ISR member.',
     violates: ['P3', 'P5']
   },
   {
@@ -22,7 +22,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'committedEnd',
     find: 'if (follower.flushedOffset < end)',
     replace: 'if (follower.attached && follower.flushedOffset < end)',
-    breaks: 'A leader stops waiting for a disconnected follower before the controller has removed it from the ISR.',
+    breaks: 'A leader ignores a disconnected follower that the controller has not yet removed from the ISR.',
     violates: ['P3', 'P5', 'P6']
   },
   {
@@ -30,7 +30,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'committedEnd',
     find: 'if (follower.flushedOffset < end)',
     replace: 'if (this.#gating.length === 1 && follower.flushedOffset < end)',
-    breaks: 'With two followers in sync, the high watermark waits for neither.',
+    breaks: 'If two followers are in sync, the high watermark advances without waiting for either of them.',
     violates: ['P3', 'P5']
   },
   {
@@ -47,7 +47,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'durableOffset',
     find: "this.settings['flush.before.ack'] ? this.openLog.flushedOffset : this.openLog.logEndOffset",
     replace: 'this.openLog.logEndOffset',
-    breaks: 'Leaders and followers treat appended records as durable, although the topic requires a flush.',
+    breaks: 'Replicas treat unflushed records as durable, although the topic requires a flush.',
     bug: 'B19',
     violates: ['P3', 'P5']
   },
@@ -108,7 +108,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'attach',
     find: 'this.flushedOffset = UNKNOWN_OFFSET;\n        this.acknowledge(',
     replace: 'this.acknowledge(',
-    breaks: "A follower's acknowledged offset still counts after it reconnects with a shorter log.",
+    breaks: "A leader still uses a follower's acknowledged offset after the follower reconnects with a shorter log.",
     bug: 'B6',
     violates: ['P3', 'P5'],
     outside: {
@@ -130,7 +130,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'endRole',
     find: 'this.committed.loseAll();',
     replace: '',
-    breaks: 'A request that waits for the high watermark is completed in a later leader epoch.',
+    breaks: 'A request that is waiting for the high watermark stays pending and completes in a later leader epoch.',
     violates: ['P3', 'P14'],
     outside: {
       suite: 'packages/broker/replication/test/chaos.test.ts',

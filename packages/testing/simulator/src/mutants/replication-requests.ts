@@ -6,7 +6,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
     in: 'completeWhenDurable',
     find: 'const queue = acks === -1 ? partition.committed : partition.flushed;',
     replace: 'const queue = partition.flushed;',
-    breaks: 'An acks=all write is acknowledged when only the leader has the records.',
+    breaks: 'An acks=all write is acknowledged although no follower has the records.',
     violates: ['P3', 'P4']
   },
   {
@@ -27,7 +27,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
     in: 'completeWhenDurable',
     find: 'expired: () => unconfirmedOutcome(acks, partition, end)',
     replace: 'expired: () => appendedOutcome(batch, log)',
-    breaks: 'Records are acknowledged although they were not committed before the timeout.',
+    breaks: 'Records are acknowledged when the request times out, although they are not committed.',
     violates: ['P3', 'P4']
   },
   {
@@ -84,7 +84,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
     in: 'scan',
     find: 'await untilCommittedIsKnown(led);',
     replace: '',
-    breaks: 'A coordinator loads before the high watermark is known, and misses the remaining records.',
+    breaks: 'A coordinator loads its state before the high watermark is known, so it misses the last records.',
     bug: 'B20',
     violates: ['C3', 'C1']
   }

@@ -71,7 +71,7 @@ const mutants: readonly Mutant[] = [
     find: 'DeliveryState.archiving, range.deliveryCount',
     replace: 'DeliveryState.archived, range.deliveryCount',
     breaks:
-      'A record is saved as archived before its dead letter is written, so the next leader never writes the dead letter.',
+      'A record is marked as archived before it is in the dead-letter topic, so the next leader never writes it there.',
     violates: ['Q1', 'Q9']
   },
   {
@@ -107,7 +107,7 @@ const mutants: readonly Mutant[] = [
     in: 'confirm',
     find: 'summary.stateEpoch === this.#stateEpoch && summary.leaderEpoch === leaderEpoch',
     replace: 'summary.leaderEpoch <= leaderEpoch',
-    breaks: "A leader with nothing left to save never learns that the group's offsets were reset.",
+    breaks: "If a leader has no state to save, it never learns that the group's offsets were reset.",
     violates: ['Q10'],
     outside: {
       suite: 'packages/broker/share/test/saved-state.test.ts',

@@ -31,7 +31,7 @@ export const transactionMutants: readonly Mutant[] = [
     in: 'decideWithBump',
     find: 'if (isPrepared(state))\n        return wait;\n    const repeats',
     replace: 'if (isPrepared(state))\n        return reject(ErrorCode.PRODUCER_FENCED);\n    const repeats',
-    breaks: 'A producer is fenced if it ends its next transaction before the previous one has completed.',
+    breaks: 'A producer is fenced if it ends a transaction before its previous transaction has completed.',
     violates: ['T2']
   },
   {
@@ -72,7 +72,7 @@ export const transactionMutants: readonly Mutant[] = [
     in: 'queryCoordinator',
     find: 'verifyOnly: !adds',
     replace: 'verifyOnly: true',
-    breaks: 'Leaders verify partitions instead of adding them to the transaction.',
+    breaks: 'Leaders only verify a partition when they should add it to the transaction.',
     violates: ['L1', 'T4', 'T7']
   }
 ]
