@@ -12,7 +12,7 @@ import type { Api } from '@gregor/protocol'
 import type { RaftStatus } from 'raft-ts'
 import type { BalanceReport } from './balance/report.ts'
 
-/** A proposed ISR member, with the broker incarnation that the leader has heard from (KIP-903). */
+/** A proposed ISR member. Also identifies the broker incarnation that the leader has heard from (KIP-903). */
 export interface IsrMember {
   readonly brokerId: BrokerId
   readonly brokerEpoch: BrokerEpoch
@@ -32,7 +32,7 @@ export interface IsrChange {
   readonly withdraw?: boolean
   /** Set if the broker is the leader and is low on disk space. A replica in `isr` with free space should take over. */
   readonly handOver?: boolean
-  /** Set if the broker is the leader and needs the leader epoch to be at least this high. Nothing else changes. */
+  /** If set, the leader asks for its leader epoch to be raised to at least this value. Nothing else changes. */
   readonly leaderEpochMin?: LeaderEpoch
 }
 
@@ -53,12 +53,12 @@ export type TierChange = { readonly topicId: TopicId } & (
   | {
       /**
        * `empty` is rejected unless the previously listed objects may be deleted. `swept` reports that a listing found
-       * no objects. `forget` reports that a much later listing found none either.
+       * no objects. `forget` reports that a much later listing also found none.
        */
       readonly kind: 'empty' | 'swept' | 'forget'
     }
   | {
-      /** Adopts a topic that was deleted in a cluster that has since been lost. It is treated as newly deleted. */
+      /** Adopts a deleted topic from a cluster that no longer exists. The topic is treated as newly deleted. */
       readonly kind: 'keep'
       readonly manifest: TopicManifest
     }
@@ -67,7 +67,7 @@ export type TierChange = { readonly topicId: TopicId } & (
       readonly kind: 'restore'
       readonly manifest: TopicManifest
       readonly origin: TopicOrigin
-      /** Greater than the ids of the producers that wrote the topic's last records. */
+      /** This id is greater than the ids of the producers that wrote the topic's last records. */
       readonly nextProducerId: number
       /** The time when this cluster deleted the topic. Undefined if the topic never existed in this cluster. */
       readonly deletedMs: number | undefined
@@ -98,7 +98,7 @@ export class ControllerUnavailableError extends Error {
  * controller rejects the request.
  */
 export interface ControllerClient {
-  /** Forwards a client's admin request. If an earlier attempt created a topic, it is still reported as created. */
+  /** Forwards a client's admin request. A topic that an earlier attempt created is still reported as created. */
   forward<Request, RequestInput, Response, ResponseInput>(
     api: Api<Request, RequestInput, Response, ResponseInput>,
     version: number,
@@ -132,10 +132,10 @@ export interface BrokerLifecycle {
   readonly fenced: boolean
   /** The monotonic time at which this broker started waiting for a controller response. Undefined if not waiting. */
   readonly unansweredSinceMs: number | undefined
-  /** Called when the node's `appliedIndex` has advanced, since the controller may be waiting for that. */
+  /** Called when the node's `appliedIndex` has advanced, since the controller may be waiting for it to advance. */
   applied(): void
   onBrokerEpoch(listener: (epoch: BrokerEpoch) => void): void
-  /** Moves leaderships to other brokers. Resolves when the controller allows the shutdown, or at the deadline. */
+  /** Hands leadership to other brokers. Resolves when the controller allows the shutdown or the deadline passes. */
   controlledShutdown(timeoutMs: number): Promise<{ readonly letGo: boolean }>
 }
 
@@ -152,11 +152,11 @@ export interface ControllerNode {
   onDelta(listener: DeltaListener): () => void
   /** Whether this node is the active controller: it leads the quorum and has applied all entries of earlier terms. */
   readonly isActive: boolean
-  /** The leader of the quorum as known to this node, or NO_BROKER if unknown. */
+  /** The quorum leader according to this node, or NO_BROKER if it is unknown. */
   readonly leaderId: BrokerId
   /** The state of this member of the quorum; undefined until it has loaded its log. */
   readonly quorumStatus: RaftStatus | undefined
-  /** Explains why the quorum cannot elect a leader without an operator, and what to do. Undefined if not known. */
+  /** Explains why the quorum cannot elect a leader on its own, and how to fix that. Undefined if unknown. */
   readonly whyQuorumIsLost: string | undefined
   /** Reports the balancer's state and next moves. Returns undefined unless this node is the active controller. */
   balance(): Promise<BalanceReport> | undefined

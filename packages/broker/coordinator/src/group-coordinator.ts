@@ -357,7 +357,7 @@ export class GroupCoordinator {
     return { ...observer, event }
   }
 
-  /** Offsets are unstable if an open transaction may still change them in the partition used before the migration. */
+  /** Offsets are unstable while an open transaction in the group's pre-migration partition may still change them. */
   private checkOffsetFetch(groupId: string, requireStable: boolean): ErrorCode {
     const isAwaited = requireStable && this.relocation.awaits(this.partitionOf(groupId) ?? -1, groupId)
     return isAwaited ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : checkOffsetsGroupId(groupId)

@@ -95,7 +95,7 @@ export class TransactionCoordinator {
     this.runtime = new CoordinatorRuntime({
       ...options,
       createCore: (partition, epoch) => {
-        // The new core requests all markers again once it has loaded.
+        // After loading, the new core requests all markers again.
         this.writer.forget(partition)
         return new TransactionCore({
           settings,
@@ -220,7 +220,7 @@ export class TransactionCoordinator {
     return response(ErrorCode.NONE, lists.flat())
   }
 
-  /** Passes a request to the core. If the core needs a new producer id, which is rare, resubmits it with one. */
+  /** Passes a request to the core. In the rare case that the core needs a new producer id, resubmits it with one. */
   private async submitWithId(
     transactionalId: string,
     input: (

@@ -11,7 +11,7 @@ import { MemoryLog } from './support/memory-log.ts'
 const PARTITIONS = 3
 const yieldToEventLoop = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve))
 
-/** A broker's transaction coordinator over an in-memory log, in a cluster where broker 1 leads every partition. */
+/** A broker's transaction coordinator, backed by an in-memory log. Broker 1 leads every partition. */
 class Coordination {
   readonly time = new SteppedTime()
   readonly log: MemoryLog

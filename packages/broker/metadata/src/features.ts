@@ -13,7 +13,7 @@ export interface Feature {
    * support at most this level.
    */
   readonly firstLevel: number
-  /** The initial level in a new cluster. It applies if it exceeds `firstLevel` and the initial voters support it. */
+  /** The initial level in a new cluster. It is used if it exceeds `firstLevel` and the initial voters support it. */
   readonly foundingLevel?: number
   /** The level cannot be changed, because other state would have to change with it. */
   readonly fixed?: true
@@ -48,7 +48,7 @@ export const features: readonly Feature[] = [
     firstLevel: 0,
     adds: { 1: 'enforce ACLs for address ranges' }
   },
-  /** Gregor's own formats, which Kafka's feature levels do not cover. */
+  /** The level for Gregor-specific formats, which Kafka's feature levels do not cover. */
   {
     name: 'gregor.version',
     minLevel: 1,
@@ -78,7 +78,7 @@ export const features: readonly Feature[] = [
   { name: 'transaction.version', minLevel: 0, maxLevel: 2, firstLevel: 2 }
 ]
 
-/** The feature that controls which of Gregor's own formats may be used. */
+/** The feature that controls which Gregor-specific formats may be used. */
 export const gregorVersion: Feature = features.find(({ name }) => name === 'gregor.version')!
 
 export const coordinatorVersion: Feature = features.find(({ name }) => name === 'gregor.coordinator.version')!
@@ -87,7 +87,7 @@ export const aclVersion: Feature = features.find(({ name }) => name === 'gregor.
 
 export const shareVersion: Feature = features.find(({ name }) => name === 'share.version')!
 
-/** The error message for clients while `share.version` is 0. */
+/** The error message that clients get while `share.version` is 0. */
 export const shareGroupsAreOff =
   'Share groups are disabled in this cluster (share.version is 0). Once all brokers are upgraded, enable them with: gregor queue enable'
 
@@ -102,8 +102,8 @@ export const supportedFeatures: string = features
   .join()
 
 /**
- * Returns the levels of a feature that a node supports, based on the string `supported` that it announced. The first
- * release announced nothing. No version announces a feature that it does not know.
+ * Returns the levels of a feature that a node supports. `supported` is the string that the node announced. The first
+ * release announced nothing. A version never announces a feature that is unknown to it.
  */
 export function levelsOf(supported: string | undefined, { name, minLevel: least, firstLevel }: Feature): LevelRange {
   const announced = supported?.split(',').find((entry) => entry.startsWith(`${name}=`))
@@ -122,7 +122,7 @@ export function finalizedLevel(image: Pick<MetadataImage, 'configOverrides'>, { 
   return Number(image.configOverrides(RESOURCE_TYPE, name).get(key) ?? firstLevel)
 }
 
-/** Returns `name level` for a feature whose finalized level this version does not support, if there is one. */
+/** Returns `name level` if a feature is finalized at a level that this version does not support. */
 export function unsupportedFeature(image: ConfigurationsImage): string | undefined {
   for (const feature of features) {
     const level = finalizedLevel(image, feature)

@@ -3,7 +3,7 @@ import type { MetadataImage } from './types.ts'
 
 const prefix = 'kafka:'
 
-/** The incarnation id that `gregor migrate` gives a broker. It is the broker's last id in Kafka, with a prefix. */
+/** The incarnation id that `gregor migrate` assigns to a broker: a prefix plus its last incarnation id in Kafka. */
 export const kafkaIncarnationId = (incarnationId: string): string => prefix + incarnationId
 
 /** Whether a broker was migrated from Apache Kafka and has not yet registered as a Gregor broker. */

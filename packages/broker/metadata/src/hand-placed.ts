@@ -20,7 +20,7 @@ export function handPlacedRecord(
   return configRecord(RESOURCE_TYPE, topicId, `${first}-${last}`, value)
 }
 
-/** Returns a predicate that selects the topic's partitions that were placed manually and must not be moved yet. */
+/** Returns a predicate that matches manually placed partitions of the topic that must not be moved yet. */
 export function handPlaced(
   image: Pick<ConfigurationsImage, 'configOverrides'>,
   topicId: TopicId,

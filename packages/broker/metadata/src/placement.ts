@@ -20,8 +20,8 @@ export interface PlacementRequest {
 
 /**
  * Returns the replicas of each partition, preferred leader first. Leaders are distributed evenly. The replicas of a
- * partition are on different brokers and, as far as possible, in different racks and then on different hosts. A
- * leader's followers change with each round, so that the load of a dead broker is spread over all other brokers.
+ * partition are on different brokers. Where possible, they are in different racks or, failing that, on different hosts.
+ * A leader's followers change with each round, so that the load of a dead broker is spread over all other brokers.
  */
 export function placeReplicas(request: PlacementRequest): BrokerId[][] {
   const sorted = request.brokers.toSorted((left, right) => left.id - right.id)
@@ -35,7 +35,7 @@ export function placeReplicas(request: PlacementRequest): BrokerId[][] {
   })
 }
 
-/** Picks the leader and then the next brokers in the ring. Prefers unused racks first and unused hosts second. */
+/** Picks the leader and then the next brokers in the ring. Prefers unused racks, then unused hosts. */
 function replicasFrom(ring: readonly PlacementBroker[], leader: number, shift: number, count: number): BrokerId[] {
   const first = ring[leader]!
   const others = Array.from({ length: ring.length - 1 }, (_, step) => {
@@ -56,7 +56,7 @@ function replicasFrom(ring: readonly PlacementBroker[], leader: number, shift: n
 
 type GroupOf = (broker: PlacementBroker) => string | BrokerId
 
-/** A broker that has no rack counts as a separate rack. */
+/** A broker without a rack is treated as being in a rack of its own. */
 const rackOf: GroupOf = ({ id, rack }) => rack ?? id
 const hostOf: GroupOf = ({ id, host }) => host ?? id
 

@@ -10,7 +10,7 @@ import { type ConfigRecord, configRecord } from './records.ts'
 export const RECOVERY_RESOURCE_TYPE = 1_020
 const keys = { index: 'index', comparing: 'comparing' } as const
 
-/** What the recovery found on a broker's disk, or 'checked' once the broker has applied the recovered metadata. */
+/** The state in which the recovery found a broker's disk. Becomes 'checked' once the broker applies the recovery. */
 type BrokerState = 'surviving' | 'empty' | 'checked'
 
 type Image = Pick<ConfigurationsImage, 'configOverrides'>

@@ -31,7 +31,7 @@ export const replicasWhileMoving = (reassignment: Reassignment): readonly Broker
   ...removingReplicas(reassignment)
 ]
 
-/** The smaller of the replication factors before and after the reassignment. */
+/** Returns the replication factor before or after the reassignment, whichever is smaller. */
 export const smallerFactor = ({ original, target }: Reassignment): number => Math.min(original.length, target.length)
 
 interface Replicated {

@@ -128,7 +128,7 @@ function partitionFromWire(record: WirePartition): PartitionRecord {
 
 const nobody: readonly BrokerId[] = []
 
-/** Copies the array to save memory, since it is long-lived. Filling an array with `push` reserves 17 elements. */
+/** Copies this long-lived array to save memory. An array that is filled with `push` reserves 17 elements. */
 function brokersFromWire(brokers: readonly number[]): readonly BrokerId[] {
   return brokers.length === 0 ? nobody : (brokers.slice() as BrokerId[])
 }

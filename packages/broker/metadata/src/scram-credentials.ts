@@ -21,7 +21,7 @@ interface StoredScramCredential extends ScramCredential {
   readonly accountId?: string | undefined
 }
 
-/** Adds or replaces a user's credential for one mechanism, or removes it if the credential is undefined. */
+/** Adds or replaces a user's credential for one mechanism. Passing undefined removes the credential. */
 export function scramCredentialRecord(
   user: string,
   mechanism: ScramMechanism,
@@ -53,7 +53,7 @@ export function scramUsers(image: Pick<ConfigurationsImage, 'configResources'>):
     .map(({ name }) => name)
 }
 
-/** Random bytes from which every broker derives the same salt for unknown users. Undefined until a user is created. */
+/** A random secret that lets all brokers derive the same salt for an unknown user. Undefined until a user exists. */
 export function scramSecret(image: Pick<ConfigurationsImage, 'configOverrides'>): Buffer | undefined {
   const text = image.configOverrides(SCRAM_RESOURCE_TYPE, nobody).get(secretKey)
   return text === undefined ? undefined : Buffer.from(text, 'base64')

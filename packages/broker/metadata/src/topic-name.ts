@@ -15,7 +15,7 @@ export function isInternalTopic(name: string): boolean {
   return internalNames.has(name)
 }
 
-/** If the name of a new topic is invalid (INVALID_TOPIC_EXCEPTION), returns the reason. */
+/** Returns the reason why a new topic's name is invalid (INVALID_TOPIC_EXCEPTION), or undefined if it is valid. */
 export function topicNameProblem(name: string): string | undefined {
   if (name.length === 0) return 'A topic name must not be empty'
   if (name === '.' || name === '..') return `A topic cannot be named "${name}"`

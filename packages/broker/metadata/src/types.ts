@@ -29,9 +29,9 @@ export interface BrokerRegistration {
 }
 
 /**
- * A node with a copy of the metadata log. As in Kafka (KIP-853), a voter is identified by node id and directory,
- * because a node that changes its directory loses its votes and acknowledged entries. Raft's membership determines
- * which nodes currently vote.
+ * A node that has a copy of the metadata log. As in Kafka (KIP-853), a voter is identified by node id and directory,
+ * because a node that changes its directory loses its votes and acknowledged entries. The Raft membership determines
+ * which nodes are currently voters.
  */
 export interface QuorumMember {
   readonly nodeId: BrokerId
@@ -40,7 +40,7 @@ export interface QuorumMember {
   /** Address of the member's gRPC server. */
   readonly host: string
   readonly port: number
-  /** True if the member is a voter, or will become one once it has caught up. */
+  /** True if the member is a voter or will become one once it has caught up. */
   readonly voter: boolean
 }
 

@@ -73,7 +73,7 @@ describe('placement', () => {
   test('spreads a partition over as many hosts as possible within its racks', () => {
     fc.assert(
       fc.property(cases, (one) => {
-        // Each host is in a single rack here. Otherwise racks would take priority.
+        // In this test, no host spans two racks. Otherwise, racks would take priority over hosts.
         const all = one.brokers.map((broker) => ({ ...broker, host: broker.host && `${broker.host} ${broker.rack}` }))
         const brokerOf = new Map(all.map((broker) => [broker.id, broker]))
         const sharesHost = (left: PlacementBroker, right: PlacementBroker): boolean =>

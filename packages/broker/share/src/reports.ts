@@ -13,10 +13,10 @@ export type RecordStatus =
   | { readonly state: 'saving' }
   /** The record is locked. It is redelivered when the lock expires, unless this is its last attempt. */
   | { readonly state: 'acquired'; readonly holder: Holder; readonly sinceMs: number; readonly untilMs: number }
-  /** The record is waiting for the time in its deliver-at header. */
+  /** The record is held until the time given in its deliver-at header. */
   | { readonly state: 'scheduled'; readonly untilMs: number }
   | { readonly state: 'backoff'; readonly untilMs: number }
-  /** An earlier record with the same key is not complete. */
+  /** An earlier record with the same key has not been completed yet. */
   | { readonly state: 'blocked'; readonly byOffset: number }
   /** The record is being written to the dead-letter topic. `problem` says why that has not succeeded yet. */
   | { readonly state: 'archiving'; readonly problem: string | undefined }

@@ -35,7 +35,7 @@ export interface ShareFetchOptions {
   readonly onGone: (task: () => void) => () => void
 }
 
-/** The time allowed to load partitions and to skip over waiting records, even if the fetch has no wait time. */
+/** The time allowed for loading partitions and skipping delayed records, even if the fetch has no wait time. */
 const LOAD_MS = 500
 
 /** The fetch part of a ShareFetch. It acquires records from the session's partitions, and waits if there are none. */
@@ -180,7 +180,7 @@ export class ShareFetch implements Waiter {
     if (delivered.acquired.length > 0) this.#delivered.set(partition, delivered)
   }
 
-  /** Waits for records. Only yields to the event loop if there is more to scan, such as scheduled records. */
+  /** Waits for records. If there is more to scan, such as scheduled records, it merely yields to the event loop. */
   #wait(untilMs: number): Promise<void> {
     const { clock, scheduler } = this.#options.ports
     const partitions = [...this.#entries.keys()]
@@ -224,7 +224,7 @@ export class ShareFetch implements Waiter {
   }
 }
 
-/** Returns the memory for the next read. `bytes` is the amount read so far. Never waits if the fetch has records. */
+/** Returns the memory for the next read. `bytes` is the amount read so far. Waits only if the fetch is still empty. */
 function capacityAfter(room: FetchMemory, bytes: number): FetchMemory {
   return {
     tryTake: (atLeastBytes, wantedBytes) => room.tryTake(atLeastBytes, wantedBytes),

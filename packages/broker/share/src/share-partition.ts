@@ -43,9 +43,9 @@ export interface TakeOptions {
   readonly isWanted: () => boolean
 }
 
-/** How long a partition stays loaded after its last session ends, in case a worker restarts. */
+/** How long a partition stays loaded after its last session ends. The delay allows for a worker restart. */
 const IDLE_MS = 300_000
-/** The bounds for the size of a read. Within them, a read is sized for roughly the requested number of records. */
+/** The minimum and maximum size of a read. Within these limits, a read covers roughly the requested record count. */
 const READ_BYTES = { min: 64 * 1024, max: 1024 * 1024 }
 
 const notLeader = (errorMessage: string): Refusal => ({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage })
@@ -55,7 +55,7 @@ const stillLoading: Refusal = {
   errorMessage: "The partition leader is still loading the group's locks. Try again"
 }
 
-/** The error that a fetch gets for each kind of fencing. Undefined means that the fetch reloads the state instead. */
+/** The error that a fetch gets for each kind of fencing. If it is undefined, the fetch reloads the state instead. */
 const FETCH_REFUSALS: Readonly<Record<Fencing, Refusal | undefined>> = {
   'other-leader': notLeader('This broker no longer leads the partition'),
   'state-replaced': undefined,
@@ -77,7 +77,7 @@ export class SharePartition implements LogWatcher {
   readonly waiters = new Set<Waiter>()
   /** Undefined until the state is loaded. */
   state: ShareState | undefined
-  /** Set once the partition is closed. Holds the error to return to fetches. */
+  /** Set once the partition is closed. Holds the error that later fetches get. */
   closed: { readonly refusal: Refusal | undefined } | undefined
   readonly #options: SharePartitionOptions
   readonly #backoffs: Backoff
@@ -145,7 +145,7 @@ export class SharePartition implements LogWatcher {
 
   // --- sessions
 
-  /** Confirms the state with the coordinator, because the group's offsets may have been altered while it was empty. */
+  /** Rechecks the state with the coordinator, because the offsets may have been altered while the group was empty. */
   join(): void {
     this.#sessions++
     this.#idleTimer?.cancel()

@@ -33,7 +33,7 @@ export interface PartitionResponse extends TopicPartition {
   fetchRefusal?: Refusal
   /** The leader epoch in which this broker started serving the group. */
   leaderEpoch?: LeaderEpoch | undefined
-  /** Runs of complete batches. */
+  /** Each buffer holds a sequence of complete batches. */
   batches?: readonly Buffer[]
   acquired?: readonly AcquiredRange[]
 }
@@ -46,7 +46,7 @@ export type ShareResponse = Result<
 
 /** As in Kafka, this is the length of a uuid with dashes. */
 const MEMBER_ID_LENGTH_MAX = 36
-/** The maximum number of unknown partitions in a session. A few are allowed because the broker's metadata may lag. */
+/** The maximum number of unknown partitions in a session. Some are allowed because the broker's metadata may lag. */
 const UNKNOWN_PARTITIONS_MAX = 1000
 
 export async function acknowledge(manager: SharePartitionManager, request: AcknowledgeRequest): Promise<ShareResponse> {

@@ -18,7 +18,7 @@ export interface SessionPartition extends TopicPartition {
 
 export type OpenPartition = (key: SharePartitionKey) => Result<SharePartition, Refusal>
 
-/** Tracks the partitions that a member fetches from this broker or has locked records in (KIP-932). */
+/** Tracks the partitions on this broker from which a member fetches or in which it holds locks (KIP-932). */
 export class ShareSession {
   readonly groupId: string
   readonly holder: Holder

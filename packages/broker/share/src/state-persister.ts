@@ -17,7 +17,7 @@ import type { ShareState } from './core/share-state.ts'
 import type { Backoff } from './backoff.ts'
 import type { SharePorts } from './ports.ts'
 
-/** Why this leader must stop using the state. */
+/** The reason why this leader must stop using the state. */
 export type Fencing = 'other-leader' | 'state-replaced' | 'no-state'
 
 const FENCINGS = new Map<number, Fencing>([
@@ -102,7 +102,7 @@ export class StatePersister {
   }
 
   /**
-   * Removes the state of lost records. Otherwise new records at the same offsets would count as complete. Returns
+   * Removes the state of lost records. Otherwise, new records at the same offsets would count as complete. Returns
    * undefined if the persister is closed or fenced.
    */
   async #withoutLostRecords(saved: SavedState, previous: StateSummary): Promise<SavedState | undefined> {
@@ -149,7 +149,7 @@ export class StatePersister {
       const entry = { topicId: key.topicId, partition: key.partition, timestamp, currentLeaderEpoch: NO_EPOCH }
       const { errorCode, offset } = await ports.replicas.listOffset(entry, { readCommitted: readsCommitted(rules) })
       if (errorCode === ErrorCode.NONE && offset >= 0) return offset
-      // No record has such a recent timestamp, so start at the end of the log.
+      // No record has a timestamp this recent, so start at the end of the log.
       if (errorCode === ErrorCode.NONE) timestamp = OffsetSpec.latest
       else if (!(await backoffs.after(failures))) return undefined
     }

@@ -26,7 +26,7 @@ export class ConditionRefusedError extends BucketError {
   }
 }
 
-/** How much later an upload can still reach the bucket, after it appeared to fail or its leader was replaced. */
+/** The longest time in which an upload can still reach the bucket after it seemed to fail or its leader changed. */
 export const LATE_UPLOAD_MS = 15 * 60_000
 
 export interface ObjectBody {
@@ -61,7 +61,7 @@ export interface Bucket {
     options?: { readonly ifAbsent?: boolean; readonly signal?: AbortSignal }
   ): Promise<void>
   get(key: string, range?: ObjectRange): Promise<Buffer>
-  /** Returns one page of keys with the prefix, in order, starting after the key `after`. */
+  /** Returns one sorted page of the keys that have the prefix. The page starts after the key `after`. */
   list(
     prefix: string,
     after?: string

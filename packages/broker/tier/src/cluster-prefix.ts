@@ -3,7 +3,7 @@ import { type Bucket, BucketError } from './bucket.ts'
 import { type BucketLocation, claimPrefix, directoryOf, type Marker, readMarker, writeMarker } from './marker.ts'
 import { rootedBucket } from './rooted-bucket.ts'
 
-/** How often the marker is re-read. If a cluster returns after a takeover, it must soon stop deleting objects. */
+/** How often the marker is re-read. A cluster that comes back after a takeover must soon stop deleting objects. */
 const MARKER_TTL_MS = 60_000
 
 export interface ClusterPrefixOptions extends BucketLocation {
@@ -14,7 +14,7 @@ export interface ClusterPrefixOptions extends BucketLocation {
 
 /** The cluster's configured bucket prefix. Tracks whether this cluster owns it. */
 export class ClusterPrefix {
-  /** The cluster's part of the bucket. Calls fail whenever `claim` would fail. */
+  /** The cluster's part of the bucket. Its methods fail whenever `claim` would fail. */
   readonly bucket: Bucket
   readonly #options: ClusterPrefixOptions
   #known: { readonly root: string; readonly untilMs: number } | undefined
@@ -25,7 +25,7 @@ export class ClusterPrefix {
     this.bucket = rootedBucket(options.bucket, async () => this.#directory(await this.claim()))
   }
 
-  /** Claims an unowned prefix and returns the root. Rejects if the bucket fails or another cluster owns the prefix. */
+  /** Claims the prefix if it has no owner, and returns the root. Rejects on a bucket error or a different owner. */
   claim(): Promise<string> {
     const known = this.#known
     if (known !== undefined && this.#options.clock.monotonicMs() < known.untilMs) return Promise.resolve(known.root)

@@ -3,7 +3,7 @@ import { bodyOf, type Bucket, BucketError, ConditionRefusedError } from './bucke
 /** How a store handles `If-None-Match: *` when the object exists. */
 export type ConditionalWrites = 'supported' | 'refused' | 'ignored'
 
-/** Tests conditional writes on a scratch object, then deletes the object. Rejects if the bucket fails. */
+/** Tests conditional writes on a scratch object and then deletes it. Rejects if a request to the bucket fails. */
 export async function probeConditionalWrites(bucket: Bucket, key: string): Promise<ConditionalWrites> {
   const body = bodyOf(Buffer.from('probe\n'))
   await bucket.put(key, body)

@@ -74,7 +74,7 @@ export async function skipDeleted(expiring: Expiring): Promise<void> {
   if (Number(noted?.toString()) >= next) await raiseStart(expiring, Offset(next))
 }
 
-/** A discarded history may have recorded a higher start offset, which would make a restore skip records. */
+/** A discarded history may have recorded a higher start offset. A restore would then skip records. */
 export async function correctStartNote({ services, log, signal }: Expiring): Promise<void> {
   const { bucket } = services.ports
   const noted = await getIfExists(bucket, startKey(log.identity))

@@ -26,7 +26,7 @@ export class Histories {
     return withOwnTerms(image, inheritedHistoryOf(image, topicId))
   }
 
-  /** Resolves when the bucket has the topic's history up to the current term. */
+  /** Resolves once the topic's history in the bucket includes the current term. */
   note(topicId: TopicId): Promise<void> {
     const term = currentTermOf(this.#ports.image)
     if (term === undefined) return Promise.resolve()

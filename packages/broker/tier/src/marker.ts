@@ -1,10 +1,10 @@
 import { bodyOf, type Bucket, BucketError, ConditionRefusedError, getIfExists } from './bucket.ts'
 
-/** Identifies the cluster that owns a prefix. Two clusters with one prefix would delete each other's objects. */
+/** Identifies the cluster that owns a prefix. Two clusters sharing a prefix would delete each other's objects. */
 export interface Marker {
-  /** The id of the cluster that may write and delete under the prefix. */
+  /** The id of the cluster that is allowed to write and delete objects under the prefix. */
   readonly owner: string
-  /** The directory that holds the objects. It is named after the id of its first owner, even after a takeover. */
+  /** The directory that holds the objects. It is named after its first owner's id and keeps that name on takeover. */
   readonly root: string
 }
 
@@ -42,7 +42,7 @@ export async function claimPrefix(place: BucketLocation, wanted: Marker): Promis
     if (error instanceof ConditionRefusedError) await writeMarker(place, wanted)
     else if (!(error instanceof BucketError) || error.fault !== 'exists') throw error
   }
-  // Read the marker back even after a successful write, because some stores ignore the condition and overwrite it.
+  // Read the marker back even if the write succeeded, because some stores ignore the condition and overwrite objects.
   const winner = await readMarker(place)
   if (winner !== undefined) return winner
   throw new BucketError('unavailable', `the object ${markerKey(place.prefix)} is being written by another process`)

@@ -21,7 +21,7 @@ const percent = (name: string, help: string): MetricDefinition => ({
   labels: ['topic', 'partition']
 })
 
-/** Partition leaders report these metrics. Metrics that Kafka also has follow the usual JMX exporter naming. */
+/** The metrics that partition leaders report. Those that also exist in Kafka use the usual JMX exporter names. */
 export const tierMetrics = defineMetrics({
   copyBytes: counter('remotecopybytes', 'Bytes of records that were uploaded to the bucket.'),
   copyRequests: counter('remotecopyrequests', 'Uploads started.'),

@@ -20,7 +20,7 @@ export class RateLimit {
     this.#stepBytes = Math.max(STEP_BYTES_MIN, Math.floor((bytes * STEP_MS) / 1000))
   }
 
-  /** The maximum number of bytes that a transfer should take in one step. */
+  /** The maximum number of bytes that a transfer should request in one step. */
   get stepBytes(): number {
     return this.#stepBytes
   }

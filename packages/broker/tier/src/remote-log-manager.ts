@@ -14,7 +14,7 @@ const WARNING_PAUSE_MS = 60_000
 export class RemoteLogManager {
   readonly remains: Remains
   readonly #services: TierServices
-  /** All logs that this broker leads, because tiering can be enabled for a topic at any time. */
+  /** Contains all logs that this broker leads, because tiering can be enabled for a topic at any time. */
   readonly #led = new Map<PartitionLog, TieredPartition | undefined>()
   #timer: Timer | undefined
   #warnedMs: number | undefined

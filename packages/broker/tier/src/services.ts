@@ -8,9 +8,9 @@ import { ChunkCache } from './read/chunk-cache.ts'
 import { Footers } from './read/footers.ts'
 
 const UPLOADS_MAX = 4
-/** The maximum number of partitions that list or delete objects concurrently. */
+/** The maximum number of partitions for which objects are listed or deleted concurrently. */
 const MAINTENANCE_TASKS_MAX = 8
-/** Limits concurrent list requests. A reader may trigger listings for all of its partitions at once. */
+/** Limits concurrent listing requests. A reader may trigger listings for all of its partitions at once. */
 const LISTS_MAX = 8
 
 export class TierServices {
@@ -19,7 +19,7 @@ export class TierServices {
   readonly footers: Footers
   readonly chunks: ChunkCache
   readonly histories: Histories
-  /** Reads that bypass the cache. */
+  /** Used for reads that bypass the cache. */
   readonly ranges: Pick<Bucket, 'get'>
   readonly lists: Pick<Bucket, 'list'>
   readonly uploads = new Semaphore(UPLOADS_MAX)

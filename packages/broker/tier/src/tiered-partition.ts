@@ -130,7 +130,8 @@ export class TieredPartition {
       if (this.#isDue) {
         mayUpload = (await this.#attempt('list', () => maintenance.run(() => this.#catchUp()))) === true
         if (mayUpload) await this.#attempt('delete', () => maintenance.run(() => this.#expire()))
-        // Do not clear the flag earlier. Otherwise, a round that outlasts its interval would leave no time for uploads.
+        // Do not clear the flag earlier. Otherwise, a round that runs longer than its interval would starve the
+        // uploads.
         this.#isDue = false
       } else mayUpload = (await this.#attempt('upload', () => uploads.run(() => this.#uploadNext()))) === true
     }
@@ -157,7 +158,7 @@ export class TieredPartition {
     this.#onProblem(problem)
   }
 
-  /** Returns whether the log has records. Nothing is deleted or uploaded until the bucket is listed (kafka#22661). */
+  /** Returns whether the log has records. Deletions and uploads wait until the bucket has been listed (kafka#22661). */
   async #catchUp(): Promise<boolean> {
     const { log } = this
     const catalog = this.#catalog
@@ -181,7 +182,7 @@ export class TieredPartition {
     this.#reportEnd()
   }
 
-  /** After this call, replicas may delete local segments that are in the bucket. */
+  /** After this call, replicas may delete the local segments that have been uploaded. */
   #reportEnd(): void {
     if (!this.#isOver) this.log.tier.setTierEndOffset(Offset(Math.min(this.#catalog.endOffset, this.log.highWatermark)))
   }

@@ -108,7 +108,7 @@ test('a deletion that takes longer than a round does not block uploads', async (
 })
 
 describe('after an unclean election', () => {
-  /** Both leaders have offsets 0 and 1 from epoch 0. The first leader has uploaded offsets up to 3 as one object. */
+  /** Both leaders have offsets 0 and 1 from epoch 0. The first leader has uploaded an object that ends at offset 3. */
   async function twoHistories(firstEpoch: number, config = {}) {
     const first = await TieredLeader.start({ config: { 'segment.bytes': 4 * BYTES } })
     await first.write(2)

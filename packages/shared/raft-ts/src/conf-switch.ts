@@ -9,7 +9,7 @@ import { becomeFollower } from './roles.ts'
 import { askToCampaign, endTransfer } from './transfer.ts'
 import { type ConfState, type Entry, type NodeId, noNode, type SnapshotMeta } from './types.ts'
 
-/** Returns the membership after a committed change. If the change is invalid, the log belongs to another group. */
+/** Returns the membership after a committed change. An invalid change means that the log belongs to another group. */
 export function confAfter(conf: ConfState, { index, data }: Pick<Entry, 'index' | 'data'>): ConfState {
   return applied(conf, { index, change: decodeConfChange(data) })
 }
@@ -87,7 +87,7 @@ function stepDownAfterRemoval(core: Core, leader: LeaderState): void {
   becomeFollower(core, core.term, noNode)
 }
 
-/** Once the leader has applied an auto-leave joint change, it proposes leaving the joint configuration. */
+/** After applying a joint configuration with `autoLeave` set, the leader proposes to leave it. */
 export function maybeLeaveJoint(core: Core): void {
   if (core.state.role === 'leader' && isJoint(core.conf) && core.conf.autoLeave) proposeConfChange(core, leaveJoint)
 }

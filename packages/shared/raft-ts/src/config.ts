@@ -48,7 +48,6 @@ export interface RaftConfig {
   readonly pendingReadsMax?: number
 }
 
-/** A configuration with every default filled in. */
 export type ResolvedConfig = Required<Omit<RaftConfig, 'log' | 'applied'>>
 
 /** Fills in the defaults. Throws an Error if a value is unusable. */

@@ -12,7 +12,7 @@ interface FollowerState {
   readonly role: 'follower'
 }
 
-/** A candidate counts votes, either in a pre-vote (`preCandidate`) or in a real election. */
+/** The state of a member that is collecting votes in a pre-vote (`preCandidate`) or in a real election. */
 interface CandidateState {
   readonly role: 'preCandidate' | 'candidate'
   readonly votes: Map<NodeId, boolean>
@@ -63,7 +63,7 @@ export interface Core {
   appliedConf: ConfState
   /** The membership changes that have been handed to the driver to be applied, in order. */
   readonly confChanges: { readonly index: number; readonly change: ConfChange }[]
-  /** The term in which the leader asked this member to campaign. Set while the campaign awaits membership changes. */
+  /** The term in which the leader asked this member to campaign. Set while membership changes delay the campaign. */
   askedToCampaignIn: number
   /** Ticks since the last leader contact or campaign start. A leader counts ticks since its last quorum check. */
   electionElapsed: number

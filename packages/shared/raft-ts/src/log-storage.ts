@@ -23,8 +23,8 @@ export interface LogStorage {
   /** The term at `index`. The index may be firstIndex() - 1. Undefined if the entry is compacted or does not exist. */
   term(index: number): number | undefined
   /**
-   * Returns the entries from `from` up to but excluding `to`. Their `totalBytes` is limited to `bytesMax`, but at least
-   * one entry is always returned. The caller stays within firstIndex() .. lastIndex() + 1.
+   * Returns the entries from `from` (inclusive) to `to` (exclusive). Their `totalBytes` is limited to `bytesMax`, but
+   * at least one entry is always returned. The range must be within firstIndex() .. lastIndex() + 1.
    */
   entries(from: number, to: number, bytesMax: number): readonly Entry[]
   /** Returns the latest snapshot. If none is ready, returns undefined, and the core retries later. */

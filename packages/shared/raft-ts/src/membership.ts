@@ -15,7 +15,7 @@ export function isVoter(conf: ConfState, id: NodeId): boolean {
   return conf.voters.includes(id) || conf.votersOutgoing.includes(id)
 }
 
-/** All voters of both halves. */
+/** Returns the voters of both halves of a joint configuration. */
 export function votersOf(conf: ConfState): readonly NodeId[] {
   return isJoint(conf) ? sorted([...conf.voters, ...conf.votersOutgoing]) : conf.voters
 }

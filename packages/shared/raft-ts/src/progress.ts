@@ -7,7 +7,7 @@ export interface FlowLimits {
 }
 
 /**
- * A leader's view of a member, and how it replicates to it:
+ * The leader's view of a member. The mode determines how the leader replicates to the member:
  * - `probe`: the point where the logs diverge is unknown, so one append is sent at a time until one is accepted.
  * - `replicate`: appends are pipelined without waiting for responses, within the limits.
  * - `snapshot`: nothing is sent until the snapshot is reported or acknowledged.
@@ -23,7 +23,7 @@ export class Progress {
   pendingSnapshot = 0
   /** If true, no appends are sent until the member responds to an append or a heartbeat. */
   paused = false
-  /** True if the member has responded since the last quorum check. New members start as active, as a grace period. */
+  /** True if the member has responded since the last quorum check. It starts as true to give new members time. */
   active = true
   ticksSinceHeard = 0
   /** The latest read round that the member has acknowledged. */
@@ -115,8 +115,8 @@ export class Progress {
   }
 
   /**
-   * Records that the member rejected an append that followed index `refused`. Its log may match up to `hint`. Returns
-   * false for a stale response to an older append.
+   * Records that the member rejected an append whose previous index was `refused`. Its log may match up to `hint`.
+   * Returns false for a stale response to an older append.
    */
   rejected(refused: number, hint: number): boolean {
     if (refused === this.match && refused > 0 && this.state !== 'snapshot')

@@ -53,7 +53,7 @@ export function propose(core: Core, data: readonly Uint8Array[]): ProposeResult 
   return proposed
 }
 
-/** Appends a membership change, unless another might be in progress. The size limits do not apply. */
+/** Appends a membership change, unless another change might be in progress. The size limits do not apply. */
 export function proposeConfChange(core: Core, change: ConfChange): ProposeResult {
   const leader = writableLeader(core)
   if (typeof leader === 'string') return dropped(core, leader)

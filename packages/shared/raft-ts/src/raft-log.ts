@@ -160,7 +160,7 @@ export class RaftLog {
     return this.handedOut < this.applicableTo() && this.applying.bytes < bytesMax
   }
 
-  /** Returns the next committed, locally durable entries (B5). Returns none while `bytesMax` bytes are unapplied. */
+  /** Returns the next committed, locally durable entries (B5), unless `bytesMax` bytes are still unapplied. */
   handOut(bytesMax: number): readonly Entry[] {
     if (!this.hasCommitted(bytesMax)) return []
     const entries = this.slice(this.handedOut + 1, this.applicableTo() + 1, bytesMax - this.applying.bytes)

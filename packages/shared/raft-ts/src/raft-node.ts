@@ -28,8 +28,7 @@ import {
 
 /**
  * One member of a Raft group, implemented as a state machine without I/O. Feed it ticks, messages and requests. After
- * each input, take the Ready and process it. All methods are synchronous. They must not be called from within each
- * other.
+ * each input, take the Ready and process it. All methods are synchronous. None of them is reentrant.
  */
 export class RaftNode {
   private readonly core: Core
@@ -41,7 +40,7 @@ export class RaftNode {
     this.reported = { number: 0, hardState: hardStateOf(this.core), softState: softStateOf(this.core) }
   }
 
-  /** Advances the time by one tick. */
+  /** Advances the clock by one tick. */
   tick(): void {
     tickReads(this.core)
     if (this.core.state.role === 'leader') tickLeader(this.core, this.core.state)
@@ -83,9 +82,9 @@ export class RaftNode {
   }
 
   /**
-   * Sets whether this member grants votes and campaigns. Everything else is unaffected. For a member that lost its disk
-   * and was added again (`RaftConfig.voting`), enable voting once it has applied its own addition. A leader or
-   * candidate becomes a follower when voting is disabled.
+   * Sets whether this member may grant votes and start campaigns. Everything else is unaffected. If a member lost its
+   * disk and was added again (`RaftConfig.voting`), enable voting once it has applied the entry that added it. A leader
+   * or candidate becomes a follower when voting is disabled.
    */
   setVoting(voting: boolean): void {
     setVoting(this.core, voting)
@@ -143,12 +142,12 @@ export class RaftNode {
     return hasReady(this.core, this.reported)
   }
 
-  /** Returns the pending work. The node assumes that the driver has started on it. */
+  /** Returns the pending work. The node assumes that the driver has started processing it. */
   takeReady(): Ready {
     return takeReady(this.core, this.reported)
   }
 
-  /** Reports that a Ready and all earlier ones are durable. Their snapshots must have replaced the state machine. */
+  /** Reports that a Ready and all earlier ones are durable. Their snapshots must already be installed. */
   persisted({ ready }: Persisted): void {
     const taken = this.reported.number
     invariant(ready <= taken, 'a Ready was persisted before it was taken', { ready, taken })
@@ -171,7 +170,7 @@ export class RaftNode {
     campaignIfAsked(this.core)
   }
 
-  /** Returns the membership as of the applied index. Store it in a snapshot that is taken at that index. */
+  /** Returns the membership as of the applied index. A snapshot taken at that index should include it. */
   confState(): ConfState {
     return this.core.appliedConf
   }

@@ -1,12 +1,12 @@
 /** All byte limits add this overhead to each entry, so that they also bound the number of empty entries. */
 const ENTRY_OVERHEAD_BYTES = 16
 
-/** Returns the size of an entry, as it counts against the limits. */
+/** Returns the number of bytes that an entry counts against the limits. */
 export function entryBytes(entry: { readonly data: Uint8Array }): number {
   return entry.data.byteLength + ENTRY_OVERHEAD_BYTES
 }
 
-/** Returns the total size of the entries, as it counts against the limits. */
+/** Returns the total number of bytes that the entries count against the limits. */
 export function totalBytes(entries: readonly { readonly data: Uint8Array }[]): number {
   let bytes = 0
   for (const entry of entries) bytes += entryBytes(entry)

@@ -63,7 +63,7 @@ export class SnapshotAssembler {
     return whole(assembly)
   }
 
-  /** Whether chunks from `from` are still missing. False after `add` has aborted the attempt. */
+  /** Whether more chunks are expected from the sender `from`. Returns false if `add` has aborted the attempt. */
   isUnderWay(from: NodeId): boolean {
     return this.assemblies.has(from)
   }
@@ -81,7 +81,7 @@ function continues({ message, size, received }: Assembly, chunk: SnapshotChunk):
     snapshot.index === message.snapshot.index &&
     chunk.offset === received &&
     chunk.size === size &&
-    // Reject empty chunks, because they make no progress and the size limit would never stop them.
+    // Reject empty chunks. They make no progress, so the size limit would never stop an endless series of them.
     (chunk.data.byteLength > 0 || size === 0) &&
     received + chunk.data.byteLength <= size
   )

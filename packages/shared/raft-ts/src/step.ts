@@ -97,7 +97,7 @@ function stepFollower(core: Core, message: RaftMessage): void {
   }
 }
 
-/** This term has a leader, so any campaign in this term has failed. */
+/** This term already has a leader, so any campaign in it has failed. */
 function hearLeader(core: Core, { term, from }: RaftMessage): void {
   if (core.state.role !== 'follower' || core.leaderId !== from) becomeFollower(core, term, from)
   else core.electionElapsed = 0

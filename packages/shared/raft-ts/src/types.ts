@@ -1,7 +1,7 @@
 /** The id of a group member, a non-negative integer. */
 export type NodeId = number
 
-/** Means "no member" wherever a NodeId is expected, such as an unknown leader or no vote. */
+/** A NodeId that means "no member". It stands for an unknown leader or the absence of a vote, for example. */
 export const noNode = -1
 
 /**
@@ -24,7 +24,7 @@ export interface Entry {
  */
 export interface HardState {
   readonly term: number
-  /** The member that this member voted for in `term`, or `noNode`. */
+  /** The candidate that this member voted for in `term`, or `noNode`. */
   readonly vote: NodeId
   readonly commit: number
 }
@@ -39,7 +39,7 @@ export interface ConfState {
   readonly learners: readonly NodeId[]
   /** Outgoing voters that become learners when the joint configuration ends. */
   readonly learnersNext: readonly NodeId[]
-  /** If true, the leader automatically exits the joint configuration as soon as it has applied it. */
+  /** If true, the leader exits the joint configuration automatically as soon as that configuration is applied. */
   readonly autoLeave: boolean
 }
 

@@ -2,7 +2,7 @@ import type { NodeId } from './types.ts'
 
 export interface Write {
   readonly ready: number
-  /** The index of the write's last valid entry, or 0 if none. It decreases when later entries overwrite the write. */
+  /** The index of the last valid entry in the write, or 0 if there is none. It decreases if entries are overwritten. */
   stableTo: number
   /** Index of the snapshot that the write installs, or 0 if there is none. */
   readonly snapshotIndex: number

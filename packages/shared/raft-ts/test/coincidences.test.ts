@@ -11,7 +11,7 @@ const config = (index: number, term: number, change: ConfChange): Entry => ({
   data: encodeConfChange(change)
 })
 
-/** A leader of term 2 whose first entry is committed. */
+/** Creates a leader in term 2 whose first entry is committed. */
 function leader(options: ConstructorParameters<typeof LoneMember>[0] = {}): LoneMember {
   const member = new LoneMember(options)
   member.lead(options.voters?.filter((id) => id !== 1) ?? [2, 3])

@@ -182,7 +182,7 @@ function runOnMember(
 interface Schedules {
   readonly members: number
   readonly events: fc.WeightedArbitrary<Event>[]
-  /** Collects the situations that the schedules reach while faults are still being injected. */
+  /** Collects the situations that occur while faults are still being injected. */
   readonly seen: Set<Sight>
 }
 

@@ -45,7 +45,7 @@ describe('the replicated map example on LevelDB and TCP', () => {
     members.delete(id)
   }
 
-  /** Resolves when all running members follow the same leader. Leaders listed in `not` do not count. */
+  /** Resolves when all running members follow the same leader. Leaders listed in `not` are ignored. */
   async function leader(not: readonly number[] = []): Promise<ExampleMember> {
     const leaders = await Promise.all([...members.values()].map((member) => member.follows((id) => !not.includes(id))))
     const led = members.get(leaders[0] ?? 0)

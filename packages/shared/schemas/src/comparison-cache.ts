@@ -19,7 +19,7 @@ export class ComparisonCache {
     this.#findings.set(key, [])
     const findings = [...new Set(compare())].slice(0, FINDINGS_MAX)
     if (findings.length > 0) {
-      // Any pair that passed since then may have depended on the assumption that this pair is compatible.
+      // A pair that passed in the meantime may have relied on the assumption that this pair is compatible.
       for (const assumed of this.#assumed.splice(start)) this.#findings.delete(assumed)
       this.#findings.set(key, findings)
     }

@@ -6,7 +6,7 @@ const FLOAT_DIGITS_MAX = 9
 /** The maximum number of digits that `toExponential` supports. */
 const DIGITS_MAX = 100
 
-/** Returns the shortest number that maps to the same 32-bit float, such as 0.1 instead of 0.10000000149011612. */
+/** Returns the shortest decimal that maps to the same 32-bit float, such as 0.1 instead of 0.10000000149011612. */
 export function shortestFloat(value: number): number {
   for (let digits = 1; digits <= FLOAT_DIGITS_MAX; digits++) {
     const short = Number(value.toPrecision(digits))
@@ -38,7 +38,7 @@ export function exactFloat(kind: FloatKind, text: string): number | undefined {
   return isShortest || isRounded(typed, stored) ? stored : undefined
 }
 
-/** Programming languages round ties differently, so both neighboring values are accepted. */
+/** Programming languages break rounding ties differently, so both neighboring values are accepted. */
 function isRounded(typed: DecimalNumber, value: number): boolean {
   const exact = parseDecimal(value.toExponential(DIGITS_MAX))!
   const scale = -Math.min(typed.exponent, exact.exponent)

@@ -1,13 +1,13 @@
 import type { Budget } from './refusal.ts'
 import type { CompatibilityPolicy, DecodeOptions, EncodeOptions, Payload, SchemaFormat, SchemaSource } from './types.ts'
 
-/** Limits the output, because a few payload bytes can expand to any amount of JSON. */
+/** The output is limited, because a few bytes of payload can expand to any amount of JSON. */
 export const JSON_LENGTH_MAX = 16 << 20
 export const TOO_MUCH_JSON = 'The data is larger than 16 MiB as JSON.'
 
 /** Avro, JSON Schema and Protobuf implement this interface. All functions throw a `Refusal` for invalid input. */
 export interface Language<Schema> {
-  /** Without `strict`, a schema is rejected only if it is unreadable. */
+  /** Unless `strict` is set, a schema is rejected only if it cannot be parsed. */
   parse(source: SchemaSource, strict: boolean): Schema
   describe(schema: Schema, normalize: boolean): Description
   /** Returns undefined if the language does not support the format. */
@@ -36,7 +36,7 @@ export interface Comparison {
 }
 
 export interface Finding {
-  /** The code that other registries use for this kind of change. It is included because users search for it. */
+  /** The code that other registries use for this kind of change. Users often search for these codes. */
   readonly code: string
   /** Describes the difference and how to fix it. */
   readonly text: string

@@ -41,7 +41,7 @@ export type Outcome<Value> = Result<Value, SchemaFault>
 
 export interface InspectOptions {
   readonly normalize?: boolean
-  /** True if a registry has already accepted the schema. Such a schema is rejected only if it is unreadable. */
+  /** True if a registry has already accepted the schema. It is then rejected only if it cannot be parsed. */
   readonly stored?: boolean
 }
 
@@ -99,14 +99,14 @@ export interface DecodedPayload {
   readonly text: string
   /** Protobuf only: the full name of the message, or undefined for the first message in the schema. */
   readonly message: string | undefined
-  /** Whether encoding the text gives the original bytes. It might not, for example if map entries are reordered. */
+  /** Whether encoding the text reproduces the original bytes. Reordered map entries can prevent that, for example. */
   readonly isReversible: boolean
 }
 
 export interface EncodeOptions {
   /** Protobuf only: the message name. Defaults to the first message. */
   readonly message?: string | undefined
-  /** True if the API uses Avro's JSON encoding, where a string of one or two digits holds a decimal's raw bytes. */
+  /** True if the API uses Avro's JSON encoding. There, a string of one or two digits holds a decimal's raw bytes. */
   readonly isStandardJson?: boolean | undefined
 }
 

@@ -7,7 +7,7 @@ const GUID_MAGIC = 1
 const GUID_END = 17
 /** The maximum number of message indexes. Real messages are never nested this deeply. */
 const INDEXES_MAX = 100
-/** Four varint bytes are enough for the message count of any schema. */
+/** A four-byte varint can hold the number of messages in any schema. */
 const VARINT_BYTES_MAX = 4
 
 /** A record can identify its schema in these headers instead of in a payload prefix. */

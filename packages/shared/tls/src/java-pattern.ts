@@ -1,4 +1,4 @@
-/** A Java regular expression, translated to RE2 syntax. The two match identically unless the text has line breaks. */
+/** A Java regular expression translated to RE2 syntax. Both behave identically unless the text has line breaks. */
 export interface TranslatedPattern {
   readonly source: string
   readonly groupNumbers: ReadonlyMap<string, number>

@@ -13,7 +13,7 @@ class World {
   readonly files = new Map<string, { content: Buffer; modifiedMs: number }>()
   readonly logged: string[] = []
   readonly values = new Map<string, number>()
-  /** A time at which all of the test's certificates are already valid. */
+  /** A time at which all of the test's certificates have become valid. */
   nowMs = Date.now() + 600_000
   scrape = (): void => {}
   unreadable = false

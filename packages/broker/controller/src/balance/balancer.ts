@@ -37,17 +37,16 @@ export interface BalancerOptions {
   readonly logger: Logger
 }
 
-/** The interval between log dir reports. */
 const REPORT_INTERVAL_MS = 300_000
 /** The maximum age of a report that is used for planning. */
 const REPORT_AGE_MAX_MS = 60_000
 const ROUND_INTERVAL_MS = 10_000
-/** The delay after a move ends. It ensures that moves that end close together trigger only one new round. */
+/** The delay between the end of a move and the next round. Moves that end close together then trigger one round. */
 const FOLLOW_UP_DELAY_MS = 200
 const MOVES_PER_PLAN = 100
 /** This number is small, because each leader change makes clients look up the new leader. */
 const LEADERS_PER_PLAN = 5
-/** The number of leader changes per request when a broker is leaving. As in a shutdown, they all happen at once. */
+/** The number of leader changes per request when a broker is leaving. As in a shutdown, all leaders move at once. */
 const LEADERS_AWAY_PER_PLAN = 1_000
 /** The length of one time slice when the balancer plans for many partitions. */
 const SLICE_MS = 3
@@ -115,7 +114,7 @@ export class Balancer {
       if (state !== 'leaving') continue
       for (const replica of await this.#runInSlices(unplaceable(cluster, broker))) {
         const { partition, reason } = replica
-        // Such a replica will move to a worse rack or host. Its move may be missing only because the plan is full.
+        // Such a replica will move to a worse rack or host. The plan may omit its move merely because the plan is full.
         const mayFollow = (reason.kind === 'racks' || reason.kind === 'hosts') && moves.length === MOVES_PER_PLAN
         if (mayFollow || planned.has(keyOf(partition))) continue
         const text = explainUnplaceable(replica)
@@ -178,7 +177,7 @@ export class Balancer {
     const mayBalance = this.#isEnabled && (await this.#obstacle()) === undefined
     const cluster = this.#cluster()
     const isAnyLeaving = [...cluster.brokers].some(({ state }) => state === 'leaving')
-    // A broker that stays down eventually counts as leaving, even if the metadata does not change.
+    // A broker that stays down is eventually treated as leaving the cluster, even if the metadata does not change.
     const isAnyAway = [...cluster.brokers].some(({ state }) => state === 'away')
     if ((!mayBalance && !isAnyLeaving) || movesBlocker(this.#options.active.core.state) !== undefined) {
       // The obstacle may clear without a metadata change.
@@ -317,7 +316,7 @@ export class Balancer {
   }
 }
 
-/** Finishing a move also shrinks the ISR, but the removed brokers are no longer replicas. */
+/** Finishing a move also shrinks the ISR, but in that case the removed brokers are no longer replicas. */
 const hasLostFollower = ({ before, after }: MetadataDelta['partitions'][number]): boolean =>
   before !== undefined && after.isr.length < before.isr.length && after.replicas.length === before.replicas.length
 

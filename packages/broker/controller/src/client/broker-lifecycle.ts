@@ -52,7 +52,7 @@ const permanentRejections: ReadonlySet<number> = new Set([
   ErrorCode.UNSUPPORTED_VERSION
 ])
 const REFUSED_RETRY_MS = 2_000
-/** The heartbeat interval while the broker waits to be unfenced or waits for permission to shut down. */
+/** The heartbeat interval while the broker is waiting to be unfenced or to be allowed to shut down. */
 const EAGER_INTERVAL_MS = 50
 
 /** Keeps this broker registered with the active controller. */

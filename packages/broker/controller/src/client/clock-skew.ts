@@ -1,4 +1,4 @@
-/** Any larger clock skew makes timestamps, retention and time lag misleading. */
+/** A clock skew above this threshold makes timestamps, retention and time lag misleading. */
 const WARN_THRESHOLD_MS = 2_000
 const WARN_INTERVAL_MS = 10 * 60_000
 
@@ -22,7 +22,7 @@ export class ClockSkew {
     this.#requestedMs ??= nowMs
   }
 
-  /** Returns the skew if it warrants a warning. A `controllerMs` of 0 means that the controller sent no time. */
+  /** Returns the skew if it is large enough for a warning. `controllerMs` is 0 if the controller sent no timestamp. */
   answered(times: {
     readonly nowMs: number
     readonly wallMs: number

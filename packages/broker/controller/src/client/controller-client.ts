@@ -39,7 +39,7 @@ export interface ControllerClientOptions {
   readonly linkTo: (controller: BrokerId) => ControllerLink | undefined
   /** Called when the active controller does not respond, since the quorum may need a new leader. */
   readonly suspectLeader: () => void
-  /** Returns the reason why no active controller can be elected, if known. */
+  /** Returns the reason why no active controller can be elected, or undefined if the reason is unknown. */
   readonly whyQuorumIsLost?: () => string | undefined
   readonly clock: Clock
   readonly random: Random
@@ -152,7 +152,7 @@ export class RetryingControllerClient implements ControllerClient {
     }
   }
 
-  /** Returns the response, or the reason why none arrived. Stops waiting if another node becomes the leader. */
+  /** Returns the response, or the reason why no response arrived. Stops waiting if another node becomes the leader. */
   async #requestOnce(
     controller: BrokerId,
     request: () => CallRequestInput,
@@ -180,7 +180,7 @@ export class RetryingControllerClient implements ControllerClient {
 
 interface RequestOptions extends Pick<ForwardOptions, 'onResent'> {
   readonly what: string
-  /** If there is no point in waiting for a controller, returns the reason. */
+  /** Returns a reason to give up if there is no point in waiting for a controller. */
   readonly abortReason?: (() => string | undefined) | undefined
   readonly timeoutMs: number
 }

@@ -1,6 +1,6 @@
 import type { BrokerId, Scheduler } from '@gregor/base'
 
-/** The leader of the quorum as known to this node. Callers can wait until it changes. */
+/** Tracks which node this node believes to be the quorum leader. Callers can wait for the leader to change. */
 export class LeaderTracker {
   readonly #scheduler: Scheduler
   readonly #current: () => BrokerId

@@ -11,7 +11,7 @@ import { canLead, type ControllerState } from './state.ts'
 import { partitionRules, topicRules, type TopicRules } from './topic-rules.ts'
 import { withdrawReplica } from './withdraw-replica.ts'
 
-/** A leader's request to change the ISR of its partitions, or a broker's request to withdraw its own replicas. */
+/** A leader uses this request to change the ISR. A broker also uses it to withdraw its own replicas. */
 export interface AlterPartitionRequest {
   readonly brokerId: BrokerId
   readonly brokerEpoch: BrokerEpoch
@@ -104,7 +104,7 @@ function alterOne(
     const [first = partition] = records.filter((record) => record.type === 'partition')
     return { outcome: responseOf(change, ErrorCode.NONE, first), records }
   }
-  // A leader that omits itself from the ISR has a failed disk. It resigns and is no longer eligible.
+  // If a leader omits itself from the ISR, its disk has failed. It resigns and is no longer eligible to lead.
   const changed = isr.includes(partition.leader) ? { isr } : { isr, wiped: partition.leader }
   const record = changePartition(partition, changed, partitionRules(state, partition, topicRule))
   const records = record === undefined ? [] : [record]
@@ -117,7 +117,7 @@ function done(change: IsrChange, record: PartitionRecord): OneOutcome {
 
 /** Runs the checks in the same order as Kafka's controller, so that leaders get the same error codes. */
 function epochProblem({ leaderEpoch, partitionEpoch }: IsrChange, partition: PartitionImage): number | undefined {
-  // The leader has newer metadata, so this controller must have been replaced.
+  // The partition leader has newer metadata, so this controller must have been replaced.
   if (leaderEpoch > partition.leaderEpoch || partitionEpoch > partition.partitionEpoch) return ErrorCode.NOT_CONTROLLER
   return leaderEpoch < partition.leaderEpoch ? ErrorCode.FENCED_LEADER_EPOCH : undefined
 }
@@ -137,7 +137,7 @@ function changeProblem(
   return isr.every((member) => isEligible(state, member)) ? ErrorCode.NONE : ErrorCode.INELIGIBLE_REPLICA
 }
 
-/** Only the incarnation that caught up may join, because a restarted broker may have lost records (KIP-903). */
+/** Only the incarnation that caught up may join the ISR. A restarted broker may have lost records (KIP-903). */
 function isEligible(state: ControllerState, { brokerId, brokerEpoch }: IsrChange['isr'][number]): boolean {
   const known = brokerEpoch < 0 || state.image.brokers.get(brokerId)?.epoch === brokerEpoch
   return known && canLead(state, brokerId)

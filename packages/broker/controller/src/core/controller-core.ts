@@ -16,7 +16,7 @@ import { electMissingLeaders, repairPartitions } from './repair.ts'
 import type { ControllerState, OperationContext } from './state.ts'
 import { beginTerm } from './tier/tier-changes.ts'
 
-/** A longer gap between ticks means that this process was paused. Heartbeats missed during a pause are ignored. */
+/** A gap between ticks that exceeds this means that the process was paused. Heartbeats missed then are ignored. */
 const TICK_GAP_MAX_MS = 1_000
 
 /**
@@ -32,10 +32,10 @@ export class ControllerCore {
   readonly #endedPlacements = new EndedPlacements()
   #lastTickMs: number
   #leadersMissing = false
-  /** Reassignments may be able to complete after a config change, an election or a controller failover. */
+  /** A config change, an election or a controller failover may allow reassignments to complete. */
   #movesDue = true
 
-  /** Takes ownership of `image`, which must be current up to this term's first entry. `memberFeatures` may change. */
+  /** Takes ownership of `image`, which must include this term's first entry. `memberFeatures` may change later. */
   constructor(
     image: MetadataStore,
     config: BrokerConfig,

@@ -62,7 +62,7 @@ export function raiseFeature(
   return refusal(ErrorCode.UNSUPPORTED_VERSION, `${node} ${problem}. ${remedy}`)
 }
 
-/** Returns the first node that does not support a level. Brokers that are down count too, since they may return. */
+/** Returns the first node that does not support a level. Offline brokers are included, since they may come back. */
 export function findBlocker(
   { image, memberFeatures }: ControllerState,
   feature: Feature,

@@ -9,7 +9,7 @@ import type { BrokerRegistration, ConfigRecord, MetadataStore, PartitionImage } 
 const RESOURCE_TYPE = 1_021
 const key = 'partitions'
 
-/** A replica on the former storage. It stays valid until another broker takes over and the leader epoch changes. */
+/** A replica on the former storage. It is valid until another broker becomes the leader in a new leader epoch. */
 interface FormerReplica {
   readonly leaderEpoch: number
   /** True if this was an eligible leader replica (KIP-966). False if it was the last known leader. */
@@ -27,7 +27,7 @@ function record(resourceName: string, replicas: FormerReplicas | undefined): Con
   return { type: 'config', resourceType: RESOURCE_TYPE, resourceName, key, value: replicas && JSON.stringify(replicas) }
 }
 
-/** Records which partitions are waiting for the storage of `former`. That registration is about to be replaced. */
+/** Records which partitions are waiting for the storage of `former`, a registration that is about to be replaced. */
 export function rememberStorage(image: MetadataStore, former: BrokerRegistration): ConfigRecord[] {
   const topics = new Map<TopicId, FormerReplicas>()
   for (const { topicId, partition, leader, leaderEpoch, elr, lastKnownElr } of image.partitionsOf(former.id)) {

@@ -6,7 +6,7 @@ import { changePartition } from './partition-change.ts'
 import type { ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
-/** Describes how a broker last ran Apache Kafka, before `gregor migrate` imported its directories. */
+/** Describes the last time that Apache Kafka ran on a broker, before `gregor migrate` imported its directories. */
 export interface KafkaRun {
   /** The incarnation id in the imported metadata (`kafkaIncarnationId`). */
   readonly incarnationId: string
@@ -15,9 +15,9 @@ export interface KafkaRun {
 }
 
 /**
- * The imported metadata says which replicas are complete, but that holds only for the directories that a broker last
- * used when it ran Kafka. Without this check, a replica could be elected from an empty directory, a backup or another
- * cluster's directory.
+ * The imported metadata says which replicas are complete, but that is true only of the directories that Kafka last used
+ * on this broker. Without this check, a replica could be elected from an empty directory, a backup or another cluster's
+ * directory.
  */
 export function wrongDirectories(awaited: BrokerRegistration, run: KafkaRun | undefined): Refusal | undefined {
   if (run?.incarnationId === awaited.incarnationId) return undefined

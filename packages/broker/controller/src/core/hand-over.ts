@@ -8,8 +8,8 @@ import { partitionRules } from './topic-rules.ts'
 
 /**
  * Elects another in-sync replica, because the current leader is too low on disk space to accept produced records.
- * Returns ELIGIBLE_LEADERS_NOT_AVAILABLE if no other broker has space. Otherwise the leadership would keep moving
- * between full brokers.
+ * Returns ELIGIBLE_LEADERS_NOT_AVAILABLE if no other broker has space, so that leadership does not keep moving between
+ * full brokers.
  */
 export function handOver(
   state: ControllerState,

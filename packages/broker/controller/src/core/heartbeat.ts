@@ -29,7 +29,7 @@ export type HeartbeatResponse =
   | { readonly ok: true; readonly fenced: boolean; readonly mayShutDown: boolean }
   | { readonly ok: false; readonly refusal: Refusal }
 
-/** Extends the session, unfences a caught-up broker, and moves leaderships off a broker that is shutting down. */
+/** Extends the session and unfences the broker once it has caught up. In a shutdown, moves its leaders elsewhere. */
 export function heartbeat(
   state: ControllerState,
   request: HeartbeatRequest,
@@ -70,7 +70,7 @@ function live(state: ControllerState, broker: BrokerRegistration, session: Broke
   return { records, response: { ok: true, fenced: broker.fenced && !back, mayShutDown: false } }
 }
 
-/** A broker may stop once it has lost all its leaderships and has applied that metadata change. */
+/** A broker may stop once it no longer leads any partition and has applied that metadata change. */
 function shutDown(
   state: ControllerState,
   broker: BrokerRegistration,

@@ -10,7 +10,7 @@ import {
 } from '@gregor/metadata'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
 
-/** Maps each API that the quota covers to the first API version in which a topic can be rejected. */
+/** Maps each API covered by the quota to its first version that allows a topic to be rejected. */
 const strictVersions: ReadonlyMap<number, number> = new Map([
   [ApiKey.CreateTopics, 6],
   [ApiKey.DeleteTopics, 5],
@@ -51,7 +51,7 @@ export class MutationQuotas {
     if (records.some(isQuota)) this.#rules = undefined
   }
 
-  /** Returns the allowance for a request, or undefined if it is unlimited. */
+  /** Returns the allowance for a request, or undefined if no limit applies. */
   allowanceOf({ apiKey, apiVersion, principal, clientId }: MutationRequest): MutationAllowance | undefined {
     const strictVersion = strictVersions.get(apiKey)
     if (strictVersion === undefined) return undefined
@@ -76,7 +76,7 @@ export class MutationQuotas {
     return isStrict ? 0 : Math.max(waitMs + costMs, 0)
   }
 
-  /** Removes the entries for token buckets that are full, since clients may use any number of client ids. */
+  /** Forgets token buckets that are full again, because there is no limit on the number of client ids. */
   #forgetPaid(nowMs: number): void {
     for (const [sharedBy, paidMs] of this.#paidMs) if (paidMs <= nowMs) this.#paidMs.delete(sharedBy)
   }

@@ -19,7 +19,7 @@ export interface Outcome<Response> {
   readonly rest?: Operation<Response>
 }
 
-/** The maximum number of records per client request, as in Kafka. That many fit into one metadata log entry. */
+/** The maximum number of records per client request, as in Kafka. They all fit into one metadata log entry. */
 export const REQUEST_RECORDS_MAX = 10_000
 
 /** A slice of a long request ends after this many records, so that applying them does not block the event loop. */

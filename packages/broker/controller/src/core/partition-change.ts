@@ -19,7 +19,7 @@ export interface PartitionChange {
   readonly untrusted?: BrokerId | undefined
   /** A broker whose log is lost. It may lead only after it has caught up. */
   readonly wiped?: BrokerId | undefined
-  /** Prefer the first replica to the current leader. */
+  /** If true, the first replica takes precedence over the current leader. */
   readonly preferred?: boolean
   /** Start a new leader epoch even if the leader is unchanged, because its view of the followers is outdated. */
   readonly newEpoch?: boolean

@@ -6,7 +6,7 @@ import { changePartition } from './partition-change.ts'
 import { canTakeOver, type ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
-/** How long to wait after a broker last rejoined an ISR, so that all its leaderships can move back together. */
+/** The delay after a broker last rejoined an ISR. It lets the broker regain leadership of all partitions at once. */
 const PREFERRED_RETURN_DELAY_MS = 1_000
 
 type RebalanceConfig = Pick<BrokerConfigValues, 'leader.imbalance.check.interval.seconds'>
@@ -18,7 +18,7 @@ const checkIntervalMs = (config: RebalanceConfig): number => config['leader.imba
  * rejoins the ISR, and periodically for all partitions.
  */
 export class PreferredLeaders {
-  /** Preferred leaders that have rejoined an ISR, each with the time at which its leaderships move back. */
+  /** Maps each preferred leader that has rejoined an ISR to the time at which it gets its partitions back. */
   readonly #returning = new Map<BrokerId, number>()
   #checkAllAtMs: number
 
@@ -32,7 +32,7 @@ export class PreferredLeaders {
     this.#returning.set(preferred, nowMs + PREFERRED_RETURN_DELAY_MS)
   }
 
-  /** Returns the records for the leaderships that are due to move back. */
+  /** Returns the records for the partitions that are due to return to their preferred leaders. */
   due(state: ControllerState, nowMs: number): MetadataRecord[] {
     const config = state.config.values
     if (!config['auto.leader.rebalance.enable']) return []

@@ -6,7 +6,7 @@ import type { BrokerSessions } from './broker-sessions.ts'
 import { isDraining } from './draining.ts'
 import type { MutationAllowance } from './mutation-quotas.ts'
 
-/** The state that operations read. They do not change it, but return records that are replayed into the image. */
+/** The state that operations read. Operations never modify it. They return records that are replayed into the image. */
 export interface ControllerState {
   /** Includes changes that are proposed but not committed yet. */
   readonly image: MetadataStore
@@ -35,7 +35,7 @@ export function canLead(state: Pick<ControllerState, 'image'>, broker: BrokerId)
   return registration !== undefined && !registration.fenced && !registration.inControlledShutdown
 }
 
-/** Whether a broker may be given more leaderships. It must have disk space and must not be draining. */
+/** Whether a broker may become the leader of more partitions. It must have disk space and must not be draining. */
 export function canTakeOver(state: Pick<ControllerState, 'image' | 'sessions'>, broker: BrokerId): boolean {
   return canLead(state, broker) && state.sessions.get(broker)?.lacksRoom !== true && !isDraining(state.image, broker)
 }

@@ -14,7 +14,7 @@ export interface LogEnd {
 
 /** The length of each of the file's two lines. The lines are written alternately, so one is always complete. */
 const LINE_BYTES = 64
-/** The maximum time until the marker is synced. Before that, it survives a process crash but not a power failure. */
+/** The maximum delay before the marker is synced. Until then, it survives a process crash but not a power failure. */
 const SYNC_AFTER_MS = 1_000
 
 /** The minimum interval between writes of the marker file. Each write slightly slows down the log's next sync. */
@@ -88,7 +88,7 @@ export class EndMark {
     }, SYNC_AFTER_MS).unref()
   }
 
-  /** The marker may lag for a while if the disk is full. That is safe, because the marker is a lower bound. */
+  /** If the disk is full, the marker may fall behind for a while. That is safe, because it is only a lower bound. */
   #note(error: unknown): void {
     if (transientErrorCode(error) === undefined) this.#failure = error
   }
@@ -103,7 +103,7 @@ async function syncDirectory(path: string): Promise<void> {
   }
 }
 
-/** Writing through the raw descriptor takes half as long as FileHandle.write. */
+/** Writes through the raw file descriptor, which takes half as long as FileHandle.write. */
 function writeAt(descriptor: number, bytes: Buffer, position: number): Promise<void> {
   return new Promise((resolve, reject) => {
     write(descriptor, bytes, 0, bytes.length, position, (error) => (error === null ? resolve() : reject(error)))

@@ -35,11 +35,11 @@ export interface LevelRaftStorageOptions {
   /** The `directory.id` of the log dir that holds the metadata log. */
   readonly directoryId: string
   /**
-   * True if this node has been a member of the quorum. If the log is empty, it must then have been lost. The node has
-   * forgotten its votes and acknowledgements, so it must not rejoin as if nothing had happened.
+   * True if this node has been a member of the quorum. In that case, an empty log means that the log was lost. The node
+   * has forgotten its votes and acknowledgements, so it must not rejoin as if nothing had happened.
    */
   readonly expectExisting: boolean
-  /** False if the last writer may have been a version without seals or end markers. If so, both are ignored. */
+  /** False if the last writer may have predated seals and end markers. In that case, both are ignored. */
   readonly sealed: boolean
 }
 
@@ -65,7 +65,7 @@ interface Content {
 
 const nothing: StoredRaft = { origin: undefined, hardState: undefined, snapshot: undefined, entries: [] }
 
-/** If a node cannot write its metadata log for this many ms, it exits so that another controller can take over. */
+/** If a node cannot write its metadata log for this long, it exits so that another controller can take over. */
 const SHORTAGE_MS_MAX = 10_000
 
 /**
@@ -84,7 +84,7 @@ class LevelRaftStorage implements RaftStorage {
   readonly #options: LevelRaftStorageOptions
   readonly #logger: Logger
   readonly #retry: ShortageRetry | undefined
-  /** Opened as soon as it is created. */
+  /** The database is opened as soon as it is created. */
   #db!: Level<string, Uint8Array>
   /** The range of stored entries, from #first to #last. It is empty if #last < #first. */
   #first = 1
@@ -172,7 +172,7 @@ class LevelRaftStorage implements RaftStorage {
     await this.#retryOnShortage(async () => {
       if (this.#isTorn) await this.#reopen()
       this.#isTorn = true
-      // For a few operations, a chained batch is cheaper than an array.
+      // If there are only a few operations, a chained batch is cheaper than an array.
       const chain = this.#db.batch()
       for (const change of batch) {
         if (change.type === 'put') chain.put(change.key, change.value)

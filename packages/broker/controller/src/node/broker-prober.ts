@@ -9,8 +9,8 @@ const GONE_CACHE_MS = 500
 
 /**
  * 'gone': the process has exited or was replaced by another incarnation. 'silent': the probe timed out because of the
- * network or a pause. 'late': the probe timed out, but the probed node still responds to the quorum, or this node
- * cannot hear any other node.
+ * network or a pause. 'late': the probe timed out, but either the probed node still responds to the quorum or this node
+ * cannot reach any other node.
  */
 export type ProbeResult = 'alive' | 'gone' | 'silent' | 'late'
 

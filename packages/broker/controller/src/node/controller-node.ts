@@ -90,7 +90,7 @@ export interface ControllerNodeOptions {
   readonly voters: readonly PeerAddress[]
   /** `controller.quorum.bootstrap.servers`: used to discover the quorum if `voters` lists no other node. */
   readonly bootstrapServers?: readonly { readonly host: string; readonly port: number }[]
-  /** True if this node has the controller role. It may then fill a vacancy or bootstrap a quorum. */
+  /** True if this node has the controller role. It may then replace a removed voter or bootstrap a quorum. */
   readonly mayBootstrap?: boolean
   readonly config: BrokerConfig
   /** The cluster id, if the data directory has one. Otherwise the first active controller generates the id. */
@@ -103,9 +103,9 @@ export interface ControllerNodeOptions {
   readonly broker: () => BrokerDescription
   /** If false, this node is only a controller and registers no broker. Defaults to true. */
   readonly registers?: boolean
-  /** Must persist `directoryId`. Called after the metadata log was lost, once the other nodes know the new id. */
+  /** Called after a loss of the metadata log, once the other nodes know the new id. It must persist `directoryId`. */
   readonly onReadmitted?: () => Promise<void>
-  /** Awaited before the node joins. It must record that a metadata log exists, so that its loss can be detected. */
+  /** The node awaits this callback before joining. It must record that a metadata log exists, so a loss is detected. */
   readonly onMember?: () => Promise<void>
   /** Returns the metadata index up to which the broker has set up its partitions. Defaults to the applied index. */
   readonly appliedIndex?: () => number
@@ -161,7 +161,7 @@ class Node implements ControllerNode {
   #active: ActiveController | undefined
   #balancer: Balancer | undefined
   #awaitedWarning: Timer | undefined
-  /** The last leader other than this node. */
+  /** The most recent leader that was not this node. */
   #formerLeader = NO_BROKER
   readonly client: ControllerClient
 
@@ -352,7 +352,7 @@ class Node implements ControllerNode {
       raft: this.#raft,
       image: this.#image,
       book: this.#book,
-      // A new cluster must know the versions of all initial voters, including those that have not called this node yet.
+      // A new cluster must know the versions of all initial voters, even those that have not contacted this node yet.
       onFeatures: (member, features) => {
         if (!this.#memberFeatures.has(member)) this.#memberFeatures.set(member, features)
       },
@@ -422,7 +422,7 @@ class Node implements ControllerNode {
     this.#options.logger.info({ leader, term }, 'the quorum has a leader')
     this.#metrics.elections.inc()
     this.#tracker.changed()
-    // A leader cannot respond until it is active, so the broker on the same node waits until then.
+    // A leader cannot respond until it is active, so the broker on the same node waits for that.
     if (leader !== this.#options.nodeId) this.#session.leaderChanged()
   }
 

@@ -61,7 +61,7 @@ export class ControllerService {
     return this.refused(refusal(ErrorCode.INVALID_REQUEST, 'This version does not support the call'))
   }
 
-  /** Probes an incarnation that may have died, and fences it unless it responds. Returns whether it is alive. */
+  /** Probes an incarnation that may have died, and fences it if it does not respond. Returns whether it is alive. */
   async suspect(active: ActiveController, broker: BrokerId, epoch?: BrokerEpoch): Promise<boolean> {
     const registration = active.registration(broker)
     if (registration === undefined || registration.fenced) return false

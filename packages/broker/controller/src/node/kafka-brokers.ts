@@ -1,7 +1,7 @@
 import { type Logger, NO_BROKER, type Scheduler, type Timer } from '@gregor/base'
 import { isAwaitedFromKafka, type MetadataImage } from '@gregor/metadata'
 
-/** Gives the brokers on other hosts time to start. */
+/** This delay gives the brokers on other hosts time to start. */
 const WARN_DELAY_MS = 10_000
 
 /** Warns about brokers that have not migrated from Apache Kafka yet. Returns undefined if there are none. */

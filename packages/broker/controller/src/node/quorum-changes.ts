@@ -30,7 +30,7 @@ export interface QuorumChangesOptions {
 /** How long a membership change may wait for an earlier change to finish, or for its own commit. */
 const CHANGE_WAIT_MS = 10_000
 const POLL_INTERVAL_MS = 20
-/** The timeout for a ping to the member that a joining node would replace. A slow member gets more time. */
+/** The timeout for pinging the member that a joining node would replace. A slow member gets more time. */
 const pingMs = { usual: 1_500, most: 8_000 }
 
 /** Changes the quorum membership, one change at a time. Each step waits for the previous step to commit. */
@@ -191,7 +191,7 @@ export class QuorumChanges {
     return result === undefined || result.ok ? undefined : result.refusal
   }
 
-  /** Returns undefined on timeout. Without a majority, the work would never commit and would block other changes. */
+  /** Returns undefined on timeout. Without a majority, the work would otherwise block other changes forever. */
   #within<Value>(work: Promise<Value>): Promise<Value | undefined> {
     return within(this.#options.scheduler, CHANGE_WAIT_MS, work)
   }
@@ -201,7 +201,7 @@ export class QuorumChanges {
   }
 }
 
-/** A member counts as alive for this many ticks after a message: an election timeout, or several heartbeats. */
+/** A member counts as alive for this many ticks after a message. That is an election timeout, or several heartbeats. */
 const ALIVE_TICKS_MAX = 20
 
 function notController(): Refusal {

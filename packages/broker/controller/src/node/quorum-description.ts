@@ -53,7 +53,7 @@ export function describeQuorum(
   }
 }
 
-/** Clients find a broker's admin server in the broker's configs. A controller-only node must advertise it here. */
+/** Clients find a broker's admin server in its configs. A controller-only node must advertise its admin server here. */
 function adminListener(
   { image, status, adminPort = 0 }: QuorumSituation,
   host: string

@@ -7,7 +7,7 @@ import type { QuorumClient } from './quorum-client.ts'
 
 /** The data that `gregor migrate` left in a node's directories. */
 export interface TakenOver {
-  /** Describes how this broker last ran Kafka. Set only if this node is a broker. */
+  /** Describes the last time that Kafka ran on this broker. Undefined if this node is not a broker. */
   readonly run: KafkaRun | undefined
   /** This node's copy of Kafka's metadata, as a batch of records. Set only if this node is a controller. */
   readonly metadata: (KafkaPosition & { read(): Promise<Uint8Array> }) | undefined

@@ -27,10 +27,10 @@ export interface MembershipMonitorOptions {
 
 /** If a member has had no leader for several checks in a row, it verifies that it is still in the quorum. */
 const leaderCheck = { everyMs: 1_000, count: 3 }
-/** While there is no leader, one warning is logged in this many rounds. That is about once a minute. */
+/** While there is no leader, one warning is logged per this number of rounds. That is about one per minute. */
 const ROUNDS_PER_WARNING = 20
 
-/** Ensures that this node has a leader, that others know its address, and that it votes as soon as it may. */
+/** Ensures that this node has a leader, that other nodes know its address, and that it votes as soon as allowed. */
 export class MembershipMonitor {
   readonly #options: MembershipMonitorOptions
   #askingToVote = false
@@ -82,7 +82,7 @@ export class MembershipMonitor {
   }
 
   /**
-   * Called after changes are applied. This node may vote once it has applied the record of its current directory. By
+   * Called after changes are applied. This node may vote once it has applied the record for its current directory. By
    * then, a majority has removed the earlier directory's vote, and this node has everything that the earlier directory
    * may have acknowledged. The node starts voting before it learns that it is a voter again, because the other members
    * may already need its vote to elect a leader.
@@ -94,7 +94,7 @@ export class MembershipMonitor {
     if (this.#wantsVote()) void this.#askToVote()
   }
 
-  /** If the node has used another directory in the meantime, this one lacks the votes and acks from that run. */
+  /** If the node has used another directory in the meantime, this directory lacks the votes and acks from that run. */
   #suspendWhileReplaced(): void {
     const { raft, image, nodeId } = this.#options
     raft.suspendVoting(raft.appliedIndex < this.#replacedAt || this.#isOtherDirectory(image.quorumMembers.get(nodeId)))
@@ -125,7 +125,7 @@ export class MembershipMonitor {
     return raft.confState!.voters.includes(nodeId)
   }
 
-  /** Keeps asking for promotion to voter. Called once this directory has everything that it needs in order to vote. */
+  /** Keeps asking to become a voter. Called once this directory has all the data that a voter needs. */
   async #askToVote(): Promise<void> {
     if (this.#askingToVote) return
     this.#askingToVote = true

@@ -41,9 +41,9 @@ export class QuorumClient {
   readonly #options: QuorumClientOptions
   #heard: ReadonlyMap<BrokerId, QuorumState> = new Map()
   #founders: readonly QuorumMember[] = []
-  /** The leader that the latest response named. */
+  /** The leader according to the latest response. */
   #leader: BrokerId = NO_BROKER
-  /** For each node that did not respond to the last request, the reason. */
+  /** The failure reason for each node that did not respond to the last request. */
   readonly #failures = new Map<string, string>()
   /** Rejections that were already logged. They recur constantly, so each is logged only once. */
   readonly #logged = new Set<string>()
@@ -57,7 +57,7 @@ export class QuorumClient {
     return this.#heard
   }
 
-  /** The nodes at the bootstrap server addresses, once all of them have responded to `queryFounders`. */
+  /** The nodes at the bootstrap server addresses. Available once all of them have responded to `queryFounders`. */
   get founders(): readonly QuorumMember[] {
     return this.#founders
   }
@@ -86,7 +86,7 @@ export class QuorumClient {
     return responses
   }
 
-  /** Queries the nodes at the bootstrap servers, which may include this node. */
+  /** Queries the nodes at the bootstrap server addresses. This node may be one of them. */
   async queryFounders(): Promise<void> {
     const { bootstrapConnections } = this.#options.book
     const found = await Promise.all(
@@ -102,7 +102,7 @@ export class QuorumClient {
     for (const founder of this.#founders) this.#options.book.learn(founder)
   }
 
-  /** The nodes that responded recently, leader first. A request to a dead node would block until its deadline. */
+  /** The nodes that responded recently, leader first. Others are omitted, as a dead node would block the request. */
   get likelyControllers(): readonly BrokerId[] {
     return [...this.#heard.keys()].toSorted(
       (left, right) => Number(right === this.#leader) - Number(left === this.#leader)
@@ -130,7 +130,7 @@ export class QuorumClient {
     return response?.quorumState?.appliedMetadata
   }
 
-  /** Sends this node's address to another node before sending it any messages. */
+  /** Sends this node's address to another node. This must precede all other messages. */
   introduce(connection: PeerConnection): void {
     connection.call(this.#stateRequest(), { deadlineMs: STATE_DEADLINE_MS }).then(
       (response) => response.quorumState && this.#options.onHeard?.(stateOf(response.quorumState)),
@@ -183,7 +183,7 @@ export class QuorumClient {
     }
   }
 
-  /** Logs a rejection for a problem that only the peer can detect: wrong cluster, wrong node or duplicate node id. */
+  /** Logs a rejection whose cause only the peer can detect: a wrong cluster, a wrong node or a duplicate node id. */
   #logRejection(place: object, message: string): void {
     if (this.#logged.has(message) || this.#logged.size >= REJECTIONS_MAX) return
     this.#logged.add(message)

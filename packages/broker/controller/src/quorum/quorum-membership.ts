@@ -42,7 +42,7 @@ export interface QuorumMembershipOptions {
   readonly directoryId: string
   /** All nodes in `controller.quorum.voters`. This node may be one of them. */
   readonly voters: readonly QuorumMember[]
-  /** True if this node has the controller role. It may then fill a vacancy or bootstrap via the bootstrap servers. */
+  /** True if this node has the controller role. It may then replace a removed voter or use the bootstrap servers. */
   readonly mayBootstrap: boolean
   readonly address: () => { readonly host: string; readonly port: number }
   /** Set if the directories were migrated from Apache Kafka. */
@@ -51,7 +51,7 @@ export interface QuorumMembershipOptions {
   readonly raft: RaftDriver
   readonly image: MetadataStore
   readonly book: AddressBook
-  /** Called once the other nodes know the new directory id of this node, after it has lost its metadata log. */
+  /** Called after this node has lost its metadata log, once the other nodes know its new directory id. */
   readonly onReadmitted: () => Promise<void>
   /** Called once the directory has a metadata log. Raft starts only after the callback has recorded that fact. */
   readonly onMember: () => Promise<void>
@@ -62,7 +62,7 @@ export interface QuorumMembershipOptions {
   readonly metrics: Metrics
 }
 
-/** Manages this node's quorum membership, from an empty directory to a voting member. */
+/** Manages this node's quorum membership, from its first start with an empty directory until it becomes a voter. */
 export class QuorumMembership {
   readonly #options: QuorumMembershipOptions
   readonly #pause: WakeableSleep
@@ -149,7 +149,7 @@ export class QuorumMembership {
     }
   }
 
-  /** The reason why the quorum cannot elect a leader without an operator's help, if known. */
+  /** The reason why the quorum cannot elect a leader on its own, if the reason is known. */
   get whyQuorumIsLost(): string | undefined {
     return this.#monitor.whyQuorumIsLost
   }
@@ -163,7 +163,7 @@ export class QuorumMembership {
     this.#monitor.applied()
   }
 
-  /** The nodes with which this node would bootstrap a quorum, as far as they are known. */
+  /** The known nodes with which this node would bootstrap a quorum. */
   get #founders(): readonly QuorumMember[] {
     const { voters } = this.#options
     return voters.length > 0 ? voters : this.#quorumClient.founders
@@ -209,7 +209,7 @@ export class QuorumMembership {
     }
   }
 
-  /** Starts this node as an initial voter. Returns false if it must still wait for the metadata migrated from Kafka. */
+  /** Starts this node as an initial voter. Returns false if the metadata migrated from Kafka has not arrived yet. */
   async #found(firstVoters: readonly QuorumMember[], round: number): Promise<boolean> {
     const { logger } = this.#options
     const first = await fetchFirstMetadata(this.#options, firstVoters, this.#quorumClient)
@@ -253,15 +253,15 @@ export class QuorumMembership {
     logger.warn({ missing: addresses.map(placeOf) }, `${what}; missing: ${names.join('; ')}${this.#remedy}`)
   }
 
-  /** The advice to append to a log message if this node has lost its metadata log. Other nodes may have lost theirs. */
+  /** Advice to append to a log message if this node has lost its metadata log. Other nodes may have lost theirs too. */
   get #remedy(): string {
     if (this.#lost === undefined) return ''
     return `. If most voters have lost their metadata logs, ${recoveryAdvice}. If no voter has one, stop this node and ${this.#lost.remedy}`
   }
 
   /**
-   * Warns if the directory may belong to another cluster. The node would rejoin that cluster, because it takes the
-   * voters from its metadata rather than from the config.
+   * Warns if the directory may belong to another cluster. The node would rejoin that cluster, because it reads the list
+   * of voters from its metadata rather than from the config.
    */
   #logForeignQuorum({ firstVoters, contacts }: QuorumOrigin): void {
     const { logger, raft, voters, nodeId } = this.#options

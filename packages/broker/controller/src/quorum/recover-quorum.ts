@@ -40,7 +40,7 @@ export interface RecoveryPlan {
   /** The newest copy of the metadata. The recovered quorum starts from this copy. */
   readonly source: { readonly nodeId: BrokerId; readonly term: number; readonly index: number; readonly topics: number }
   readonly nodes: readonly ExaminedNode[]
-  /** True if a majority of the voters may still have their logs. Starting those voters may then be enough. */
+  /** True if a majority of the voters may still have their logs. Starting them may make the recovery unnecessary. */
   readonly mayBeNeedless: boolean
   readonly partitionsAtRisk: readonly PartitionAtRisk[]
   /** The recovery itself: one atomic write to this node's metadata log. */

@@ -67,7 +67,7 @@ class PeerRaftTransport implements RaftTransport {
     if (this.#stopped) stream.close()
   }
 
-  /** A member may send only its own messages. */
+  /** A member may not send messages on behalf of another member. */
   #receive({ from, stream, receiver }: Incoming, batch: RaftBatch): void {
     if (this.#stopped) return
     this.#links.get(from)?.alive()
@@ -157,7 +157,7 @@ class OutgoingLink {
     const { connection, logger, onLost } = this.#options
     const stream = connection.raft()
     stream.listen({
-      // The other end sends on its own stream.
+      // The peer sends its messages on a separate stream.
       onMessage: () => {},
       onEnd: ({ kind, message }) => {
         if (this.#stream === stream) this.#stream = undefined
@@ -179,7 +179,7 @@ class OutgoingLink {
     this.#backoffMs = Math.min(this.#backoffMs * 2, redialMs.most)
   }
 
-  /** Ends the backoff, because the member has been heard from. */
+  /** Ends the backoff, because a message has arrived from the member. */
   alive(): void {
     this.#backoffMs = redialMs.least
     this.#backoffTimer = false

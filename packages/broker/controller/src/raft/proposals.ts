@@ -7,11 +7,11 @@ interface Waiting {
   readonly resolve: (outcome: ProposalOutcome) => void
 }
 
-/** The uncommitted proposals of this leader's term, ordered by index. */
+/** The leader's uncommitted proposals from the current term, ordered by index. */
 export class Proposals {
   #waiting: Waiting[] = []
 
-  /** Resolves when the entry at `index` of `term` is applied, or leadership is lost. */
+  /** Resolves when the entry with this `index` and `term` is applied, or when leadership is lost. */
   wait(index: number, term: number): Promise<ProposalOutcome> {
     return new Promise((resolve) => this.#waiting.push({ index, term, resolve }))
   }
@@ -19,7 +19,7 @@ export class Proposals {
   applied(index: number, term: number): void {
     while (this.#waiting.length > 0 && this.#waiting[0]!.index <= index) {
       const waiting = this.#waiting.shift()!
-      // Index and term identify an entry, so an entry with the same term must be this proposal.
+      // An entry is identified by its index and term, so if the terms match, the entry must be this proposal.
       waiting.resolve(waiting.term === term ? 'committed' : 'unknown')
     }
   }

@@ -35,13 +35,13 @@ import { RaftWriter } from './raft-writer.ts'
 import type { QuorumOrigin, RaftStorage, StoredRaft } from './raft-storage.ts'
 import type { RaftTransport } from './raft-transport.ts'
 
-/** The replicated state machine. Called synchronously and in order. */
+/** The replicated state machine. Its methods are called synchronously and in order. */
 interface StateMachine {
   /** Replaces the state with a snapshot taken at `index`. */
   restore(index: number, data: Uint8Array): void
   /** An entry without data only advances the applied index. */
   apply(index: number, data: Uint8Array): void
-  /** The state as of the last applied entry. */
+  /** Returns the state after the last applied entry. */
   snapshot(): Uint8Array
 }
 
@@ -90,8 +90,8 @@ export interface RaftDriverOptions {
  */
 const ENTRIES_KEPT_MAX = 1_000
 /**
- * How many committed bytes to apply per event-loop iteration. That is a few hundred records. At least one entry is
- * always applied. The limit keeps a member responsive while it catches up on thousands of topics.
+ * The number of committed bytes to apply per event-loop iteration (a few hundred records). At least one entry is always
+ * applied. The limit keeps a member responsive while it catches up on thousands of topics.
  */
 const APPLYING_BYTES_MAX = 2 * 1024
 /** A leader that has missed this many heartbeats is considered unresponsive rather than slow. */
@@ -357,8 +357,8 @@ export class RaftDriver {
   }
 
   /**
-   * A replaced directory's vote must not count. However, the directory may simply be newer than this node's metadata.
-   * If so, its commit index is higher, because it votes only after applying its own record.
+   * A vote from a replaced directory must not count. However, the directory may simply be newer than this node's
+   * metadata. If so, the voter's commit index is higher, because a node votes only after applying its own record.
    */
   #isOutdatedVote(message: RaftMessage): boolean {
     if ((message.type !== 'voteResponse' && message.type !== 'preVoteResponse') || !message.granted) return false
@@ -404,7 +404,7 @@ export class RaftDriver {
         if (applied) return this.#pumpLater()
         const ready = this.#node.takeReady()
         this.#take(ready)
-        // The log on disk is applied completely before this node responds to other nodes.
+        // The whole log on disk is applied before this node responds to other nodes.
         applied = this.#started && ready.committedEntries.length > 0
       }
     } finally {
@@ -426,7 +426,7 @@ export class RaftDriver {
     const { vote } = ready.hardState ?? { vote: noNode }
     if (vote !== noNode && vote !== this.#options.id) this.#campaigns.deferToCandidate()
     this.#send(ready.messages)
-    // The voter that has returned cannot be elected, because its log is shorter than this member's.
+    // The voter that came back cannot be elected, because its log is shorter than this member's.
     const { leaderId, role } = this.#soft
     if (leaderId === noNode && role !== 'candidate' && ready.messages.some(rejectsPreVote)) this.#campaigns.hurry()
     this.#writer.add(ready)
@@ -469,9 +469,9 @@ export class RaftDriver {
   }
 
   /**
-   * Once all entries before this term's first entry are applied, so is everything that earlier leaders committed (Raft
-   * §8). The first entry need not be committed yet. The controller's decisions follow it in the log, so they take
-   * effect only if it is committed.
+   * When all entries before this term's first entry have been applied, everything that earlier leaders committed has
+   * been applied too (Raft §8). The first entry need not be committed yet. The controller's decisions follow it in the
+   * log, so they take effect only if it is committed.
    */
   #maybeActivate(): void {
     if (this.#active || this.#soft.role !== 'leader') return

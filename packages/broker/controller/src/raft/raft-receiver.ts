@@ -1,7 +1,7 @@
 import type { RaftBatch } from '@gregor/rpc'
 import { type RaftMessage, SnapshotAssembler } from 'raft-ts'
 
-/** Far larger than any metadata snapshot. An incomplete snapshot only uses memory for the bytes received so far. */
+/** This is far larger than any metadata snapshot. An incomplete snapshot uses memory only for the bytes received. */
 const SNAPSHOT_BYTES_MAX = 2 * 1024 ** 3
 
 export interface Received {

@@ -33,7 +33,7 @@ export interface StoredRaft {
 
 export interface LostRaftLog {
   readonly reason: string
-  /** Advice for the operator, to be followed if no other node has a copy. */
+  /** What the operator should do if no other node has a copy. */
   readonly remedy: string
 }
 

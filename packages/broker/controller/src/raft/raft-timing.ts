@@ -1,7 +1,7 @@
 import type { BrokerConfigValues } from '@gregor/config'
 import type { RaftTiming } from './raft-driver.ts'
 
-/** Ticks per election timeout. More ticks spread out elections better, but wake an idle process more often. */
+/** Ticks per election timeout. More ticks stagger elections better, but they wake an idle process more often. */
 const TICKS_PER_ELECTION = 10
 const tickMs = { least: 10, most: 100 }
 

@@ -59,7 +59,7 @@ export class RaftWriter {
     if (this.#running !== undefined || this.#failed) return
     this.#running = this.#run()
       .catch((error: unknown) => {
-        // Any write that follows a failed write would leave a gap.
+        // Any later write would leave a gap after the failed one.
         this.#failed = true
         this.#waiting = []
         this.#options.onFailure(asError(error))

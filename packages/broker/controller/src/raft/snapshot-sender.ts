@@ -1,7 +1,7 @@
 import type { PeerStream, RaftBatch, SnapshotChunkMessage } from '@gregor/rpc'
 import { snapshotChunks, type SnapshotMessage } from 'raft-ts'
 
-/** Small enough that a heartbeat never waits long for the connection. */
+/** The chunks are small enough that a heartbeat never waits long for the connection. */
 const CHUNK_BYTES_MAX = 1024 * 1024
 
 export interface SnapshotSenderOptions {

@@ -55,7 +55,7 @@ async function copyAll(copied = partitions()): Promise<void> {
   }
 }
 
-/** Runs until nothing has moved for a while. Returns the maximum number of concurrent moves. */
+/** Runs until no replica has moved for a while. Returns the maximum number of concurrent moves. */
 async function untilStill(): Promise<number> {
   let most = 0
   for (let still = 0, seconds = 0; still < 15; still++, seconds++) {

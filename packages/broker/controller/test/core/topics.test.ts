@@ -188,7 +188,7 @@ describe('CreateTopics', () => {
       sizes.push(records.length)
       next = rest
     }
-    // There is one record for the topic and one for its partition.
+    // Each topic needs two records: one for the topic and one for its partition.
     expect(Math.max(...sizes)).toBeLessThan(40)
     expect(sizes.reduce((sum, size) => sum + size, 0)).toBe(2000)
     expect(controller.image.topics.size).toBe(1000)

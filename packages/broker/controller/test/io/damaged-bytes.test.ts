@@ -1,4 +1,4 @@
-// Damages every byte of a small metadata log, and truncates each of its files at every length.
+// Damages each byte of a small metadata log in turn. Also truncates each of its files to every possible length.
 import { existsSync } from 'node:fs'
 import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -110,13 +110,13 @@ const positions = (content: Buffer, step: number): number[] =>
   Array.from({ length: Math.ceil(content.length / step) }, (_, index) => index * step)
 
 /**
- * The distance between the tested bytes in two files: the end marker, and LevelDB's own log of the newest writes. A
- * full run tests every byte.
+ * The step between the bytes that are damaged in two files: the end marker and LevelDB's write-ahead log. A full run
+ * tests every byte.
  */
 const stepOfNewest = Number(process.env['DAMAGE_STEP'] ?? 1)
 const stepElsewhere = 7
 
-/** The files as they are after the process was killed, and as they are after the next startup. */
+/** Copies of the files from just after the process was killed, and from after the next startup. */
 let killed: string
 let restarted: string
 beforeAll(async () => {

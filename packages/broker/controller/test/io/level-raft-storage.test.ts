@@ -223,7 +223,7 @@ describe('an unusable metadata log', () => {
 })
 
 describe('a lost metadata log', () => {
-  /** Returns the reported reason, and checks that the directory is unchanged. */
+  /** Returns the reported reason for the loss. Also checks that the directory is unchanged. */
   async function loss(options: OpenOptions = {}): Promise<string> {
     const before = await files()
     const storage = open(options)
@@ -281,7 +281,7 @@ describe('a lost metadata log', () => {
     expect(await loss()).toMatch(
       /the end of the metadata log was lost after it had been synced to disk: write 3 \(up to entry 5\) is missing; .* or remove .*metadata\.end to continue .* after entry 4 will then be lost/
     )
-    // Do what the advice tells the operator to do.
+    // Follow the advice, as an operator would.
     await rm(`${directory}.end`)
     expect(await reopened()).toBe('term 1 commit 2 snapshot undefined entries 2:1 3:1 4:1')
   })

@@ -10,7 +10,7 @@ import type { RaftDriver } from '../../src/raft/raft-driver.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 import { SettlingTime } from '../support/settling-time.ts'
 
-/** A fake Raft whose proposals commit when the test says so. */
+/** A fake Raft node. The test decides when its proposals commit. */
 class HeldRaft {
   readonly commits: (() => void)[] = []
 
@@ -25,7 +25,7 @@ class HeldRaft {
   }
 }
 
-/** A long request with `count` slices. */
+/** Creates a long-running request that takes `count` time slices. */
 function sliced(count: number): Operation<string> {
   let left = count
   const next: Operation<string> = () => ({

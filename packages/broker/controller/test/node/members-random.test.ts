@@ -41,7 +41,7 @@ function ask(cluster: TestCluster, via: number, what: 'add' | 'remove', id: numb
   asked.catch(() => {})
 }
 
-/** Runs one random history of a cluster whose voters change. Resolves with the names of the acknowledged topics. */
+/** Runs one random scenario in which the voters change. Resolves with the names of the acknowledged topics. */
 async function live(cluster: TestCluster, seed: number): Promise<string[]> {
   const random = seededRandom(seed)
   const acknowledged: string[] = []
@@ -82,7 +82,7 @@ async function live(cluster: TestCluster, seed: number): Promise<string[]> {
   return acknowledged
 }
 
-/** Whether all nodes have applied the same entries, and each is a member with its current disk and the right role. */
+/** Whether all nodes have applied the same entries and are members with their current disks and correct roles. */
 function atRest(cluster: TestCluster): boolean {
   const { active } = cluster
   if (active === undefined) return false

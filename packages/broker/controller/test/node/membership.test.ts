@@ -110,7 +110,7 @@ describe('on the first start', () => {
   test('a returning voter joins the quorum if the other voters started without it', async () => {
     cluster = new TestCluster()
     await cluster.start(1, 2, 3)
-    // The node reports that it is empty and then dies before it hears from the others.
+    // The node reports that it has no data. It then dies before it hears from the other nodes.
     while (cluster.node(1).quorumStatus === undefined) await cluster.time.pass(1)
     await cluster.kill(3)
     await cluster.time.until(() => cluster.active !== undefined)

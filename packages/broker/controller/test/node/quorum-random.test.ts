@@ -38,7 +38,7 @@ function mayLoseADisk(cluster: TestCluster): boolean {
   return strangers(cluster) < Math.floor((cluster.ids.length - 1) / 2)
 }
 
-/** Runs one random history of a cluster. Resolves with the names of the topics whose creation was acknowledged. */
+/** Runs one random scenario on a cluster. Resolves with the names of the topics whose creation was acknowledged. */
 async function live(cluster: TestCluster, seed: number, wipes = false): Promise<string[]> {
   const random = seededRandom(seed)
   const history = new History()
@@ -88,7 +88,7 @@ function atRest(cluster: TestCluster, wipes: boolean): boolean {
   const { active } = cluster
   if (active === undefined) return false
   const { brokers, topics, appliedIndex } = active.image
-  // Replicas never catch up in this test, so a partition may lose its last in-sync disk.
+  // Replicas never catch up in this test, so a partition may lose the disk of its last in-sync replica.
   const led =
     wipes ||
     [...topics.values()].every(({ partitions }) =>
@@ -99,7 +99,7 @@ function atRest(cluster: TestCluster, wipes: boolean): boolean {
   return led && back && voters && [...cluster.nodes.values()].every(({ image }) => image.appliedIndex === appliedIndex)
 }
 
-/** Checks that nothing acknowledged is lost, and that all nodes have the same metadata. */
+/** Checks that no acknowledged change is lost and that all nodes have the same metadata. */
 async function check(cluster: TestCluster, acknowledged: readonly string[]): Promise<void> {
   const contents = [...cluster.nodes.values()].map(({ image }) => (image as MetadataStore).toRecords())
   for (const content of contents) expect(content).toEqual(contents[0])

@@ -19,7 +19,7 @@ function topics(): string[][] {
   return [...cluster.nodes.values()].map(({ image }) => [...image.topics.values()].map(({ name }) => name).toSorted())
 }
 
-/** Returns the expected value for the case in which every running node sees these names. */
+/** Builds the expected result: every running node sees these names. */
 function everywhere(names: string[]): string[][] {
   return [...cluster.nodes].map(() => names)
 }

@@ -14,7 +14,7 @@ async function killAllOfThree(): Promise<void> {
   for (const id of cluster.ids) await cluster.kill(id)
 }
 
-/** Returns the time from now until there is an active controller. */
+/** Waits until there is an active controller, and returns the elapsed time. */
 async function untilActive(): Promise<number> {
   const atMs = cluster.time.monotonicMs()
   await cluster.time.until(() => cluster.active !== undefined)

@@ -22,7 +22,7 @@ const register = {
   features: ''
 }
 
-/** Returns the error code that broker 2 gets when it registers while another incarnation is considered alive. */
+/** Registers broker 2 while another incarnation of it is considered alive, and returns the error code. */
 async function answerTo(other: 'alive' | Refusal): Promise<number | undefined> {
   const sent: ControllerMessageInput[] = []
   let tell: (message: BrokerMessage) => void = () => {}

@@ -4,7 +4,7 @@ import { ANY_NODE, type PeerAddress, type PeerConnection, type Peers } from '@gr
 import { expect, test } from '@jest/globals'
 import { AddressBook } from '../../src/quorum/address-book.ts'
 
-/** Fake connections that only track their address and whether they are closed. */
+/** Fake connections that record only their address and whether they are closed. */
 class FakePeers implements Peers {
   readonly open = new Set<string>()
 

@@ -5,7 +5,7 @@ import { MetadataStore } from '@gregor/metadata'
 import { AddressBook } from '../../src/quorum/address-book.ts'
 import { QuorumClient } from '../../src/quorum/quorum-client.ts'
 
-/** Creates a client whose successive requests to another node fail with the given errors. */
+/** Creates a client whose requests to another node fail with the given errors, one after another. */
 function asker(failures: readonly PeerError[]) {
   const other = { nodeId: 2, host: 'other', port: 19_092 }
   const left = [...failures]

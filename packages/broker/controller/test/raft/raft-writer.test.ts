@@ -18,7 +18,7 @@ function ready(number: number, entries: readonly Entry[]): Ready {
   }
 }
 
-/** A disk whose writes complete when the test says so. */
+/** A fake disk. The test decides when its writes complete. */
 class SlowDisk {
   readonly writes: RaftWrite[] = []
   readonly #ends: { readonly resolve: () => void; readonly reject: (error: Error) => void }[] = []

@@ -36,7 +36,7 @@ export class CoreHarness {
     }
   }
 
-  /** Runs one slice of a request. Further slices may remain. */
+  /** Runs one time slice of a request. The request may need more slices to finish. */
   askSlice<Response>(operation: Operation<Response>): Outcome<Response> {
     const context = { nowMs: this.nowMs, wallMs: this.nowMs, index: this.index + 1, random: this.random }
     const outcome = this.core.decide(operation, context)

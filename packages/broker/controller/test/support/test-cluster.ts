@@ -27,7 +27,7 @@ export class TestCluster {
   readonly controllersOnly = new Set<number>()
   readonly #processes = new Map<number, DiskOfProcess>()
   readonly failures: Error[] = []
-  /** Returns the log dirs that each broker reports. By default nothing is balanced. */
+  /** Returns the log dirs that each broker reports. If unset, the balancer is disabled. */
   logDirsOf: ((broker: number) => readonly ReportedDir[]) | undefined
   ids: readonly number[]
   readonly #entries: Readonly<Record<string, string>>
@@ -89,7 +89,7 @@ export class TestCluster {
     return [...this.nodes].find(([, node]) => node.isActive)?.[0] ?? -1
   }
 
-  /** Waits until all running nodes see each other's brokers as registered and unfenced. */
+  /** Waits until every running node sees all running brokers as registered and unfenced. */
   async untilReady(): Promise<void> {
     const up = [...this.nodes.keys()].filter((id) => !this.controllersOnly.has(id))
     const sees = ({ image }: ControllerNode): boolean =>

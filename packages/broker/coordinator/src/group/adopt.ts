@@ -9,7 +9,7 @@ import type { GroupRecord } from './records.ts'
 import { forgetTopics, NO_STATES, topicsWithState, withNames } from './share/state-partitions.ts'
 import type { Superseded, View } from './superseded.ts'
 
-/** This many offsets fit in a batch even with 4 KiB of metadata each. */
+/** The maximum number of offsets per append. They fit in a batch even with 4 KiB of metadata each. */
 const RECORDS_PER_APPEND_MAX = 100
 
 type OffsetRecord = Extract<GroupRecord, { readonly type: 'offset' }>

@@ -100,7 +100,7 @@ export class GroupContext {
     this.effects.push({ type: 'event', event })
   }
 
-  /** Requests calls to the share coordinators. The results come back as an input. */
+  /** Schedules calls to the share coordinators. Their results are later delivered as an input. */
   run(task: StateTask): void {
     this.effects.push({ type: 'event', event: task })
   }

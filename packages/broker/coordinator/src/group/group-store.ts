@@ -3,12 +3,12 @@ import type { VersionedMap } from '../runtime/versioned-map.ts'
 interface StoredGroup<Record> {
   readonly exists: boolean
   readonly existsCommitted: boolean
-  /** Whether the group is deleted and a rollback would not restore it. */
+  /** Whether the group is deleted and would stay deleted after a rollback. */
   readonly isVacant: boolean
   replay(record: Record): void
 }
 
-/** The consumer groups or the share groups of a coordinator partition. */
+/** Stores either the consumer groups or the share groups of a coordinator partition. */
 export class GroupStore<
   Record extends { readonly group: string; readonly value: unknown },
   Group extends StoredGroup<Record>

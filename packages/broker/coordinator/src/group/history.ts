@@ -36,7 +36,7 @@ export interface HeldPartition {
 /** The maximum total number of events across all groups of a coordinator partition. */
 const EVENTS_MAX = 5000
 
-/** Keeps each group's recent events. Above the total limit, the least recently active group's events are dropped. */
+/** Keeps each group's recent events. If there are too many, those of the least recently active group are dropped. */
 export class GroupHistories {
   private readonly groupEventsMax: number
   /** The events of each group, with the least recently active group first. */

@@ -6,7 +6,7 @@ interface Timers<Input> {
   cancelTimer(timer: number | undefined): void
 }
 
-/** The session expires at this time if the member stays silent. If the timer fires earlier, it is rescheduled. */
+/** The time at which a silent member's session expires. If the timer fires earlier, it is rescheduled. */
 interface Session {
   deadlineMs: number
   readonly timer: number
@@ -25,7 +25,7 @@ export class MemberSessions<Input> {
     return this.sessions.get(memberId)?.deadlineMs
   }
 
-  /** Usually only the deadline moves. The existing timer checks the deadline when it fires. */
+  /** Usually, only the deadline has to change. The existing timer checks the deadline when it fires. */
   extend(context: Timers<Input>, memberId: string, timeoutMs: number): void {
     const deadlineMs = context.now.monotonicMs + timeoutMs
     const session = this.sessions.get(memberId)

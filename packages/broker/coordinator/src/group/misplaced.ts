@@ -36,7 +36,7 @@ function isFinal({ state }: GroupContext, group: string): boolean {
   return !isBusy && groupStateOf(state, group) === GroupStateName.empty
 }
 
-/** Returns the group's records, omitting the members. The members will rejoin at their new coordinator. */
+/** Returns the records for the group without its members. The members will rejoin at their new coordinator. */
 function emptyGroupRecords({ state, cluster, now }: GroupContext, group: string): GroupRecord[] {
   const consumerGroup = state.consumerGroups.get(group)
   if (consumerGroup !== undefined) {

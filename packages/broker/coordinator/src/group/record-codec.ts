@@ -13,7 +13,7 @@ import { decodeConsumerRecord, encodeConsumerRecord } from './consumer/record-co
 import type { CommittedOffset, GroupRecord } from './records.ts'
 import { decodeShareRecord, encodeShareRecord } from './share/record-codec.ts'
 
-/** The int16 record type at the start of each key in __consumer_offsets. Kafka before 0.9 used type 0 for offsets. */
+/** The int16 record type that starts each key in __consumer_offsets. Before 0.9, Kafka used type 0 for offsets. */
 const KeyType = { legacyOffset: 0, offset: 1, group: 2 } as const
 
 /** The newest version that every Kafka release since 2.1 can read. Version 4 of an offset value adds the topic id. */

@@ -8,7 +8,7 @@ export function checkGroupId(groupId: string): ErrorCode {
   return groupId !== '' && fitsInRecord(groupId) ? ErrorCode.NONE : ErrorCode.INVALID_GROUP_ID
 }
 
-/** Offsets may be committed with an empty group id, because clients without a group have always done so. */
+/** An empty group id is allowed for offset commits, because clients without a group have always used it. */
 export function checkOffsetsGroupId(groupId: string): ErrorCode {
   return fitsInRecord(groupId) ? ErrorCode.NONE : ErrorCode.INVALID_GROUP_ID
 }

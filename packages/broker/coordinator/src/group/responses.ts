@@ -8,7 +8,7 @@ const tooLarge: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_FETCH_SIZE
 ])
 
-/** Maps a log error to an error code for members. Depending on the code, they rediscover the coordinator or fail. */
+/** Maps a log error to a client error code. Depending on the code, the member rediscovers the coordinator or fails. */
 export function groupAppendError(errorCode: number): number {
   if (tooLarge.has(errorCode)) return ErrorCode.UNKNOWN_SERVER_ERROR
   return coordinatorAppendError(errorCode) ?? errorCode

@@ -32,7 +32,7 @@ export interface GroupsState {
   readonly history: GroupHistories
   /** The wall-clock time at which this coordinator was loaded. */
   loadedAtMs: number
-  /** The number of changes to topics since this coordinator was loaded. */
+  /** The number of topic changes since this coordinator was loaded. */
   topicChanges: number
   /** Undefined unless this partition may adopt state from another partition. */
   superseded: Superseded | undefined

@@ -7,7 +7,7 @@ import { topicsWithState } from './share/state-partitions.ts'
 /** Selects either all records or only the committed ones. */
 export type View = 'newest' | 'committed'
 
-/** Tracks what was deleted or replaced in the log, so that older state from another partition cannot restore it. */
+/** Tracks deletions and replacements in the log, so that older state from another partition cannot undo them. */
 export class Superseded {
   readonly #facts: VersionedMap<string, true>
   readonly #offsets: OffsetStore
@@ -31,14 +31,14 @@ export class Superseded {
       this.#add(offsetFact(record.key))
     } else if (record.type === 'share-group') this.#add(`group ${record.group}`)
     else if (record.type === 'group' || record.type === 'consumer-group') {
-      // If a group tombstone comes without offset tombstones, the group either changed type or expired before it
+      // A group tombstone without offset tombstones means that the group either changed type or expired before it
       // committed any offsets. In both cases, the offsets that Kafka stored for the group may still be needed.
       const isDeletion = this.#deletingGroup === record.group && !this.#offsets.hasAny(record.group)
       this.#add(`${isDeletion ? 'group' : 'record'} ${record.group}`)
     }
   }
 
-  /** Whether the group was deleted with all its offsets. */
+  /** Whether the group was deleted together with all its offsets. */
   hasGroup(group: string, view: View): boolean {
     return this.#has(`group ${group}`, view)
   }

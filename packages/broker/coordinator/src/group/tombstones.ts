@@ -2,7 +2,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { GroupCompletion, GroupContext } from './context.ts'
 import type { GroupRecord } from './records.ts'
 
-/** The maximum number of tombstones per append. A batch can easily hold this many. */
+/** The maximum number of tombstones per append. This many tombstones easily fit in one batch. */
 const TOMBSTONES_PER_APPEND_MAX = 1000
 
 /** Appends a group's tombstones, split into several appends if necessary. `completion` runs after the last append. */

@@ -83,7 +83,7 @@ async function readEnds(
   return new Map((await Promise.all(responses)).flat())
 }
 
-/** The lag is the number of records between the start offset and the end offset that are not completed (KIP-1226). */
+/** The lag is the number of unfinished records between the start offset and the end offset (KIP-1226). */
 function describe(start: Start, end: number | undefined): DescribeShareGroupOffsetsResponsePartition {
   const { partition, errorCode, errorMessage, startOffset, leaderEpoch, deliveryCompleteCount } = start
   if (errorCode !== ErrorCode.NONE) return { ...withoutState(partition), errorCode, errorMessage }

@@ -5,10 +5,10 @@ import type { RelocationOptions } from './options.ts'
 import type { MisplacedStateResponse, RelocationPorts } from './ports.ts'
 
 const RETRY_MS_MIN = 20
-/** The maximum backoff while requests are waiting for the result. */
+/** The maximum backoff when requests are waiting for the result. */
 const URGENT_RETRY_MS_MAX = 500
 const RETRY_MS_MAX = 10_000
-/** How long requests wait for the partner partition's first response before they are served without its state. */
+/** How long requests wait for a response from the partition that Kafka used. They then proceed without its state. */
 const LOADING_MS_MAX = 30_000
 /** A warning is logged after this many failed attempts, which take about two minutes. */
 const ATTEMPTS_BEFORE_WARNING = 70
@@ -19,23 +19,23 @@ interface AdoptionJobOptions<Record> extends RelocationOptions<Record> {
   readonly partition: number
   readonly partner: number
   readonly leaderEpoch: number
-  /** Whether the brokers' versions allow relocation. */
+  /** Whether all brokers run a version that supports relocation. */
   readonly isAllowed: () => boolean
   readonly onDone: () => void
 }
 
 type Entry = MisplacedStateResponse['entries'][number]
 
-/** Copies one partition's misplaced state from its partner partition. The job ends when leadership is lost. */
+/** Copies a partition's misplaced state from the partition that Kafka used. The job ends when leadership is lost. */
 export class AdoptionJob<Record> {
   readonly #options: AdoptionJobOptions<Record>
   #isStopped = false
-  /** Set while the partner has no leader or brokers need an upgrade. Only a metadata update unblocks the job. */
+  /** Set while the source partition has no leader or brokers need an upgrade. Only a metadata update clears it. */
   #blocked: 'offline' | 'earlier version' | undefined
   #timer: Timer | undefined
   #retryMs = RETRY_MS_MIN
   #failureCount = 0
-  /** The time at which requests stop waiting, or undefined if they do not wait. They wait only on migrated brokers. */
+  /** When requests will stop waiting, or undefined if they do not wait. Only migrated brokers make requests wait. */
   #loadingUntilMs: number | undefined
   #awaited: ReadonlySet<string> = new Set()
   #releases: readonly Release[] = []
@@ -91,7 +91,7 @@ export class AdoptionJob<Record> {
   async #attempt(): Promise<void> {
     this.#blocked = this.#whyBlocked()
     if (this.#blocked !== undefined) {
-      // A broker running an earlier version would never report the awaited state as final.
+      // A broker that runs an earlier version would never report that the pending state is final.
       if (this.#blocked === 'earlier version') this.#awaited = new Set()
       return
     }

@@ -7,7 +7,7 @@ export interface Misplaced<Record> {
   readonly records: readonly Record[]
   /** True if the state depends on a transaction that has not ended. */
   readonly isUndecided: boolean
-  /** True if the state can no longer change, so it may be deleted once it is copied. */
+  /** True if the state can no longer change. The original may then be deleted once it has been copied. */
   readonly isFinal: boolean
 }
 
@@ -19,7 +19,7 @@ export interface Adoption {
   readonly isComplete: boolean
   /** True if the partition has newer state for the key. The newer state replaces the misplaced state. */
   readonly isSuperseded: boolean
-  /** True if requests that need the key's final state must wait. */
+  /** True if requests must wait whenever they need the final state of the key. */
   readonly isAwaited: boolean
 }
 

@@ -1,8 +1,8 @@
 import { partitionFor } from '../runtime/partition-for.ts'
 
 /**
- * For a negative hash, the masked value and the absolute value add up to 2^31. Partitions therefore form pairs: Kafka
- * stored all of a partition's misplaced keys in its partner partition, and vice versa.
+ * For a negative hash, the masked value and the absolute value add up to 2^31. Partitions therefore form pairs. Kafka
+ * stored each partition's misplaced keys in the other partition of the pair, which is called its partner.
  */
 export const partnerOf = (partition: number, partitionCount: number): number => (2 ** 31 - partition) % partitionCount
 

@@ -1,6 +1,6 @@
 import type { Misplaced, Release } from './inputs.ts'
 
-/** Asks a partition's leader to delete the state that was released, and to list the misplaced state that remains. */
+/** Asks a partition's leader to delete the released state and to list the remaining misplaced state. */
 export interface MisplacedStateRequest {
   readonly partition: number
   readonly releases: readonly Release[]
@@ -24,8 +24,6 @@ export interface RelocationPorts {
   canRelocate(broker: number): boolean
   /** Sends a request to a broker. Rejects if the broker does not respond. */
   ask(broker: number, request: MisplacedStateRequest): Promise<MisplacedStateResponse>
-  /**
-   * Asks the controller to raise the leader epoch to at least this value. Only the leader may call this. May reject.
-   */
+  /** Asks the controller to raise the leader epoch to at least this value. Only the leader may call it. It can fail. */
   raiseLeaderEpoch(partition: number, leaderEpoch: number): Promise<void>
 }

@@ -11,14 +11,14 @@ const RESPONSE_BYTES_MAX = 4 * 1024 * 1024
 /**
  * Repairs a cluster that was migrated from Kafka at `gregor.coordinator.version` 0. In such a cluster, about half of
  * Kafka's keys are stored in the wrong partition, where requests never look for them. Each partition copies its keys
- * from its partner, and the partner then deletes them. Every step is idempotent, so progress is not stored. If the
- * cluster was never migrated, the partner has no such keys, and a single request is enough.
+ * from the one that Kafka used (its partner), which then deletes them. Every step is idempotent, so progress is not
+ * stored. If the cluster was never migrated, the partner has no such keys, and a single request is enough.
  */
 export class Relocation<Record> {
   readonly #options: RelocationOptions<Record>
   readonly #epochs = new Map<number, number>()
   readonly #jobs = new Map<number, AdoptionJob<Record>>()
-  /** Partitions whose partner has no misplaced state left. New misplaced state never appears. */
+  /** Partitions whose misplaced state has all been relocated. New misplaced state never appears. */
   readonly #done = new Set<number>()
 
   constructor(options: RelocationOptions<Record>) {
@@ -63,33 +63,33 @@ export class Relocation<Record> {
     for (const job of this.#jobs.values()) job.onMetadata()
   }
 
-  /** Whether any partition is still waiting for its partner's state. */
+  /** Whether any partition is still waiting for state that Kafka stored in another partition. */
   get isLoading(): boolean {
     return [...this.#jobs.values()].some((job) => job.isLoading)
   }
 
-  /** Whether requests for a key must wait, because its state may be in the partner partition. */
+  /** Whether requests for a key must wait, because Kafka may have stored the key's state in another partition. */
   isLoadingKey(partition: number, key: string): boolean {
     return this.#jobs.get(partition)?.isLoading === true && this.#misplacedIn(key) !== undefined
   }
 
-  /** Whether the partner holds state for this key that may still change. */
+  /** Whether the partition that Kafka used still holds state for this key that may change. */
   awaits(partition: number, key: string): boolean {
     return this.#jobs.get(partition)?.awaits(key) === true
   }
 
-  /** Whether a key that is stored in this partition belongs in the partner partition. */
+  /** Whether a key that is stored in this partition belongs in a different partition. */
   isMisplaced(partition: number, key: string): boolean {
     return this.#misplacedIn(key) === partition
   }
 
-  /** Whether the partner may have copied a key's state. If so, this partition must not change that state. */
+  /** Whether another partition may have copied a key's state. If so, this partition must not change that state. */
   isOffered(partition: number, key: string): boolean {
     if (!this.isMisplaced(partition, key)) return false
     return this.#isAllowed(partnerOf(partition, this.#options.partitionCount()), partition)
   }
 
-  /** Handles a request that the partner partition has sent. */
+  /** Handles a request from the partition that is adopting this partition's misplaced state. */
   async serve({ partition, releases }: MisplacedStateRequest): Promise<MisplacedStateResponse> {
     const { submit, partitionCount } = this.#options
     const count = partitionCount()
@@ -119,7 +119,7 @@ export class Relocation<Record> {
   #respond(partition: number, listed: readonly Misplaced<Record>[]): MisplacedStateResponse {
     const entries: MisplacedStateResponse['entries'][number][] = []
     let bytes = 0
-    // Final entries come first, because releasing them makes space for the other entries.
+    // Process final entries first, because releasing them frees space for the other entries.
     for (const misplaced of listed.toSorted((left, right) => Number(right.isFinal) - Number(left.isFinal))) {
       if (bytes > RESPONSE_BYTES_MAX) break
       const records = misplaced.records.map((record) => {
@@ -138,7 +138,7 @@ export class Relocation<Record> {
     return placement() === 'masked' ? misplacedIn(key, partitionCount()) : undefined
   }
 
-  /** Older brokers would abort a copied transaction, so every potential leader must be upgraded first. */
+  /** Older brokers would abort a copied transaction, so every broker that could lead must be upgraded first. */
   #isAllowed(target: number, source: number): boolean {
     const { relocation: ports, writesMarkers = false } = this.#options
     const [to, from] = [ports?.partition(target), ports?.partition(source)]

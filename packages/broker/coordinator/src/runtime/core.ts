@@ -107,7 +107,7 @@ export interface ShardCore<Record, Input, Event> {
   /** Holds the uncommitted changes to the hard state. The runtime commits them or rolls them back. */
   readonly undoLog: UndoLog
   replay(record: Record): void
-  /** Holds a transactional record until its transaction ends. If a core lacks this method, such records are ignored. */
+  /** Holds a transactional record until its transaction ends. A core without this method ignores such records. */
   replayTransactional?(record: Record, producerId: number): void
   replayEndTransactionMarker?(producerId: number, commits: boolean): void
   /** Called after the entire log has been replayed, before any requests. */

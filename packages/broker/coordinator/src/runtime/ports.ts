@@ -40,7 +40,7 @@ export interface RuntimePorts {
   readonly logger: Logger
 }
 
-/** Receives core events and runtime activity, for logs and metrics. */
+/** Receives core events and runtime activity so that they can be logged and measured. */
 export interface RuntimeObserver<Event> {
   event(event: Event, partition: number): void
   loaded(load: { readonly partition: number; readonly durationMs: number; readonly recordCount: number }): void

@@ -168,7 +168,7 @@ export class CoordinatorShard<Record, Input, Event> {
       this.timers.delete(timer)
       this.inject(input)
     }
-    // After a process stall, the deferral lets the broker handle queued heartbeats before it expires their sessions.
+    // After a process stall, deferring lets the broker handle queued heartbeats before it expires any sessions.
     const set = scheduler.after(delayMs, () => scheduler.defer(due))
     this.timers.set(timer, set)
   }

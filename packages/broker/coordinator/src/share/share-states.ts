@@ -9,7 +9,7 @@ export interface SharePartitionKey {
 /** The record states that are persisted. Locks are not persisted, so a leader change releases them (KIP-932). */
 export const DeliveryState = { available: 0, acknowledged: 2, archiving: 3, archived: 4 } as const
 
-/** A range of offsets with the same state. An offset outside all batches is available and was never delivered. */
+/** A range of offsets that share a state. A record that is in no batch is available and was never delivered. */
 export interface StateBatch {
   readonly firstOffset: number
   readonly lastOffset: number
@@ -41,7 +41,7 @@ export interface SavedState extends StateOutcome, Pick<StateSummary, 'stateEpoch
 /**
  * A special `deliveryCompleteCount`. A change with this value replaces the state instead of advancing it. This is
  * needed when the state refers to records that the log has lost. WriteShareGroupState has no dedicated field for the
- * purpose. Earlier versions treat such a change as delayed, so they never move the state backwards.
+ * purpose. Earlier versions treat such a change as stale, so they never move the state backwards.
  */
 export const REPLACES_STATE = -2
 

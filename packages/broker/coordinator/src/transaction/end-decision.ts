@@ -20,7 +20,7 @@ export function decideEnd(transaction: TransactionMetadata | undefined, input: E
   return bumpsEpochs(input.clientVersion) ? decideWithBump(transaction, input) : decideWithoutBump(transaction, input)
 }
 
-/** The producer uses one epoch for many transactions. If the last transaction ended as requested, nothing changes. */
+/** The producer uses one epoch for many transactions. A repeat of the last transaction's outcome changes nothing. */
 function decideWithoutBump(transaction: TransactionMetadata, input: EndInput): EndDecision {
   const rejection = checkClaim(transaction, input)
   if (rejection !== ErrorCode.NONE) return reject(rejection)

@@ -8,7 +8,7 @@ import { TransactionState } from './states.ts'
 /** If the log rejected a completion record, the coordinator waits this long before it appends the record again. */
 const COMPLETE_RETRY_MS = 500
 
-/** Called once the outcome is committed and final. Requests that the markers be written to the partitions. */
+/** Called once the outcome is committed and final. Schedules the marker writes to the partitions. */
 export function beginMarkers(
   context: TransactionContext,
   transactionalId: string,

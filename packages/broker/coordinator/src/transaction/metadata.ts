@@ -16,7 +16,7 @@ export interface ProducerIdentity {
   readonly producerEpoch: number
 }
 
-/** The record of a transactional id: its producer, and the current or last transaction. */
+/** The stored state of a transactional id. It describes the producer and the current or last transaction. */
 export interface TransactionMetadata extends ProducerIdentity {
   /** The previous producer id; -1 if there is none. */
   readonly previousProducerId: number
@@ -56,7 +56,7 @@ export function created(producerId: number, timeoutMs: number, nowMs: number): T
   }
 }
 
-/** Returns the record for a producer that restarts with this id and epoch. */
+/** Returns the transaction metadata for a producer that restarts with this id and epoch. */
 export function restarted(
   transaction: TransactionMetadata,
   change: ProducerIdentity & { readonly lastProducerEpoch: number; readonly timeoutMs: number; readonly nowMs: number }
@@ -100,7 +100,7 @@ export function withPartitions(
   }
 }
 
-/** Returns the record for a decided outcome. If `bumps` is set, the record and the markers carry the next epoch. */
+/** Returns the record for a commit or abort. If `bumps` is set, the record and the markers carry the next epoch. */
 export function prepared(
   transaction: TransactionMetadata,
   change: {

@@ -28,7 +28,7 @@ export function committedProducer(
   return committedResponse(requestId, response, (errorCode) => producerFailure(transactionAppendError(errorCode)))
 }
 
-/** Maps a log error to a producer error. Depending on the code, producers retry, rediscover the coordinator or fail. */
+/** Maps a log error to an error code that makes the producer retry, rediscover the coordinator or fail. */
 export function transactionAppendError(errorCode: number): number {
   switch (errorCode) {
     case ErrorCode.NOT_COORDINATOR:

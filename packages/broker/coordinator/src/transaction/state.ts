@@ -18,7 +18,7 @@ export interface TransactionsState {
 
 /** The time at which a transaction times out, on this broker's monotonic clock. */
 export interface Deadline {
-  /** Copied from the transaction's record, to identify the transaction that the deadline belongs to. */
+  /** Identifies the transaction that the deadline belongs to. It is copied from the transaction's record. */
   readonly startMs: number
   readonly monotonicMs: number
 }
@@ -26,6 +26,6 @@ export interface Deadline {
 /** A transaction that is ending. Its markers or its completion record are still being written. */
 interface Ending {
   readonly task: MarkerTask
-  /** The record with the outcome. It is compared by identity, because a later record may have equal values. */
+  /** The record that holds the outcome. It is compared by identity, because a later record may have equal values. */
   readonly prepared: TransactionMetadata
 }

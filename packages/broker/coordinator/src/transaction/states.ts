@@ -8,7 +8,7 @@ export const TransactionState = {
   completeAbort: 'CompleteAbort',
   /** Kafka's state for an expired transactional id. Gregor deletes the record instead, so this state is never used. */
   dead: 'Dead',
-  /** Kafka is in this state after fencing a producer and before aborting. Gregor does both at once and skips it. */
+  /** Kafka enters this state between fencing a producer and aborting. Gregor does both at once and never uses it. */
   prepareEpochFence: 'PrepareEpochFence'
 } as const
 export type TransactionState = (typeof TransactionState)[keyof typeof TransactionState]

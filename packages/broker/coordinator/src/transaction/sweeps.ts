@@ -26,7 +26,7 @@ export function abortTimedOut(context: TransactionContext): void {
   if (ongoing > 0) armTimeouts(context)
 }
 
-/** Resumes an abort that needed a producer id, unless the timed-out transaction has ended in the meantime. */
+/** Resumes an abort that was waiting for a producer id, unless the transaction has ended in the meantime. */
 export function abortWithProducerId(
   context: TransactionContext,
   { transactionalId, freshProducerId }: Extract<TransactionInput, { readonly type: 'abort-timed-out' }>

@@ -7,7 +7,7 @@ import { GroupStory, type Answer } from '../support/group-story.ts'
 import { consumerProtocol } from '../support/protocols.ts'
 import { stablePair } from '../support/stable-pair.ts'
 
-/** Creates another broker's coordinator, which knows only what is in the log. */
+/** Creates the coordinator of another broker. It knows only what is in the log. */
 function failOver(story: GroupStory): GroupStory {
   const log = story.log.map((record) => {
     const { key, value } = groupRecordCodec.encode(record)
@@ -75,7 +75,7 @@ describe('after a failover', () => {
   })
 })
 
-/** A client in a random history. It remembers its last response. */
+/** A client in a randomized test run. It remembers its last response. */
 interface Client {
   memberId: string
   generationId: number

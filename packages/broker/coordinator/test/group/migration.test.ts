@@ -13,7 +13,7 @@ function classicGroup(options: ClassicOptions = {}, ...[settings]: ConstructorPa
   return { story, members }
 }
 
-/** Creates another broker's coordinator, which knows only what is in the log. */
+/** Creates the coordinator of another broker. It knows only what is in the log. */
 function failOver(story: GroupStory): GroupStory {
   const log = story.log.map((record) => {
     const { key, value } = groupRecordCodec.encode(record)

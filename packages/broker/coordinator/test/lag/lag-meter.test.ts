@@ -4,7 +4,7 @@ import { LagMeter } from '../../src/lag/lag-meter.ts'
 import type { LagPorts } from '../../src/lag/ports.ts'
 import type { GroupPositions } from '../../src/lag/positions.ts'
 
-/** Gauges by name and group. */
+/** Stores gauge values by name and group. */
 class Shown {
   readonly values = new Map<string, number>()
   readonly metrics: Metrics = {

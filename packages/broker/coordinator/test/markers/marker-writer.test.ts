@@ -52,7 +52,7 @@ class Cluster {
     this.time.advance(0)
   }
 
-  /** The requests since the last call, in the form "broker: partitions". */
+  /** Returns the requests made since the last call, in the form "broker: partitions". */
   asked(): readonly string[] {
     return this.sent.map(({ broker, request }) => `${broker}: ${partitionsIn(request).join(' ')}`)
   }

@@ -11,7 +11,7 @@ describe('with 50 partitions', () => {
     ['😀-readers', 28, 28],
     ['my-group', 12, 36],
     ['orders-consumer', 40, 8],
-    // Its hash is Integer.MIN_VALUE.
+    // The hash of this string is Integer.MIN_VALUE.
     ['polygenelubricants', 0, 0]
   ])('%j maps to partition %i in Kafka, and to partition %i with the masked hash', (key, kafka, masked) => {
     expect(partitionFor(key, 50, 'kafka')).toBe(kafka)

@@ -8,7 +8,7 @@ import { MemoryLog } from '../support/memory-log.ts'
 
 const PARTITION = 3
 
-/** One partition's shard over an in-memory log. */
+/** The coordinator shard of one partition, backed by an in-memory log. */
 class Story {
   readonly time = new SteppedTime()
   readonly log: MemoryLog
@@ -263,7 +263,7 @@ describe('a coordinator shard', () => {
     const story = await Story.loaded()
     const { time, shard } = story
     shard.inject({ type: 'remind', key: 'first', delayMs: 10 })
-    // A stalled event loop first runs timers, then reads incoming data, then runs deferred work.
+    // After a stall, the event loop first runs timers, then reads incoming data, and then runs deferred work.
     const defer = time.defer.bind(time)
     time.defer = (task) => {
       defer(() => shard.inject({ type: 'forget' }))

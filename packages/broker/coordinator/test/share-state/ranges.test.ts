@@ -5,7 +5,7 @@ import { fromSnapshot, stateBatchesOf, withUpdate } from '../../src/share/coordi
 import type { StateBatch } from '../../src/share/share-states.ts'
 import { batch, keyOf } from '../support/share-state-story.ts'
 
-/** Above 2^32, where bitwise arithmetic would go wrong. */
+/** The base is above 2^32, where bitwise arithmetic would go wrong. */
 const BASE = 2 ** 40
 
 const batches = fc.array(

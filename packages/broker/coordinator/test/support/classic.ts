@@ -14,9 +14,7 @@ import type { Answer, GroupStory } from './group-story.ts'
 export interface ClassicOptions {
   readonly topics?: readonly string[]
   readonly instanceId?: string | null
-  /**
-   * A cooperative member revokes partitions only when it must. An eager member revokes them all before each rebalance.
-   */
+  /** A cooperative member revokes partitions only when it must. An eager member revokes all before each rebalance. */
   readonly isCooperative?: boolean
   readonly sessionTimeoutMs?: number
 }
@@ -67,7 +65,7 @@ export class StoryClassic {
     this.reset()
   }
 
-  /** Restarts like a new process. */
+  /** Resets the client as if its process had restarted. */
   reset(): void {
     this.memberId = ''
     this.waiting = undefined

@@ -15,7 +15,7 @@ import { StoryTopics } from './story-topics.ts'
 export const PARTITIONS = 3
 export const client = { clientId: 'app', clientHost: '/127.0.0.1' }
 
-/** A broker's group coordinator over an in-memory log. */
+/** A broker's group coordinator, backed by an in-memory log. */
 export class CoordinatorStory {
   readonly time = new SteppedTime()
   readonly log: MemoryLog

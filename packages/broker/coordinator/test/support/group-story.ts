@@ -121,7 +121,6 @@ export class GroupStory {
     return this.timers.size
   }
 
-  /** Requests that have no response yet. */
   get waitingCount(): number {
     return this.nextRequest - 1 - this.responses.size
   }

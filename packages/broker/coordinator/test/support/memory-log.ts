@@ -49,7 +49,7 @@ export class MemoryLog implements CoordinatorLog {
     this.take().done(errorCode, -1)
   }
 
-  /** Lets the oldest append time out: the leader has it, but the other replicas have not confirmed it in time. */
+  /** Makes the oldest append time out. The leader has it, but the other replicas have not confirmed it in time. */
   timeOut(errorCode: ErrorCode = ErrorCode.REQUEST_TIMED_OUT): void {
     const { partition, records, done } = this.take()
     this.store(partition, records)

@@ -7,11 +7,11 @@ const done: StateOutcome = { errorCode: ErrorCode.NONE, errorMessage: null }
 const noState: State = { stateEpoch: 0, leaderEpoch: -1, startOffset: -1, deliveryCompleteCount: -1 }
 const nameOf = ({ groupId, topicId, partition }: SharePartitionKey): string => `${groupId} ${topicId} ${partition}`
 
-/** Fake share coordinators that implement only what a group coordinator needs. They respond immediately. */
+/** Fake share coordinators that respond immediately. They implement only what a group coordinator needs. */
 export class MemoryShareStates implements ShareStates {
   /** Keyed by "group topicId partition". */
   readonly states = new Map<string, State>()
-  /** Returns an outcome for each call that should fail. */
+  /** Returns the error outcome for a call that should fail, or undefined otherwise. */
   refuse: (key: SharePartitionKey) => StateOutcome | undefined = () => undefined
 
   async initialize(key: SharePartitionKey, start: Pick<State, 'stateEpoch' | 'startOffset'>): Promise<StateOutcome> {

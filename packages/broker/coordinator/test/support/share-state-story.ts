@@ -34,7 +34,7 @@ export const batch = (
   deliveryCount
 })
 
-/** One partition of __share_group_state, in which each batch takes one offset. */
+/** A partition of __share_group_state. Each batch in it occupies one offset. */
 class PrunedLog extends MemoryLog {
   #startOffset = 0
 
@@ -52,7 +52,7 @@ class PrunedLog extends MemoryLog {
   }
 }
 
-/** A broker's share coordinator over an in-memory log. */
+/** A broker's share coordinator, backed by an in-memory log. */
 export class ShareStateStory {
   readonly time = new SteppedTime()
   readonly log = new PrunedLog()

@@ -22,7 +22,7 @@ export const unavailable: CallOutcome = {
 
 type Lists = readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
 
-/** A fixture for the share group "g". The test plays the share coordinators. Partitions have names such as "t-0". */
+/** A fixture for the share group "g". The test acts as the share coordinators. Partitions have names such as "t-0". */
 export class ShareStory extends GroupStory {
   /** The epoch last sent to each member. */
   private readonly epochs = new Map<string, number>()
@@ -80,7 +80,7 @@ export class ShareStory extends GroupStory {
     return response?.assignment ? this.named(response.assignment.topicPartitions) : undefined
   }
 
-  /** The partitions of each member, after all have sent a heartbeat. */
+  /** Returns each member's partitions after every member has sent a heartbeat. */
   assignments(): Readonly<Record<string, readonly string[]>> {
     for (const { memberId } of this.describeShare().members) this.beat(memberId)
     const { members } = this.describeShare()
@@ -89,7 +89,7 @@ export class ShareStory extends GroupStory {
     )
   }
 
-  /** The calls of the oldest task: "t-0 at -1" or "t-0 deleted". */
+  /** The oldest task's calls, formatted as "t-0 at -1" or "t-0 deleted". */
   get calls(): readonly string[] {
     return (this.tasks[0]?.calls ?? []).map(
       (call) => `${this.nameOf(call)} ${call.start === undefined ? 'deleted' : `at ${call.start.startOffset}`}`

@@ -1,6 +1,6 @@
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
-/** A manual clock. Deferred work is also manual, and runs only when the test triggers it. */
+/** A manual clock. Deferred work runs only when the test triggers it. */
 export class SteppedTime extends ManualTime {
   readonly #deferred: (() => void)[] = []
 
@@ -8,7 +8,6 @@ export class SteppedTime extends ManualTime {
     this.#deferred.push(task)
   }
 
-  /** Runs deferred work until there is none left. */
   runDeferred(): void {
     for (let task = this.#deferred.shift(); task !== undefined; task = this.#deferred.shift()) task()
   }

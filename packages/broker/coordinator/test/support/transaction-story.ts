@@ -36,7 +36,7 @@ interface SetTimer {
 
 /**
  * Drives a transaction core manually. `advance` moves the clock. The log commits immediately unless `holdAppends` was
- * called. Markers are written only when the test says so. Requests are for the transactional id "t" by default.
+ * called. The test decides when markers are written. By default, requests use the transactional id "t".
  */
 export class TransactionStory {
   readonly core: TransactionCore
@@ -44,7 +44,7 @@ export class TransactionStory {
   readonly log: TransactionRecord[] = []
   /** The markers to write, oldest first. */
   readonly markers: MarkerTask[] = []
-  /** Transactional ids with a timed-out transaction that cannot end without a new producer id. */
+  /** The transactional ids that need a new producer id before their timed-out transaction can end. */
   readonly producerIdsDue: string[] = []
   events: TransactionEvent[] = []
   /** Appends that are not complete, oldest first. */
@@ -118,13 +118,13 @@ export class TransactionStory {
     this.holds = true
   }
 
-  /** Commits all appends, and commits future appends immediately. */
+  /** Commits all pending appends. From then on, every append is committed immediately. */
   commit(): void {
     this.holds = false
     for (let append = this.held.shift(); append !== undefined; append = this.held.shift()) this.commitOne(append)
   }
 
-  /** Rejects all appends the way the runtime does. */
+  /** Rejects all appends in the same way as the runtime. */
   refuse(errorCode: number = ErrorCode.NOT_ENOUGH_REPLICAS): void {
     const refused = this.held
     this.held = []
@@ -132,7 +132,7 @@ export class TransactionStory {
     for (const { completion } of refused) this.perform(complete(completion, errorCode, this.now))
   }
 
-  /** Lets all appends time out: the leader has them, but the other replicas have not confirmed them in time. */
+  /** Makes all appends time out. The leader has them, but the other replicas have not confirmed them in time. */
   timeOut(): void {
     const unknown = this.held
     this.held = []

@@ -130,7 +130,7 @@ describe('EndTxn with a new epoch per transaction (KIP-890)', () => {
       expect(story.end(producer, 'commit').errorCode).toBe(ErrorCode.INVALID_TXN_STATE)
       const { producerEpoch } = producer
       expect(story.end(producer, 'abort').response).toMatchObject({ errorCode: 0, producerEpoch: producerEpoch + 1 })
-      // Without partitions there is nothing to wait for.
+      // The transaction has no partitions, so there is nothing to wait for.
       expect(story.state).toBe('CompleteAbort')
       expect(story.markers).toEqual([])
     }

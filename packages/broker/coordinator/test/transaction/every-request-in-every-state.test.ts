@@ -86,7 +86,7 @@ const cells = rows.flatMap(([requested, ...responses]): Cell[] => {
   return responses.map((expected, index) => ({ request, claim, state: states[index]!, expected }))
 })
 
-/** Creates a transactional id in the given state. It has had earlier epochs, and its transaction includes a-0. */
+/** Creates a transactional id in the given state. The id has had earlier epochs, and its transaction includes a-0. */
 function storyIn(state: string): { readonly story: TransactionStory; readonly present: Producer } {
   const story = new TransactionStory()
   if (state === 'None') return { story, present: { producerId: 1, producerEpoch: 3 } }
@@ -107,7 +107,7 @@ function claimed({ producerId, producerEpoch }: Producer, claim: string): Produc
   return { producerId, producerEpoch: producerEpoch + distance }
 }
 
-/** Returns the response in the table's notation. */
+/** Returns the response in the notation that the table uses. */
 function answerTo({ request, claim, state }: Cell): string {
   const { story, present } = storyIn(state)
   const word = (code: number | undefined): string =>

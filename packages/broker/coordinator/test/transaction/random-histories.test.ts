@@ -34,7 +34,7 @@ class History {
   story = new TransactionStory()
   epoch = 1
   readonly producers: Producer[] = []
-  /** The confirmed outcomes, by the producer id and epoch of the request. */
+  /** The confirmed outcomes, keyed by the request's producer id and epoch. */
   readonly confirmed = new Map<string, 'commit' | 'abort'>()
   private asked: { readonly answer: Answer<ProducerResponse>; readonly heard: (answer: ProducerResponse) => void }[] =
     []

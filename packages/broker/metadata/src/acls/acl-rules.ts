@@ -27,7 +27,7 @@ export interface Action {
   readonly resourceType: number
 }
 
-/** The rule that decided the request. It is either an ACL or the default that applied instead. */
+/** The rule that determined whether the request is allowed. It is an ACL, or a default if no ACL applied. */
 type DecidingRule = Acl | 'super user' | 'no ACL is about the resource' | 'no ACL allows it'
 
 export interface AclDecision {
@@ -135,7 +135,7 @@ function rulesFor(rules: Rules, { principal, host }: Actor): readonly Rule[] {
 const isSameOperation = (rule: Rule, operation: number): boolean =>
   rule.operation === operation || rule.operation === AclOperation.all
 
-/** Permission to change a resource implies permission to describe it, but a Deny implies nothing. */
+/** Permission to change a resource implies permission to describe it. A Deny rule has no such implications. */
 function concerns(rule: Rule, operation: number): boolean {
   if (isSameOperation(rule, operation)) return true
   return rule.permission === AclPermission.allow && impliedBy.get(operation)?.has(rule.operation) === true

@@ -22,13 +22,13 @@ export function hostMatcher(pattern: string): (client: string) => boolean {
   }
   const range = parseRange(pattern)
   return (client) => {
-    // The console may pass an entire range as the client.
+    // The console may pass an address range instead of a single client address.
     const inner = isHostRange(client) ? parseRange(client) : parseAddress(normalHost(withoutZone(client)))
     return range !== undefined && inner !== undefined && contains(range, inner)
   }
 }
 
-/** If an ACL's host can never match any client, returns the reason. */
+/** Returns the reason why an ACL's host can never match any client, or undefined if it can. */
 export function hostProblem(host: string): string | undefined {
   if (host === wildcard || (isHostRange(host) ? parseRange(host) !== undefined : isAddress(host))) return undefined
   const advice = /^::ffff:.*\//i.test(host)

@@ -1,6 +1,6 @@
 export const anonymousPrincipal = 'User:ANONYMOUS'
 
-/** The principal of other brokers. No client can have it, because a client's principal always has the type `User`. */
+/** The principal that other brokers use. No client can have it, because client principals have the type `User`. */
 export const brokerPrincipal = 'Broker:*'
 
 export const principalText = (type: string, name: string): string => `${type}:${name}`

@@ -36,7 +36,7 @@ export class BrokerLoad {
     return Math.max(this.#usedBytes, this.carried.bytes)
   }
 
-  /** Bytes above the disk usage limit. A negative value means free space. */
+  /** The number of bytes above the disk usage limit. It is negative if there is still space. */
   get excessBytes(): number {
     return this.usedBytes - DISK_USE_MAX * this.diskBytes
   }
@@ -64,7 +64,7 @@ export class BrokerLoad {
     return this.share[resource] === 0 ? 1 : this.carried[resource] / this.share[resource]
   }
 
-  /** Returns how much closer the broker gets to its fair share if it adds (`change` = 1) or removes (-1) a replica. */
+  /** Returns how much closer the broker gets to its fair share by gaining (`change` = 1) or losing (-1) a replica. */
   gain(size: Size, change: 1 | -1): number {
     const { carried, share } = this
     return (

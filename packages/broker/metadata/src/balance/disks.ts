@@ -19,7 +19,7 @@ function* relieve(load: ClusterLoad, plan: Plan, from: BrokerLoad): InSlices<voi
     if (partition.pinned === undefined && partition.bytes > 0) movable.push(partition)
   })
   const sorted = yield* sortInSlices(movable, biggestFirst)
-  // First move replicas that are no larger than the excess, then the smallest replica that covers the remainder.
+  // First move replicas that are no larger than the excess. Then move the smallest replica that covers the rest.
   for (const [partitions, bytesMax] of [
     [sorted, () => from.excessBytes],
     [sorted.toReversed(), () => Infinity]

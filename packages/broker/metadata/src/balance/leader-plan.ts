@@ -3,7 +3,7 @@ import type { BalanceCluster, BalancePartition, LeaderChange } from './cluster.t
 import { ClusterLoad } from './cluster-load.ts'
 import { forEachInSlices, type InSlices } from './in-slices.ts'
 
-/** The leader load of each broker, assuming that all planned changes are done and every preferred replica leads. */
+/** Each broker's leader load, assuming that all planned changes are done and all leaders are preferred replicas. */
 export class LeaderPlan {
   readonly load: ClusterLoad
   readonly changes: LeaderChange[] = []
@@ -11,7 +11,7 @@ export class LeaderPlan {
   readonly #changed = new Set<BalancePartition>()
 
   constructor(cluster: BalanceCluster, changesMax: number) {
-    // A closed broker accepts no new replicas, but can lead the ones it has. Disk usage is irrelevant here.
+    // A closed broker accepts no new replicas, but it can lead partitions that it hosts. Disk usage is irrelevant.
     const brokers = Array.from(cluster.brokers, (broker) => ({
       ...broker,
       state: broker.state === 'closed' ? ('live' as const) : broker.state,
@@ -51,7 +51,7 @@ export class LeaderPlan {
   }
 }
 
-/** Disk usage is ignored, because followers store the same bytes. */
+/** Disk usage is ignored, because a follower stores as many bytes as a leader. */
 export function leadership({ rate }: BalancePartition): Size {
   return { bytes: 0, rate }
 }

@@ -10,7 +10,7 @@ interface Replica {
   readonly from: BrokerLoad
 }
 
-/** Moves all replicas off leaving brokers, largest first. Replicas that cannot be placed stay where they are. */
+/** Moves all replicas off departing brokers, largest first. Replicas that cannot be placed stay where they are. */
 export function* emptyLeaving(load: ClusterLoad, plan: Plan): InSlices<void> {
   const replicas: Replica[] = []
   for (const from of load.brokers) {
@@ -32,7 +32,7 @@ function inOrder(left: Replica, right: Replica): number {
   return biggestFirst(left.partition, right.partition) || left.from.id - right.from.id
 }
 
-/** Whether a broker at a better site is temporarily down. If so, the replica waits, to avoid moving twice. */
+/** Whether a broker in a better location is temporarily down. If so, the replica waits so that it moves only once. */
 function waitsForSite(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad, to: BrokerLoad): boolean {
   const closeness = load.closeness(partition, from.id, to.site)
   return load.brokers.some(

@@ -6,9 +6,9 @@ import { biggestFirst, byName } from './targets.ts'
 import { isUneven, VALUE_MIN, valueOf } from './value.ts'
 
 /**
- * Plans the next changes of preferred leaders. It first moves leaderships off leaving brokers. It then balances them,
- * so that each broker gets its fair share of leaderships and writes. An empty plan means that no change is worthwhile.
- * A leadership may pass through several brokers, one plan at a time, before it reaches an underloaded broker.
+ * Plans the next changes of preferred leaders. It first moves leadership away from departing brokers. It then gives
+ * each broker its fair share of leaders and writes. An empty plan means that no change is worthwhile. A partition's
+ * leadership may pass through several brokers, one plan at a time, before it reaches an underloaded broker.
  */
 export function* planLeaders(
   cluster: BalanceCluster,
@@ -23,7 +23,7 @@ export function* planLeaders(
   return plan.changes
 }
 
-/** Plans only the changes that move leadership away from leaving brokers. */
+/** Plans only the changes that move leadership away from departing brokers. */
 export function* planLeadersAway(
   cluster: BalanceCluster,
   { changesMax }: { readonly changesMax: number }
@@ -55,8 +55,8 @@ interface Candidate {
 }
 
 /**
- * Finds the most loaded broker that can give up a leadership, and the change that helps it most. Cost is ignored,
- * because all changes disrupt clients equally.
+ * Finds the most loaded broker that can hand off a leadership, and the change that reduces its load the most. Cost is
+ * ignored, because all changes disrupt clients equally.
  */
 function* bestChange(plan: LeaderPlan): InSlices<Candidate | undefined> {
   const most = (broker: BrokerLoad): number => Math.max(broker.load('replicas'), broker.load('rate'))

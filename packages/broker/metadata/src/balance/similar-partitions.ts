@@ -18,9 +18,9 @@ export class SimilarPartitions {
   readonly #from: BrokerLoad
   /** Smallest first. */
   readonly #partitions: readonly BalancePartition[]
-  /** The search position for each target. Within one plan, a partition that a target has rejected is not retried. */
+  /** The search position for each target broker. A partition that did not fit is not retried in the same plan. */
   readonly #found = new Map<BrokerLoad, number>()
-  /** For each site, the first partition that can move there. */
+  /** For each rack or host, the first partition that can move there. */
   readonly #foundForSite = new Map<Site, number>()
 
   constructor(from: BrokerLoad, partitions: readonly BalancePartition[]) {
@@ -46,7 +46,7 @@ export class SimilarPartitions {
     return this.#partitions[next]
   }
 
-  /** If rack or host constraints forbid every move, one search covers all brokers of a site. */
+  /** If rack or host constraints forbid every move, one search is enough for all brokers in a rack or on a host. */
   #firstForSite(to: BrokerLoad, load: ClusterLoad): number {
     return entryOf(this.#foundForSite, to.site, () => this.#search(0, (one) => this.#keepsApart(one, to, load)))
   }

@@ -28,7 +28,7 @@ interface CandidateMove {
   readonly reason: MoveReason
 }
 
-/** Returns the first move that helps. Tries replicas from most to least crowded, and brokers in order of gain. */
+/** Returns the first move that helps. Tries the worst-placed replicas first, and the most beneficial brokers first. */
 function betterTarget(load: ClusterLoad, partition: BalancePartition): CandidateMove | undefined {
   const closeness = ({ id, site }: BrokerLoad): number => load.closeness(partition, id, site)
   const sources = partition.replicas

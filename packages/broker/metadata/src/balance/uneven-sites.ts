@@ -2,10 +2,10 @@ import { type BrokerId, groupBy } from '@gregor/base'
 import type { BalanceBroker, BalanceCluster } from './cluster.ts'
 import { forEachInSlices, type InSlices } from './in-slices.ts'
 
-/** Smaller deviations are not reported. This matches the tolerance for brokers. */
+/** Smaller deviations are not reported. Individual brokers have the same tolerance. */
 const TOLERANCE_MAX = 0.1
 
-/** Brokers that cannot reach their fair share, because partitions must span as many racks and hosts as possible. */
+/** A set of brokers that cannot reach their fair share, because partitions must be spread across racks and hosts. */
 export interface UnevenSite {
   /** Undefined if the brokers have no rack, or if the site is a single host within a rack. */
   readonly rack: string | undefined
@@ -74,8 +74,9 @@ function site(members: readonly BalanceBroker[]): Site {
 }
 
 /**
- * Calls `count` with the minimum and maximum number of replicas that each site gets from one partition. Replicas are
- * assigned round-robin to the sites that still have an unused broker. In the last round, any such site may be chosen.
+ * Calls `count` with the minimum and maximum number of replicas that each rack or host gets from one partition.
+ * Replicas are assigned round-robin to the locations that still have an unused broker. In the last round, any such
+ * location may be chosen.
  */
 function spread(
   sites: readonly Site[],

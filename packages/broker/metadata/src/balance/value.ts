@@ -1,9 +1,9 @@
 import { type BrokerLoad, rateOf, resources, type Size } from './broker-load.ts'
 import type { ClusterLoad } from './cluster-load.ts'
 
-/** No balancing moves are made while every broker is within this fraction of its fair share. */
+/** No rebalancing is done as long as every broker is within this fraction of its fair share. */
 const TOLERANCE_MAX = 0.1
-/** A move must be worth at least this much, so that plans do not react to every fluctuation in the rates. */
+/** The minimum benefit that justifies a move. It keeps plans from reacting to every fluctuation in the rates. */
 export const VALUE_MIN = 0.1
 
 export function isUneven({ brokers }: ClusterLoad): boolean {
@@ -14,7 +14,7 @@ export function isUneven({ brokers }: ClusterLoad): boolean {
   })
 }
 
-/** The value of a move. It is the cost reduction on both brokers, divided by the replica's share of the mean load. */
+/** The benefit of a move: the cost reduction on both brokers, divided by the replica's share of the mean load. */
 export function valueOf({ mean }: ClusterLoad, size: Size, from: BrokerLoad, to: BrokerLoad): number {
   const part = (amount: number, whole: number): number => (whole === 0 ? 0 : amount / whole)
   const parts = part(1, mean.replicas) + part(size.bytes, mean.bytes) + part(rateOf(size), mean.rate)

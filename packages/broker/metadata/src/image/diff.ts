@@ -8,7 +8,7 @@ import type {
 } from '../types.ts'
 import { DeltaBuilder } from './delta-builder.ts'
 
-/** Returns the difference between two images. It serves as the delta when a snapshot replaces a node's state. */
+/** Returns the difference between two images. This is the delta when a snapshot replaces a node's state. */
 export function diffImages(before: MetadataImage, after: MetadataImage): MetadataDelta {
   const delta = new DeltaBuilder()
   if (before.clusterId !== after.clusterId) delta.clusterId()

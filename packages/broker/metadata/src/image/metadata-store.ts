@@ -222,7 +222,7 @@ export class MetadataStore implements MetadataImage {
     invariant(topic !== undefined, 'a partition record refers to a topic that does not exist', { ...record })
     invariant(record.partition <= topic.partitions.length, 'partitions must be created in order', { ...record })
     const before = topic.partitions[record.partition]
-    // Copy field by field. A spread would give each object its own hidden class, which is three times as large.
+    // Copy field by field. A spread would give each object its own hidden class and triple its size.
     const after: PartitionImage = {
       topicId: topic.id,
       topic: topic.name,

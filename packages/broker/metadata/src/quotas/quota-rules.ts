@@ -16,11 +16,11 @@ export interface ClientQuota {
 type Name = string | null | undefined
 
 /**
- * Finds the most specific quota of one kind that applies to a client, as Kafka does. A user quota is shared by all
- * client ids of that user. A default quota applies separately to each user or client id.
+ * Finds a client's most specific quota of a given kind, as Kafka does. A user quota is shared by all client ids of that
+ * user. A default quota applies separately to each user or client id.
  */
 export class QuotaRules {
-  /** The limits by user and then by client id. A null key is the default. An undefined key is an omitted type. */
+  /** The limits, keyed by user and then by client id. A null key means the default. Undefined means not specified. */
   readonly #limits = new Map<Name, Map<Name, number>>()
 
   constructor(quotas: Iterable<EntityQuotas>, key: QuotaKey) {

@@ -10,7 +10,7 @@ type Image = Pick<MetadataImage, 'configOverrides'>
 const RESOURCE_TYPE = 1_018
 const open = 'open'
 
-/** Returns undefined until a term is recorded. A controller records terms only if it has a bucket and can use it. */
+/** Returns undefined until a term is recorded. A controller records terms only if it has a working bucket. */
 export function currentTermOf(image: Image): string | undefined {
   for (const [id, end] of image.configOverrides(RESOURCE_TYPE, '')) if (end === open) return id
   return undefined

@@ -16,7 +16,7 @@ export interface KeptTopic {
 }
 
 /**
- * The objects that remain when a topic is deleted or its tiered storage is disabled. In the state `emptying`, the
+ * Tracks the objects left over when a topic is deleted or its tiered storage is disabled. In the state `emptying`, the
  * objects are being deleted. In the state `swept`, none are left, but a late upload may still arrive.
  */
 export type Leftover = KeptTopic | { readonly state: 'emptying' | 'swept' }

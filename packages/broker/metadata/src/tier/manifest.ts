@@ -3,7 +3,7 @@ import type { MetadataImage, TopicImage } from '../types.ts'
 
 export type ConfigTexts = Readonly<Record<string, string>>
 
-/** Everything that is needed to recreate a tiered topic, apart from its objects. */
+/** Everything that is needed to recreate a tiered topic, except for the objects in the bucket. */
 export interface TopicManifest {
   readonly name: string
   readonly partitions: number

@@ -10,10 +10,10 @@ import type { MetadataImage } from '../types.ts'
 export interface TopicHistory {
   /** Maps each term id to the metadata index at which the term ended, or to null if it has not ended. */
   readonly terms: Readonly<Record<string, number | null>>
-  /** Objects with a leader epoch below this one are valid in any term, because their terms were not restored. */
+  /** An object whose leader epoch is below this value is valid in any term, because its term was not restored. */
   readonly uncheckedBelowEpoch: number
   /**
-   * Objects with a metadata index below this one are valid in any term. This is needed because a quorum that was
+   * An object whose metadata index is below this value is valid in any term. This is needed because a quorum that was
    * recovered from a stale copy has lost some of its own terms.
    */
   readonly uncheckedBelowIndex?: number
@@ -36,7 +36,7 @@ export interface TopicOrigin {
   /** The topic's first leader epoch after the restore. All earlier records have lower epochs. */
   readonly epoch: number
   readonly partitions: readonly PartitionOrigin[]
-  /** Determines which of the objects from before the restore are valid. Earlier versions did not record this. */
+  /** Determines which objects from before the restore are valid. Earlier versions did not record this history. */
   readonly history?: TopicHistory | undefined
 }
 

@@ -37,7 +37,6 @@ export function partition(
   }
 }
 
-/** Returns the cluster after a move has finished. */
 export function afterMove(cluster: Cluster, move: Pick<Move, 'partition' | 'from' | 'to' | 'replicas'>): Cluster {
   const { bytes } = move.partition
   const change = new Map([
@@ -56,7 +55,7 @@ export function afterMove(cluster: Cluster, move: Pick<Move, 'partition' | 'from
   }
 }
 
-/** Numbers from 0 to 1 that depend only on the seed (mulberry32). */
+/** Returns a generator of numbers from 0 to 1 that depend only on the seed (mulberry32). */
 export function randomFrom(seed: number): () => number {
   let state = seed
   return () => {
@@ -166,7 +165,6 @@ export function closenessOf(left: BalanceBroker, right: BalanceBroker): number {
   return (sharesRack ? 1000 : 0) + (sharesHost ? 1 : 0)
 }
 
-/** Returns the same cluster in a different order. */
 export function shuffled(cluster: Cluster, seed: number): Cluster {
   const random = randomFrom(seed)
   const shuffle = <Item>(items: readonly Item[]): Item[] =>

@@ -18,8 +18,8 @@ function settle(start: Cluster): { readonly cluster: Cluster; readonly moves: re
       cluster = afterMove(cluster, move)
     }
     moves.push(...next)
-    // Every replica may have to move, and some may move twice to satisfy rack constraints. If planning never converges,
-    // it exceeds this bound.
+    // Every replica may have to move, and some may move twice to satisfy rack constraints. A planner that never
+    // converged would exceed this bound.
     expect(moves.length).toBeLessThan(20 + 5 * start.partitions.reduce((sum, { replicas }) => sum + replicas.length, 0))
   }
   return { cluster, moves }
@@ -143,7 +143,7 @@ describe('planMoves', () => {
         const bytes = (partitions: Cluster['partitions']): number => partitions.reduce((sum, one) => sum + one.bytes, 0)
         const share = (3 * bytes(cluster.partitions)) / (cluster.brokers.length + 1)
         const got = bytes(after.partitions.filter(({ replicas }) => replicas.includes(added.id)))
-        // If every partition needs all racks, the new broker can take load only from brokers in its own rack.
+        // If every partition must span all racks, the new broker can take load only from brokers in its own rack.
         const shareOfRack = bytes(cluster.partitions) / after.brokers.filter(({ rack }) => rack === added.rack).length
         expect(got).toBeGreaterThan(0.85 * (size.racks === 0 ? share : shareOfRack))
         expect(bytesOf(moves)).toBeLessThanOrEqual(1.2 * share)
@@ -152,7 +152,7 @@ describe('planMoves', () => {
     )
   })
 
-  // A cluster that was just within the tolerance may exceed it, and then needs several moves. Most clusters need none.
+  // A cluster that was barely within the tolerance may now exceed it and need several moves. Most need none.
   test('moves almost nothing when rates change slightly', () => {
     const sizes = fc.record({ brokers: fc.integer({ min: 6, max: 14 }), racks: fc.constantFrom(0, 3), seed: fc.nat() })
     const movedShares = fc
@@ -180,7 +180,7 @@ function bytesOf(moves: readonly Move[]): number {
   return moves.reduce((sum, move) => sum + move.partition.bytes, 0)
 }
 
-/** Makes one broker join, leave, die or return. */
+/** Makes one broker join, leave, die or come back. */
 function afterEvent(brokers: readonly BalanceBroker[], seed: number): BalanceBroker[] {
   const random = randomFrom(seed)
   if (random() < 0.3)

@@ -10,7 +10,7 @@ import {
   type QuorumMember
 } from '../../src/index.ts'
 
-/** One change that a controller may write. Each number in a step picks one of the objects that exist at that point. */
+/** A change that a controller may write. Each number in a step selects one of the objects that exist at that point. */
 type Step =
   | { readonly do: 'register' | 'fence' | 'unregister'; readonly broker: number }
   | { readonly do: 'topic' | 'remove'; readonly topic: number }

@@ -19,7 +19,7 @@ export interface Refusal {
   readonly errorMessage: string
 }
 
-/** Converts acknowledgements to ordered ranges with one type each. `mayRenew` is the request's IsRenewAck flag. */
+/** Converts acknowledgements to sorted ranges, each with a single type. `mayRenew` is the request's IsRenewAck flag. */
 export function readAcknowledgements(
   batches: readonly AcknowledgementBatch[],
   mayRenew: boolean

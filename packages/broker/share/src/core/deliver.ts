@@ -7,7 +7,7 @@ import type { Now } from './now.ts'
 import type { ShareState } from './share-state.ts'
 
 export interface Delivered {
-  /** Runs of consecutive, complete batches. Each batch has some acquired records. The client skips the rest. */
+  /** Sequences of complete, consecutive batches. Each has some acquired records. The client skips the other records. */
   readonly batches: Buffer[]
   readonly acquired: AcquiredRange[]
   bytes: number
@@ -24,7 +24,7 @@ export interface Read extends Pick<FetchOutcome, 'records' | 'aborted'> {
 /** The maximum uncompressed bytes inspected per step, unless a single batch is larger. */
 const INSPECTED_BYTES_MAX = 1024 * 1024
 
-/** Returns why the leader is not reading new records. `isLowOnMemory` means that the window budget is used up. */
+/** Returns the reason why the leader is not reading new records. `isLowOnMemory` means that the budget is used up. */
 export function stallOf(state: ShareState, isLowOnMemory: boolean): SharePartitionReport['stall'] {
   const { window, rules } = state
   if (state.locksLeft <= 0) return 'locks'
@@ -78,7 +78,7 @@ export function admitRead(
   }
 }
 
-/** Yields the batches to deliver. Skips the offsets that hold no record for the group. */
+/** Yields the batches to deliver. Skips offsets that have no record to deliver to the group. */
 function* batchesForMembers(state: ShareState, read: Read): Generator<BatchHeader> {
   let nextOffset = read.fetchOffset
   for (const batch of batchesOf(read.records)) {
@@ -97,7 +97,7 @@ function isAborted({ attributes, producerId, baseOffset }: BatchHeader, { aborte
   )
 }
 
-/** Slices batches out of a read without copying. Adjacent batches stay in one slice. */
+/** Slices batches out of a read buffer without copying. Adjacent batches stay in one slice. */
 class BatchRuns {
   readonly #records: Buffer
   readonly #delivered: Delivered

@@ -18,7 +18,7 @@ export class Delivery {
   readonly holder: Holder
   #limits: DeliveryLimits
   #records = 0
-  /** The delivery count of the records, if they have failed so often that they are delivered in small groups. */
+  /** The delivery count of records that have failed so often that they are delivered in small groups, if any. */
   #suspectCount: number | undefined
 
   constructor(holder: Holder, limits: DeliveryLimits) {
@@ -40,8 +40,8 @@ export class Delivery {
   }
 
   /**
-   * Returns how many records this delivery can take from a range. If `perAttempt` limits the records, they are never
-   * mixed with other records.
+   * Returns how many records this delivery can take from a range. Records that are subject to the `perAttempt` limit
+   * are never mixed with other records.
    */
   capacityFor({ deliveryCount }: AcquiredRange, perAttempt: number): number {
     if (perAttempt < Infinity && this.#records === 0) {

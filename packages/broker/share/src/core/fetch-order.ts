@@ -18,8 +18,8 @@ export function fetchOrder<Partition extends { readonly topic: string }>(
   )
   if (turn % REVERSED_EVERY !== REVERSED_EVERY - 1)
     return ranks.flatMap((rank) => rotate(rank, turn - Math.floor(turn / REVERSED_EVERY)))
-  // The lower-priority topics take turns going first. Otherwise the topics in the middle would starve whenever the
-  // highest and lowest are both busy.
+  // The lower-priority topics take turns going first. Otherwise, the topics in the middle would starve whenever the
+  // highest-priority and lowest-priority topics are both busy.
   const round = Math.floor(turn / REVERSED_EVERY)
   const [first = [], ...lesser] = ranks.filter((rank) => rank.length > 0)
   const visits = Math.floor(round / Math.max(1, lesser.length))

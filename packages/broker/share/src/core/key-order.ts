@@ -1,7 +1,7 @@
 import type { RecordRange } from './record-range.ts'
 
 /**
- * The incomplete records of each key, oldest first. Ordering is per key rather than per member, so nothing is blocked
+ * The unfinished records of each key, oldest first. Ordering is per key rather than per member, so nothing is blocked
  * when members join or leave. The records of each key form a ring. The map points to the newest record, whose
  * `nextOfKey` points to the oldest.
  */
@@ -24,7 +24,7 @@ export class KeyOrder {
     this.#newest.set(key, range)
   }
 
-  /** Removes a record and returns the next record to deliver for its key. Removing the oldest records is fast. */
+  /** Removes a record and returns the next one to deliver for the same key. This is fast for the oldest records. */
   remove(range: RecordRange): RecordRange | undefined {
     const { key } = range
     if (key === undefined) return undefined

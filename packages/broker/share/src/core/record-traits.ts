@@ -81,7 +81,7 @@ function traitsOf(reader: Reader, batch: BatchHeader, wanted: Parameters<typeof 
   return traits
 }
 
-/** Returns when a decoded record is due, or undefined if it has no valid time header. */
+/** Returns the time at which a decoded record is due, or undefined if it has no valid time header. */
 export function deliverAtOf({ headers }: Pick<KafkaRecord, 'headers'>): number | undefined {
   const wallMs = timeOf(headers.findLast(({ key }) => key === DELIVER_AT.toString())?.value)
   return Number.isNaN(wallMs) ? undefined : wallMs

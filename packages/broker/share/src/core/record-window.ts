@@ -70,14 +70,14 @@ export class RecordWindow {
     }
   }
 
-  /** Splits off the part of a range that lies within `bounds`. The range must not be delayed or awaiting a save. */
+  /** Splits off the part of a range that lies within `bounds`. The range must not be delayed or waiting to be saved. */
   carve(range: RecordRange, bounds: OffsetRange): RecordRange {
     const part = range.firstOffset < bounds.firstOffset ? this.#split(range, bounds.firstOffset) : range
     if (part.lastOffset > bounds.lastOffset) this.#split(part, bounds.lastOffset + 1)
     return part
   }
 
-  /** Drops all records below `offset` except those that will become dead letters. Returns how many were dropped. */
+  /** Drops all records below `offset`, except future dead letters. Returns the number of dropped records. */
   dropBelow(offset: number, isDead: (range: RecordRange) => boolean): number {
     const before = this.openRecords
     const waitedForTime = this.counts.scheduled + this.counts.backoff

@@ -1,6 +1,6 @@
 import type { RecordRange } from './record-range.ts'
 
-/** A record is abandoned this long before it could be deleted. The margin is at most half the retention time. */
+/** A record is abandoned this many ms before it could be deleted. The margin is at most half the retention time. */
 const MARGIN_MS = 3_600_000
 
 /**
@@ -18,7 +18,7 @@ export class RetentionWatch {
     this.#retentionMs = retentionMs
   }
 
-  /** Returns whether a record must be abandoned now. If that time is still in the future, schedules a check. */
+  /** Returns whether a record must be abandoned now. If it must be abandoned later, schedules a check for that time. */
   isLost({ writtenWallMs }: RecordRange, dueWallMs: number, nowWallMs: number): boolean {
     const deletedWallMs = writtenWallMs! + this.#retentionMs
     if (dueWallMs <= deletedWallMs) return false

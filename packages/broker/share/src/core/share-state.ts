@@ -34,7 +34,7 @@ export interface Save {
 /** The maximum number of due ranges per step. Otherwise 100,000 ranges that are due at once would stall the broker. */
 const DUE_RANGES_MAX = 2000
 
-/** The placeholder owner of locks that a previous leader may have granted. The real owners are not saved. */
+/** The placeholder owner of locks that a previous leader may have granted. The real owners are not persisted. */
 const UNKNOWN_HOLDER: Holder = { memberId: '', clientId: 'a worker of the previous leader', host: 'unknown' }
 
 /**
@@ -60,10 +60,10 @@ export class ShareState {
   #logStartOffset = 0
   /** No lock expires before this time. */
   #lockEndMs = Infinity
-  /** The expiry time of the locks inherited from previous leaders, and the last offset that may have such a lock. */
+  /** The time at which the locks inherited from previous leaders expire, and the last offset that may be locked. */
   readonly #inherited: { readonly endMs: number; readonly lastOffset: number }
 
-  /** `startOffset` is the saved start offset, or a newly chosen one if none was saved. */
+  /** `startOffset` is the saved start offset. If none was saved, the caller chooses one. */
   constructor(options: {
     readonly saved: Pick<SavedState, 'startOffset' | 'stateBatches'>
     readonly startOffset: number
@@ -97,7 +97,7 @@ export class ShareState {
     return this.rules.config['share.partition.max.record.locks'] - this.window.counts.acquired
   }
 
-  /** Handles expired locks and delays. Drops deleted records, and returns how many of them were in flight. */
+  /** Handles expired locks and delays. Drops deleted records and returns how many of them were in flight. */
   advance(now: Now, logStartOffset: number): number {
     const deleted = logStartOffset > this.#logStartOffset ? this.#dropBelow(logStartOffset) : 0
     if (now.monotonicMs >= this.#lockEndMs) this.#expireLocks(now)
@@ -111,7 +111,7 @@ export class ShareState {
     return deleted
   }
 
-  /** Scheduled records get an empty dead letter when deleted. The others, possibly millions, are only counted. */
+  /** Deleted records get an empty dead letter if they were scheduled. The others (maybe millions) are just counted. */
   #dropBelow(logStartOffset: number): number {
     const { window, position } = this
     this.#logStartOffset = logStartOffset
@@ -140,7 +140,7 @@ export class ShareState {
     return before - counts.scheduled
   }
 
-  /** Returns the time until `advance` next has work to do. */
+  /** Returns how long it will be until `advance` has work to do. */
   idleMs({ monotonicMs, wallMs }: Now): number {
     const { backoff, scheduled } = this.window
     return Math.min(
@@ -168,7 +168,7 @@ export class ShareState {
     return { holder, sinceWallMs: now.wallMs, endMs: this.#endOfLock(now), records: 0 }
   }
 
-  /** Whether an unread record at or after `offset` may still have a lock that a previous leader granted. */
+  /** Whether an unread record at or after `offset` may still be locked from a previous leader's term. */
   mayInheritLocks(now: Now, offset = this.position.offset): boolean {
     const { endMs, lastOffset } = this.#inherited
     const isUnread = offset >= this.position.offset && offset <= lastOffset
@@ -244,11 +244,11 @@ export class ShareState {
     return undefined
   }
 
-  /** Called when the member's session has ended. Its records have not necessarily failed, so they get no backoff. */
+  /** Called when the member's session ends. The records get no backoff, because they have not necessarily failed. */
   releaseAll(memberId: string): void {
     for (const range of this.window.acquired.toArray()) {
       const { holder } = range.lock!
-      // An HTTP worker may still be processing the record even though the worker's broker has stopped.
+      // An HTTP worker may still be processing the record even though the broker that served it has stopped.
       const mayStillBeProcessed = range.key !== undefined && holder.clientId.startsWith(HTTP_MEMBER_CLIENT_PREFIX)
       if (holder.memberId === memberId && !mayStillBeProcessed) this.#release(range, 'offer')
     }

@@ -38,7 +38,7 @@ export class DeadLetterWriter {
   readonly #options: DeadLetterWriterOptions
   #isWriting = false
   #isClosed = false
-  /** Why the last dead letters were not written. */
+  /** The reason why the last attempt to write dead letters failed. */
   problem: string | undefined
 
   constructor(options: DeadLetterWriterOptions) {
@@ -95,7 +95,7 @@ export class DeadLetterWriter {
     return outcome(ranges, refusal && obstacleOf(`${target.value.name} is not accepting writes`, refusal))
   }
 
-  /** Packs as many dead letters into a batch as the topic accepts. An oversized one omits the original record. */
+  /** Packs as many dead letters into a batch as the topic allows. An oversized letter omits the original record. */
   #pack(dead: readonly DeadRange[], copies: Copies, target: TopicImage): { batch: Buffer; ranges: OffsetRange[] } {
     const { ports, key, topic } = this.#options
     const bytesMax = ports.deadLetterTopics.configOf(target.name)['max.message.bytes']

@@ -19,12 +19,12 @@ export function lineageOf({ stamp, lastEpoch }: TierObject, history: TopicHistor
   return endIndex === null || stamp.index < endIndex ? 'own' : 'discarded'
 }
 
-/** An object and the offset up to which it matches the log. */
+/** Pairs an object with the offset up to which it matches the log. */
 export interface Shared extends Omit<Link, 'fromOffset'> {
   readonly lineage: Lineage
 }
 
-/** Like `chainOf`, but uses objects of unknown lineage only for offsets that no object of our own lineage covers. */
+/** Like `chainOf`, but uses objects of unknown origin only for offsets that this cluster's objects do not cover. */
 export function trustedChain(objects: readonly Shared[], startOffset: number): Link[] {
   const own = objects.filter(({ lineage }) => lineage === 'own')
   const unknown = objects.filter(({ lineage }) => lineage === 'unknown')

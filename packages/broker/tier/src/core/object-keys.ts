@@ -5,13 +5,13 @@ interface PartitionLocation {
   readonly partition: number
 }
 
-/** The metadata position of the leader that uploads an object: the controller's term and the last applied index. */
+/** The uploading leader's position in the metadata log: the controller's term and the last applied index. */
 export interface Stamp {
   readonly term: string
   readonly index: number
 }
 
-/** The fields encoded in a segment object's key. They allow retention and lookups to work from a bucket listing. */
+/** The fields encoded in a segment object's key. With them, retention and lookups need only a bucket listing. */
 export interface SegmentFacts {
   readonly baseOffset: number
   /** The first offset after the object. */

@@ -11,8 +11,8 @@ const lastOf = (objects: readonly TierObject[]): TierObject =>
 
 /**
  * Returns the last object uploaded by the most recent leader. After an unclean election, an earlier leader may have
- * uploaded higher offsets. Those offsets are ignored. An object of unknown lineage may belong to a discarded history,
- * so it is accepted after an object of our own lineage only if it is an exact continuation.
+ * uploaded higher offsets. Those offsets are ignored. An object of unknown origin may belong to a discarded history, so
+ * it may follow one of this cluster's objects only if it continues that object exactly.
  */
 export function newestOf(own: readonly TierObject[], unknown: readonly TierObject[]): TierObject {
   if (own.length === 0) return lastOf(unknown)

@@ -27,8 +27,8 @@ export class DamagedBatchError extends Error {
 }
 
 /**
- * Scans a segment's bytes before upload. Every batch is verified, because the object will outlive all replicas. Batches
- * below `fromOffset` are skipped, because another leader has already uploaded them.
+ * Scans a segment's bytes before upload. Every batch is verified, because the object will outlive all local copies.
+ * Batches below `fromOffset` are skipped, because another leader has already uploaded them.
  */
 export class SegmentSurvey {
   readonly index: IndexEntry[] = []
@@ -39,7 +39,7 @@ export class SegmentSurvey {
   maxTimestampMs = -1
   readonly #fromOffset: number
   #position = 0
-  /** The batch being scanned. The upload checksum reuses the batch's own CRC for `combinedBytes` bytes. */
+  /** The batch being scanned. For `combinedBytes` bytes, the upload checksum is derived from the batch's own CRC. */
   #batch = { offset: 0, leftBytes: 0, crc: 0, wantedCrc: 0, combinedBytes: 0 }
   #nextOffset: number
 

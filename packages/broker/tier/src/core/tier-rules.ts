@@ -6,7 +6,7 @@ import type { Link } from './chain.ts'
 /** A log that spans local disk and the bucket. */
 export interface TwoTiers {
   readonly config: LogConfig
-  /** Contiguous from the log start offset up to `tierEndOffset`. */
+  /** The objects that cover the offsets from the log start offset to `tierEndOffset` without gaps. */
   readonly chain: readonly Link[]
   readonly tierEndOffset: number
   readonly segments: readonly LocalSegment[]
@@ -21,7 +21,7 @@ const bytesOfPart = (
   to: number
 ): number => Math.round((bytes * (to - from)) / Math.max(1, whole.endOffset - whole.baseOffset))
 
-/** Returns the segments that are not fully uploaded, along with how many of their bytes are missing from the bucket. */
+/** Returns the segments that are not fully uploaded, and the number of bytes that remain to be uploaded. */
 export function onlyLocal({ segments, tierEndOffset }: Pick<TwoTiers, 'segments' | 'tierEndOffset'>): LocalSegment[] {
   return segments
     .filter(({ endOffset }) => endOffset > tierEndOffset)

@@ -27,7 +27,7 @@ export function transactionsAtEnd(
   }
 }
 
-/** Returns remarks for the restore report, based on the surveys of a topic's partitions. */
+/** Returns remarks for the restore report, based on what the bucket holds for each of a topic's partitions. */
 export function transactionRemarks(
   surveys: readonly { readonly endOffset: number; readonly transactions: TransactionsAtEnd }[]
 ): string[] {

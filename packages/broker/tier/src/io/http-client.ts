@@ -50,7 +50,7 @@ export class HttpClient {
     const { method, url, body, signal } = request
     signal.throwIfAborted()
     const headers = { ...request.headers, ...(body && { 'content-length': String(body.sizeBytes) }) }
-    // A store closes the connection when it rejects a request. If the body is still in flight, the response is lost.
+    // The object store closes the connection when it rejects a request. If the body is in flight, the response is lost.
     const expectsContinue = (body?.sizeBytes ?? 0) > SMALL_BYTES
     const [client, agent] = url.protocol === 'https:' ? [https, this.#secure] : [http, this.#plain]
     const expect = expectsContinue && { expect: '100-continue' }

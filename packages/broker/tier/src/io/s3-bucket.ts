@@ -10,7 +10,7 @@ import { type CredentialSources, fetchCredentials } from './credential-sources.t
 import { type HttpResponse, HttpClient, type HttpRequest } from './http-client.ts'
 
 export interface S3Options extends Pick<CredentialSources, 'environment'> {
-  /** The maximum backoff before each retry. */
+  /** The maximum backoff for each retry. */
   readonly retryPausesMs?: readonly number[]
 }
 
@@ -59,7 +59,7 @@ class S3Client implements S3Bucket {
     checksum.writeUInt32BE(body.crc32c >>> 0)
     const headers = { 'x-amz-checksum-crc32c': checksum.toString('base64'), ...(ifAbsent && { 'if-none-match': '*' }) }
     const response = await this.#call({ action: 's3:PutObject', method: 'PUT', key, headers, body, signal })
-    // Local segments are deleted after a put, so a server that always returns 200 must not be mistaken for a bucket.
+    // Local segments are deleted after an upload, so a server that always returns 200 must not pass for a bucket.
     if (response.headers.etag === undefined) throw unexpectedResponse(this.#address, 's3:PutObject', 'no ETag')
   }
 

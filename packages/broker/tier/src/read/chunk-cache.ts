@@ -172,7 +172,7 @@ export class ChunkCache {
     await this.#open.use(path, 'create', (file) => file.write([bytes], 0))
   }
 
-  /** Evicts unused chunks until the cache is within its limits for total size and for memory-only chunks. */
+  /** Evicts unused chunks until both the total size and the size of memory-only chunks are within their limits. */
   #evictToFit(): void {
     for (const [name, chunk] of this.#chunks) {
       if (this.#bytes <= this.bytesMax && this.#unwritten <= UNWRITTEN_MAX) return

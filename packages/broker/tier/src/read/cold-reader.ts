@@ -20,7 +20,7 @@ export interface ColdReaderOptions {
   readonly onProblem: (error: Error | undefined) => void
 }
 
-/** How many bytes must be cached before a fetch can proceed. A fetch that asks for more gets only the cached bytes. */
+/** The number of bytes that must be cached before a fetch can proceed. A larger fetch gets only the cached bytes. */
 const READY_BYTES = 1024 * 1024
 /** The prefetch limits for a sequential reader: the number of bytes and the number of objects. */
 const AHEAD = { bytes: 4 * CHUNK_BYTES, objects: 5 }
@@ -36,7 +36,7 @@ const LOADED_MS = 5000
 /** The maximum number of readers per partition. It limits both the tracked offsets and the loads in progress. */
 const READERS_MAX = 64
 
-/** Reads those records of a partition that exist only in the bucket. */
+/** Reads a partition's records from the bucket when they no longer exist locally. */
 export class ColdReader implements ColdRecords {
   readonly #options: ColdReaderOptions
   /** The offsets at which recent reads ended. */
@@ -96,7 +96,7 @@ export class ColdReader implements ColdRecords {
     return this.#lookUp((chain) => findMaxTimestamp(chain, this.#open))
   }
 
-  /** Also true if the records are known to be missing, so that `read` can report the error. */
+  /** Also returns true if the records are known to be missing, so that `read` can report the error. */
   #isReady(from: number): boolean {
     const { catalog, services } = this.#options
     const [link] = catalog.linksFrom(from, 1)
@@ -154,7 +154,7 @@ export class ColdReader implements ColdRecords {
     this.#pause = undefined
   }
 
-  /** Fetches damaged data again. The object may have been repaired, or the damage may be only in the cached copy. */
+  /** Refetches data if it is damaged. The object may have been repaired, or only the cached copy may be damaged. */
   async #readIntact(from: number, options: Parameters<ColdRecords['read']>[1]): Promise<LogRead> {
     const { catalog, services } = this.#options
     try {

@@ -3,7 +3,7 @@ import type { Bucket } from '../bucket.ts'
 import { decodeFooter, type Footer } from '../core/footer.ts'
 import type { TierObject } from '../core/object-keys.ts'
 
-/** The limit for the stored size of all cached footers. A footer for 1 GiB of records is 0.4 MB (1.2 MB in memory). */
+/** The limit on the total stored size of cached footers. 1 GiB of records has a 0.4 MB footer (1.2 MB in memory). */
 const BYTES_MAX = 16 * 1024 * 1024
 /** Limits concurrent requests, because a fetch may span thousands of partitions and each request needs a connection. */
 const FETCHES_MAX = 8

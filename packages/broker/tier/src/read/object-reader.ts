@@ -103,7 +103,7 @@ async function isGap({ object, footer, read }: OpenObject, offset: number, posit
   return true
 }
 
-/** The first batch is already checked. A batch after a gap is included only if the next batch confirms the gap. */
+/** The caller has checked the first batch. A batch after a gap is included only if the next one confirms the gap. */
 function wholeBatches(
   bytes: Buffer,
   object: TierObject,

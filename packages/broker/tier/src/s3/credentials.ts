@@ -10,7 +10,7 @@ export interface Credentials {
 const RENEW_BEFORE_MS = 5 * 60_000
 const RENEW_PAUSE_MS = 10_000
 
-/** Renews credentials early. While the old ones are valid, a slow or failed renewal does not affect requests. */
+/** Renews credentials early. While the old ones are still valid, a slow or failed renewal does not affect requests. */
 export class RenewedCredentials {
   readonly #fetch: () => Promise<Credentials>
   readonly #wallMs: () => number
@@ -31,9 +31,7 @@ export class RenewedCredentials {
     return held
   }
 
-  /**
-   * Renews in the background unless the last renewal was recent. Also called when the store rejects the credentials.
-   */
+  /** Renews the credentials in the background, unless that was done recently. Also called if the store rejects them. */
   renewSoon(): void {
     if (this.#wallMs() - this.#fetchedMs >= RENEW_PAUSE_MS) this.#renew().catch(() => {})
   }

@@ -10,14 +10,14 @@ import { readJson, writeJson } from './notes.ts'
  */
 interface HistoryNote {
   readonly key: string
-  /** Higher than the number of every note that existed when this one was written. */
+  /** This number is higher than that of every history object that existed when this one was written. */
   readonly number: number
   readonly term: string
 }
 
 const prefixOf = (topicId: TopicId): string => `${topicNotesPrefix(topicId)}history-`
 
-/** Returns the notes, newest first. */
+/** Returns the topic's history entries, newest first. */
 async function listNotes(bucket: Bucket, topicId: TopicId): Promise<HistoryNote[]> {
   const listed = await listAll(bucket, prefixOf(topicId))
   return listed
@@ -28,7 +28,7 @@ async function listNotes(bucket: Bucket, topicId: TopicId): Promise<HistoryNote[
     .sort((left, right) => right.number - left.number)
 }
 
-/** Writes the note for a term unless it already exists. Deletes the older notes that it supersedes. */
+/** Writes the history object for a term unless it already exists. Deletes the older ones that it supersedes. */
 export async function noteHistory(
   bucket: Bucket,
   topicId: TopicId,
@@ -40,12 +40,12 @@ export async function noteHistory(
   for (const note of notes) if (note.term in history.terms) await bucket.delete(note.key)
 }
 
-/** Returns the history from the cluster that last used the topic, or undefined if there is no note. */
+/** Returns the history written by the cluster that last used the topic, or undefined if the bucket has none. */
 export async function latestHistory(bucket: Bucket, topicId: TopicId): Promise<TopicHistory | undefined> {
   let latest: { readonly term: string; readonly history: TopicHistory } | undefined
   for (const { key, term } of await listNotes(bucket, topicId)) {
     const history = await readJson<TopicHistory>(bucket, key, isHistory)
-    // A broker with stale metadata may have written a note for an old term after the note for a later term.
+    // A broker with stale metadata may have written the history for an old term after the history for a later term.
     if (history !== undefined && (latest === undefined || latest.term in history.terms)) latest = { term, history }
   }
   return latest?.history

@@ -9,7 +9,7 @@ const OTHER_NAMES_MAX = 100
 /** Stores information about the cluster in the bucket, for use by `gregor restore`. */
 export class ManifestWriter {
   readonly #ports: TopicPorts
-  /** The notes that are known to be in the bucket. */
+  /** The topic manifests that are known to be in the bucket. */
   readonly #written = new Map<TopicId, string>()
   /** Undefined at first, because a previous controller may have written a heartbeat. */
   #hasWrittenHeartbeat: boolean | undefined

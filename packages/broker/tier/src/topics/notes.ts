@@ -14,7 +14,7 @@ export interface TopicNote extends TopicManifest {
 export interface ClusterHeartbeat {
   readonly writtenMs: number
   readonly everyMs: number
-  /** The number of topics that are not tiered, and the first few of their names. */
+  /** The number of topics that are not tiered, and the names of the first few. */
   readonly otherTopics: { readonly count: number; readonly names: readonly string[] }
 }
 

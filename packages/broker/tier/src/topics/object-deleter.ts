@@ -39,10 +39,10 @@ export class ObjectDeleter {
     const keys = (await Promise.all(lists)).flatMap(({ objects }) => objects.map(({ key }) => key))
     if (keys.length === 0 && state !== 'kept') return this.#foundEmpty(topicId, state).then(() => false)
     this.#emptySinceMs.delete(topicId)
-    // Confirm with the controller after listing. This node may no longer be the active controller, and the topic may
-    // have been restored with new objects.
+    // Confirm with the controller after listing the objects. This node may no longer be the active controller, and the
+    // topic may have been restored with new objects.
     if ((await controller.client.changeTier({ kind: 'empty', topicId })) !== undefined) return false
-    // Delete the topic's note first, so that the topic cannot be restored once some of its objects are gone.
+    // Delete the topic's manifest first, so that the topic cannot be restored once some of its objects are gone.
     if (keys.includes(noteKey(topicId))) await prefix.bucket.delete(noteKey(topicId))
     await this.#deleteAll(keys.filter((key) => key !== noteKey(topicId)))
     return true

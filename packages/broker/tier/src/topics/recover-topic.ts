@@ -21,7 +21,7 @@ import { type PartitionSurvey, surveyTopic } from './survey-topic.ts'
  */
 const EPOCH_MARGIN = 1000
 
-/** If a topic has no history note, all its objects are accepted. */
+/** If the bucket has no history for a topic, all of the topic's objects are accepted. */
 const anyHistory: TopicHistory = { terms: {}, uncheckedBelowEpoch: Infinity }
 
 export interface Candidate {

@@ -11,14 +11,14 @@ export interface RestoreRequest extends RecoveryOptions {
   readonly from: string
   /** Topic names or ids. An empty list means all topics. */
   readonly topics: readonly string[]
-  /** Take over the prefix even if the owning cluster is still running. */
+  /** If true, the prefix is taken over even if the cluster that owns it is still running. */
   readonly force: boolean
 }
 
 export interface RecoveredPartition {
   readonly partition: number
   readonly startOffset: number
-  /** The offset of the next record. Original records at or after this offset were not uploaded. */
+  /** The offset of the next record. Any original records at or after this offset were never uploaded. */
   readonly endOffset: number
   readonly bytes: number
   /** The largest timestamp in the partition's last object, or null if there is none. */
@@ -34,7 +34,7 @@ export interface RecoveredTopic {
    * `restored` means that the topic would be restored.
    */
   readonly outcome: 'restored' | 'exists' | 'deleted' | 'failed'
-  /** Sentences that describe what differs from the original topic, or why the restore failed. */
+  /** Sentences that describe how the restored topic differs from the original, or why the restore failed. */
   readonly remarks: readonly string[]
   readonly partitions: readonly RecoveredPartition[]
 }
@@ -45,7 +45,7 @@ export interface RestoreReport {
   /** The time of that cluster's last heartbeat, or null if unknown. */
   readonly lastSeenMs: number | null
   readonly topics: readonly RecoveredTopic[]
-  /** The number of non-tiered topics in that cluster, and the first few of their names. Null if unknown. */
+  /** The number of non-tiered topics in that cluster, and the names of the first few. Null if unknown. */
   readonly otherTopics: { readonly count: number; readonly names: readonly string[] } | null
 }
 

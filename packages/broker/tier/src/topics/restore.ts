@@ -15,7 +15,7 @@ class RestoreRefusedError extends Error {
 
 /** If the last heartbeat is older than this, the cluster is assumed to be gone, even allowing for clock skew. */
 const LONG_SILENT_MS = 5 * 60_000
-/** How long a cluster may take to elect a new controller. During that time, it may miss a heartbeat. */
+/** The time allowed for a cluster to elect a new controller. The cluster may miss a heartbeat during an election. */
 const FAILOVER_MS = 10_000
 const POLL_INTERVAL_MS = 1000
 
@@ -24,7 +24,7 @@ interface Noted {
   readonly note: TopicNote
 }
 
-/** Recreates the topics in the bucket and takes over the prefix. A second call completes an interrupted restore. */
+/** Recreates the topics that the bucket holds, and takes over the prefix. If interrupted, it can be called again. */
 export async function restore(ports: TopicPorts, request: RestoreRequest): Promise<RestoreReport> {
   const place = checkLocation(ports, request.from)
   const found = await ports.prefix.look()
@@ -127,7 +127,7 @@ async function restoreTopic(
   return recoverTopic(ports, { topicId, manifest, kept }, request).catch((error: unknown) => failure(topic, error))
 }
 
-/** Damaged data fails only the affected topic, but a bucket failure aborts the entire restore. */
+/** Damaged data affects only its own topic, but a bucket failure aborts the entire restore. */
 function failure({ name, topicId }: Pick<RecoveredTopic, 'name' | 'topicId'>, error: unknown): RecoveredTopic {
   if (!(error instanceof DamagedObjectError)) throw error
   return { name, topicId, outcome: 'failed', remarks: [`In the bucket, ${error.message}.`], partitions: [] }

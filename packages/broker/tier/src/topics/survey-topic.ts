@@ -25,11 +25,11 @@ export interface SurveyOptions {
   readonly bucket: Pick<Bucket, 'get'>
   readonly footers: Footers
   readonly history: TopicHistory
-  /** Whether the survey includes records that precede a gap. */
+  /** Whether the result includes the records before a gap. */
   readonly keepsGaps: boolean
 }
 
-/** Returns one survey per partition. There are more than `partitions` if the topic grew after its note was written. */
+/** Returns one result per partition. There may be more than `partitions` if the topic was expanded later. */
 export async function surveyTopic(
   bucket: Bucket,
   topicId: TopicId,

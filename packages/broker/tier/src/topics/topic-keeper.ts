@@ -4,13 +4,13 @@ import { ObjectDeleter } from './object-deleter.ts'
 import type { TopicPorts } from './ports.ts'
 import { ManifestWriter } from './manifest-writer.ts'
 
-/** A restore waits for a few of these intervals before it concludes that a cluster is gone. */
+/** A restore waits for several of these intervals before it concludes that a cluster is gone. */
 const ROUND_MS_MAX = 30_000
 const ROUND_MS_MIN = 1000
-/** Metadata changes within this time are handled in a single round. */
+/** Metadata changes that occur within this interval are handled in a single round. */
 const SOON_MS = 100
 
-/** Runs on the active controller and maintains the topic-level data in the bucket. */
+/** Maintains the topic-level data in the bucket. Runs on the active controller. */
 export class TopicKeeper {
   readonly #ports: TopicPorts
   readonly #everyMs: number

@@ -18,7 +18,7 @@ export interface Upload {
   readonly signal: AbortSignal
 }
 
-/** The size of an upload's only buffer, apart from the footer. It is large, as each chunk wakes three threads. */
+/** The size of an upload's only buffer, apart from the footer. It is large because each chunk wakes three threads. */
 const CHUNK_BYTES = 4 * 1024 * 1024
 /** How many bytes are verified per event-loop iteration. */
 const SURVEY_BYTES = 1024 * 1024

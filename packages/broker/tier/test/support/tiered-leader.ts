@@ -22,7 +22,7 @@ export interface LeaderOptions {
   readonly cacheDisk?: FileSystem
 }
 
-/** Stores history notes in a separate bucket, so that call counts and injected failures apply only to segments. */
+/** Stores topic histories in a separate bucket, so that call counts and injected failures apply only to segments. */
 function withNotesApart(bucket: Bucket): Bucket {
   const notes = new MemoryBucket()
   const of = (key: string): Bucket => (key.includes('/history-') ? notes : bucket)
@@ -46,9 +46,9 @@ export class TieredLeader {
   readonly metrics = recordingMetrics()
   readonly log: PartitionLog
   readonly manager: RemoteLogManager
-  /** A hook to fail or delay a call before it takes effect. */
+  /** A hook that can fail or delay a call before the call takes effect. */
   before: (call: BucketCall) => unknown = () => {}
-  /** The error code that followers return for a new log start offset. */
+  /** The error code that followers return when they are sent a new log start offset. */
   startCode: number = ErrorCode.NONE
 
   private constructor(
@@ -113,7 +113,7 @@ export class TieredLeader {
     return this.manager.reports()[0]!
   }
 
-  /** The offset range of each object, such as `0-2`. */
+  /** Returns the offset range of each object, such as `0-2`. */
   get objects(): string[] {
     return [...this.bucket.objects]
       .flatMap(([key, { length }]) => parseObject({ key, sizeBytes: length }) ?? [])
@@ -171,7 +171,7 @@ export class TieredLeader {
     return Buffer.concat(parts)
   }
 
-  /** Counts bucket calls. A leader reads the start note before its first upload, but that call is not counted. */
+  /** Counts bucket calls. Excludes the read of the stored start offset that precedes a leader's first upload. */
   count(kind: BucketCall['kind']): number {
     return this.calls.filter((call) => call.kind === kind && !(kind === 'get' && call.key.includes('/start-'))).length
   }

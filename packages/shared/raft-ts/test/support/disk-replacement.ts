@@ -8,9 +8,9 @@ interface Position {
 }
 
 /**
- * Models a permanently lost disk, and the README's procedure for bringing the member back under its old id. The member
- * is removed and then added as a learner. It starts with nothing but the leader's term. It votes again once it has
- * applied its own addition.
+ * Models the permanent loss of a disk. Follows the README's procedure to bring the member back under its old id. The
+ * member is removed and then added as a learner. It starts with nothing but the leader's term. It votes again once it
+ * has applied the entry that added it.
  */
 export class DiskReplacement {
   readonly member: SimNode

@@ -110,7 +110,7 @@ export class LoneMember {
     this.node.step({ type: 'appendResponse', from, to: 1, term, index, reject: false, hintIndex: 0, hintTerm: 0 })
   }
 
-  /** The terms of the log from index 2 on. */
+  /** Returns the terms of the log entries, starting at index 2. */
   terms(): readonly number[] {
     return this.log.entries(2, this.log.lastIndex() + 1, Infinity).map(({ term }) => term)
   }
@@ -120,7 +120,7 @@ export class LoneMember {
   }
 }
 
-/** Creates an append in term 2 from member 2, with the given overrides. */
+/** Creates an append message from member 2 in term 2, with the given overrides. */
 export function appendFrom2(message: Partial<AppendMessage>): AppendMessage {
   return { type: 'append', from: 2, to: 1, term: 2, prevIndex: 1, prevTerm: 1, entries: [], commit: 1, ...message }
 }

@@ -126,7 +126,7 @@ export class Scenario {
   }
 
   /**
-   * Simulates a power failure. Messages on their way to the member are lost, unless mail=kept. The first `kept` writes
+   * Simulates a power failure. Messages in flight to the member are lost, unless mail=kept. The first `kept` writes
    * complete before the failure.
    */
   private crash({ words, options }: Command): string[] {

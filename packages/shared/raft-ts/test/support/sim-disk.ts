@@ -68,7 +68,7 @@ export class SimDisk {
     Object.assign(this, { hardState, snapshot, entries: [], synced: hardState })
   }
 
-  /** Replaces a member's lost disk while the group is running. The new disk holds only a term. */
+  /** Replaces a member's lost disk while the group is running. Only a term is stored on the new disk. */
   replaceBy({ term }: { readonly term: number }): void {
     const { snapshot, entries } = this
     this.lost = Object.assign(new SimDisk(this.confState), { snapshot, entries, lost: this.lost })

@@ -32,7 +32,7 @@ const startState: SimState = { index: 0, hash: 0x811c9dc5 }
 /** Receives a member's events as they happen, so that they can be checked. */
 export interface SimObserver {
   ready(member: SimNode, ready: Ready): void
-  /** Called at the moment that messages are sent, so `member.disk` shows what was durable then. */
+  /** Called just as messages are sent, so `member.disk` shows what is durable at that moment. */
   sent(member: SimNode, messages: readonly RaftMessage[]): void
   applied(member: SimNode, entry: Entry, state: SimState): void
   installed(member: SimNode, state: SimState): void
@@ -86,7 +86,7 @@ export class SimNode {
     this.node = new RaftNode({ ...this.options.config, id, log, voting, applied: this.state.index })
   }
 
-  /** Replaces the disk and state machine of a member that is down. The new disk holds only a term. */
+  /** Replaces the disk and state machine of a member that is down. Only a term is stored on the new disk. */
   replaceDisk({ term }: { readonly term: number }): void {
     this.disk.replaceBy({ term })
     this.life += 1
@@ -128,7 +128,7 @@ export class SimNode {
     this.completeEmptyWrites()
   }
 
-  /** A Ready that has nothing to write is durable as soon as the earlier ones are. */
+  /** A Ready that has nothing to write becomes durable as soon as all earlier Readies are durable. */
   private completeEmptyWrites(): void {
     const next = this.writes[0]
     if (next !== undefined && next.hardState === undefined && !next.mustSync) this.completeWrite()
@@ -153,8 +153,8 @@ export class SimNode {
   }
 
   /**
-   * Writes a snapshot of the state machine and drops the log before it. Like real drivers, it does not wait for pending
-   * writes.
+   * Writes a snapshot of the state machine and drops the entries that it covers. Like a real driver, it does not wait
+   * for pending writes.
    */
   compact(keepEntries = 0): boolean {
     const { node, state, disk } = this

@@ -3,7 +3,7 @@ import { shortName } from '../names.ts'
 import { decimalOf } from './decimal.ts'
 import { type AvroType, nameOf, type UnionType } from './model.ts'
 
-/** Returns the branch that a wrapper such as `{"string":"a"}` names, if any. Accepts unambiguous short names. */
+/** Returns the branch named by a wrapper such as `{"string":"a"}`, if any. Accepts unambiguous short names. */
 export function namedBranch({ branches }: UnionType, json: Json): { index: number; value: Json } | undefined {
   if (!isJsonObject(json) || json.size !== 1) return undefined
   const [name, value] = [...json][0]!

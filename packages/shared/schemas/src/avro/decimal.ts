@@ -26,7 +26,7 @@ const BYTES_MAX = 512
 /** The number of digits that are preserved when a JSON parser uses doubles. */
 const DOUBLE_DIGITS = 15
 
-/** Returns undefined for non-decimal types. As the specification requires, it does so for invalid attributes too. */
+/** Returns undefined if the type is not a decimal or, as the specification requires, if its attributes are invalid. */
 export function decimalOf(type: AvroType): DecimalType | undefined {
   if (type.kind !== 'bytes' && type.kind !== 'fixed') return undefined
   const { properties } = type
@@ -54,7 +54,7 @@ export function printDecimal(type: DecimalType, bytes: Buffer): string | undefin
  */
 export function decimalBytes(type: DecimalType, json: Json, isStandardJson: boolean): Result<Buffer, string> {
   const text = json instanceof JsonNumber ? json.text : typeof json === 'string' ? json : ''
-  // Raw bytes are very unlikely to look like such a long number by chance.
+  // Raw bytes are very unlikely to resemble a number of this length by chance.
   const number = json instanceof JsonNumber || text.length > DOUBLE_DIGITS ? parseDecimal(text) : undefined
   const given = number === undefined && !/[\u0100-\uffff]/.test(text) ? Buffer.from(text, 'latin1') : undefined
   const amount = given && amountOf(type, given)
@@ -112,7 +112,7 @@ function amountOf({ scale, size }: DecimalType, bytes: Buffer): Amount | undefin
 function bytesOf({ precision, scale, size }: DecimalType, number: DecimalNumber): Buffer | undefined {
   const unscaled = scaledInteger(number, scale ?? number.scale, precision)
   if (unscaled === undefined) return undefined
-  // Two's complement in the fewest bytes, as Java writes it.
+  // Use two's complement with as few bytes as possible, as Java does.
   const magnitude = unscaled < 0n ? -unscaled - 1n : unscaled
   const needed = Math.floor(magnitude.toString(2).length / 8) + 1
   const length = size ?? needed

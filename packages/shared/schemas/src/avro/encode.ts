@@ -57,7 +57,7 @@ export function fitsAsDefault(type: AvroType, json: Json): boolean {
 class Encoder {
   readonly output = new ByteWriter()
   readonly #budget = new Budget(JSON_LENGTH_MAX, TOO_MANY_STEPS)
-  /** True while encoding a default. Defaults have no union wrappers and may contain keys that are not record fields. */
+  /** True while a default is being encoded. Defaults have no union wrappers and may contain unknown keys. */
   #inDefault = false
   readonly #isStandardJson: boolean
 

@@ -54,7 +54,6 @@ export interface AvroSchema {
 
 export const elementKeys = { array: 'items', map: 'values' } as const
 
-/** Maximum nesting depth of data. */
 export const DEPTH_MAX = 500
 
 export const nameOf = (type: AvroType): string => ('name' in type ? type.name : type.kind)

@@ -96,7 +96,7 @@ class Inclusion {
   }
 }
 
-/** Splits the writer into one case per branch of its first `anyOf` or `oneOf`. */
+/** Splits the writer schema into one case per branch of its first `anyOf` or `oneOf`. */
 function casesByChoice(writers: readonly Shape[]): Shape[][] | undefined {
   const first = writers.find(({ choice }) => choice !== undefined)
   return first?.choice!.branches.map((branch) =>
@@ -104,7 +104,7 @@ function casesByChoice(writers: readonly Shape[]): Shape[][] | undefined {
   )
 }
 
-/** Splits the writer into one case per allowed kind. If that is not possible, uses one case per allowed value. */
+/** Splits the writer schema into one case per allowed kind or, if that is not possible, one per allowed value. */
 function casesByValue({ shapes, kinds, values }: Written): Shape[][] | undefined {
   if (kinds.length > 1) return kinds.map((kind) => [...shapes, shapesOfKinds.get(kind)!])
   if (values === undefined || values.size === 1) return undefined

@@ -13,7 +13,7 @@ export function readObject(reader: Shape, written: Written, walk: Walk): Finding
   )
 }
 
-/** A required property is compatible if it has a default for deserializers to fill in, as in other registries. */
+/** As in other registries, a required property is compatible if it has a default that deserializers can fill in. */
 function readRequired(reader: Shape, writers: readonly Shape[], walk: Walk): Finding[] {
   if (reader.required === undefined) return []
   const promised = new Set(writers.flatMap(({ required = [] }) => required))
@@ -58,7 +58,7 @@ function unknownToClosedReader({ path }: Shape, name: string, { readerName, writ
   return { code: 'PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL', text }
 }
 
-/** Compares the properties that neither schema declares. Different patterns are assumed to match different names. */
+/** Compares the properties that neither schema declares. It assumes that no name matches two different patterns. */
 function readUndeclared(reader: Shape, writers: readonly Shape[], walk: Walk): Finding[] {
   const patterns = new Set([reader, ...writers].flatMap((shape) => [...(shape.patternProperties?.keys() ?? [])]))
   return [...patterns, undefined].flatMap((pattern) => {

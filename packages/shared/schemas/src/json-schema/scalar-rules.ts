@@ -105,7 +105,7 @@ export function readPattern(reader: Shape, written: Written, walk: Walk): Findin
   return [stricter(changeOf('pattern', written, 'CHANGED'), reader, `requires the pattern ${excerpt(pattern)}`, walk)]
 }
 
-/** Returns true if the writer's schema allows only listed values of these kinds and each one passes `test`. */
+/** Returns true if the writer enumerates all its values of these kinds, and every value passes `test`. */
 function holdsForAll({ kinds, values }: Written, tested: readonly Kind[], test: (value: Json) => boolean): boolean {
   if (values === undefined) return !kinds.some((kind) => tested.includes(kind))
   return [...values.values()].every((value) => !tested.includes(kindOf(value)) || test(value))

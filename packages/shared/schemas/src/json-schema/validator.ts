@@ -30,7 +30,7 @@ export function compileValidator(root: Shape): (json: Json) => void {
   }
 }
 
-/** Converts the schema to one draft 2020-12 document, so that ajv and the compatibility check interpret it alike. */
+/** Converts the schema to a single draft 2020-12 document, so that ajv and the compatibility check agree on it. */
 function toDraft2020(root: Shape): object {
   const targets = new Map([[root, 0]])
   const refer = (target: Shape): string => {

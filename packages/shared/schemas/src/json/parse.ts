@@ -2,7 +2,7 @@ import { err, ok, type Result } from '@gregor/base'
 import { positionIn } from '../position.ts'
 import { type Json, JsonNumber } from './value.ts'
 
-/** This limit lets code recurse through a parsed value without overflowing the stack. */
+/** The depth is limited so that code can recurse through a parsed value without overflowing the stack. */
 const DEPTH_MAX = 256
 
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y

@@ -11,8 +11,8 @@ const meta = (options: string, name: string): string =>
   `extend google.protobuf.${options}Options { Meta ${name}_meta = 1088; }`
 
 /**
- * Like Protobuf's own files, these can be imported without a reference. They all use proto3. Each file's directory
- * gives its package name.
+ * These files, like Protobuf's own, can be imported without a reference. They all use proto3. Each file's package name
+ * is derived from its directory.
  */
 export const builtInTexts = new Map(
   Object.entries({

@@ -151,7 +151,7 @@ function attributesAsOptions({ name = '', defaultValue, jsonName }: FieldDescrip
   return options
 }
 
-/** Moves the message of each group into its field. */
+/** Moves each proto2 group's message into the field that declares the group. */
 function withGroups<Owner extends ProtoFile | Message>(scope: Owner): Owner {
   for (const field of fieldsOf(scope).filter(({ group }) => group !== undefined)) {
     const index = scope.messages.findIndex(({ name }) => name === field.group!.name)

@@ -16,7 +16,7 @@ const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
  */
 class ShowsFields extends Error {}
 
-/** Builds the object to encode. The protobufjs converter would round numbers and lose -0 and unknown fields. */
+/** Builds the object to encode. The protobufjs converter would round numbers and would drop -0 and unknown fields. */
 export function messageFromJson(type: Type, json: Json): object {
   try {
     return new Converter(false).message(type, json)

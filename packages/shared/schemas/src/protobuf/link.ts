@@ -41,10 +41,10 @@ class Linker {
     if (text.trim() === '') invalid('The schema is empty.')
     if (!BASE64.test(text.trim())) return this.#withImports(parseProto(text))
     const descriptor = decodeDescriptor(Buffer.from(text, 'base64'))
-    // A file can define its own custom options, so a first pass ignores options and finds only the types.
+    // A file can define its own custom options, so the first pass ignores options and only collects the types.
     const outline = this.#withImports(fromDescriptor(descriptor, new Symbols([])))
     const file = fromDescriptor(descriptor, new Symbols([...this.imported, outline]))
-    // The schema is stored as text, but a descriptor can contain names that are not valid in text.
+    // The schema is stored as .proto text, but a descriptor can contain names that are invalid in that syntax.
     return refusing('schema', 'The descriptor is not valid as a .proto file', () => parseProto(printProto(file)))
   }
 

@@ -49,7 +49,7 @@ class Printer {
     return `{${entries.join()}}`
   }
 
-  /** Prints the default of an unset field, so that the data does not look missing. Skips fields that track presence. */
+  /** Prints the default of an unset field, so that it does not seem to be missing. Skips fields that track presence. */
   #zero(field: Field): string | undefined {
     if (field.declaringField || isWellKnown(field.parent as Type)) return undefined
     if (field.map) return '{}'

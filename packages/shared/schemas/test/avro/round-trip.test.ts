@@ -128,7 +128,7 @@ function samples(name: string, depth: number): fc.Arbitrary<Sample> {
 const codecFor = (schema: unknown) => codecOf(avro(JSON.stringify(schema)))
 const exact = { unions: 'plain', exact: true } as const
 
-/** Encodes the text and returns the result of decoding it again. */
+/** Encodes the text, decodes it again and returns the result. */
 function stored(schema: unknown, text: string, isStandardJson = false): string {
   const codec = codecFor(schema)
   return valueOf(codec.decode(valueOf(codec.encode(text, { isStandardJson })), { exact: true }))

@@ -5,7 +5,7 @@ import { subjectName } from '../subject-name.ts'
 import type { TlsParameters } from '../tls-parameters.ts'
 import { badCertificate, tlsRefusal, type TlsRefusal } from '../tls-refusal.ts'
 
-/** The timeout for a client's first bytes. The same timeout then applies to the handshake. */
+/** How long to wait for a client's first bytes. The handshake then gets the same amount of time. */
 const HANDSHAKE_MS = 30_000
 
 const TLS_HANDSHAKE = 0x16

@@ -102,7 +102,7 @@ function reassign(state: ControllerState, { topic: name, partition: index, repli
   return move(state, partition, { original, target }, rules)
 }
 
-/** A broker that is down may keep its replica, but a new replica there would block the reassignment indefinitely. */
+/** A broker that is down may keep an existing replica. A new replica on it would block the reassignment forever. */
 function targetProblem(
   { image }: ControllerState,
   target: readonly BrokerId[],
@@ -129,7 +129,7 @@ function move(state: ControllerState, partition: PartitionImage, reassignment: R
   if ('code' in raised) return err(raised)
   const [changed] = records.filter((record) => record.type === 'partition')
   if (changed === undefined || changed.leader !== NO_BROKER) return ok([...raised, ...records])
-  // A partition that was already leaderless may remain so, but only if it is waiting for a complete replica.
+  // A partition that was already leaderless may stay leaderless only while it waits for a complete replica.
   const awaited = changed.isr.length + changed.elr.length + changed.lastKnownElr.length
   if (awaited > 0 && !canLead(state, partition.leader)) return ok([...raised, ...records])
   const name = `${partition.topic}-${partition.partition}`

@@ -40,7 +40,7 @@ export function alterUserScramCredentials(
   return { records, response: { results } }
 }
 
-/** Creates the cluster secret along with the first user. Brokers use the secret in responses for unknown users. */
+/** Creates the cluster secret along with the first user. Brokers use the secret to respond to unknown users. */
 export function scramSecretRecords(
   { image }: Pick<ControllerState, 'image'>,
   { random }: Pick<OperationContext, 'random'>

@@ -34,7 +34,7 @@ type Configs = ReadonlyMap<string, string>
 
 export interface ResourceKind {
   readonly keyOf: (name: string) => ConfigKey | undefined
-  /** If the resource cannot have configs, returns the reason. */
+  /** Returns the reason why the resource cannot have configs, or undefined if it can. */
   problem(state: ControllerState, name: string): Refusal | undefined
   check(state: ControllerState, configs: Configs): ConfigCheck
   /** Returns either a rejection or the additional records that these validated configs require. */

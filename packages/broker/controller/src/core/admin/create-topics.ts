@@ -65,7 +65,7 @@ export function createTopics(request: CreateTopicsRequest, requestId?: string): 
 
 interface TopicContext extends OperationContext {
   readonly recordsLeft: number
-  /** The topic names in this request, by collision key. Names within one request can collide too. */
+  /** The topic names in this request, by collision key. Two names in the same request can also collide. */
   readonly taken: ReadonlyMap<string, string>
   /** The id that this request assigns to the topic, or undefined for a random id. */
   readonly ownId: TopicId | undefined
@@ -108,7 +108,7 @@ function createTopic(state: ControllerState, topic: CreatableTopic, context: Top
   return ok({ records, result: success(context, { ...created, warning: effectWarning(withoutEffect) }) })
 }
 
-/** Returns the result for a topic that an earlier attempt of this request created. */
+/** Returns the result for a topic that was created by an earlier attempt of this request. */
 function createdBefore(state: ControllerState, { id, name, partitions }: TopicImage, context: TopicContext): NewTopic {
   const configs = state.image.configOverrides(ConfigResourceType.topic, name)
   const assignment = partitions.map(({ replicas }) => replicas)

@@ -18,7 +18,7 @@ export interface BalanceKnowledge {
   readonly nowMs: number
   /** `gregor.balance.replace.after.ms`. A value of -1 disables replacement. */
   readonly replaceAfterMs: number
-  /** The time when this controller became active. It does not know how long a broker was down before then. */
+  /** The time when this controller became active. Broker downtime before that time is unknown. */
   readonly activeSinceMs: number
   readonly wallMs: number
 }
@@ -68,7 +68,7 @@ function isGone(state: ControllerState, broker: BrokerId, knowledge: BalanceKnow
 
 export type ControllerTimes = Pick<BalanceKnowledge, 'nowMs' | 'activeSinceMs'>
 
-/** The time since this controller last heard from a broker. If it was down during the failover, it has no session. */
+/** The time since this controller last heard from a broker. A broker that was down at failover has no session. */
 export function silentMs(
   { sessions }: ControllerState,
   broker: BrokerId,

@@ -1,7 +1,7 @@
 import type { BrokerId } from '@gregor/base'
 import type { MetadataImage, Move } from '@gregor/metadata'
 
-/** A copy in progress from the leader to a new replica. */
+/** Describes a replica that is being copied from the leader to a new broker. */
 export interface Copy {
   readonly from: BrokerId
   readonly to: BrokerId
@@ -10,13 +10,13 @@ export interface Copy {
 
 export const copiedBy = ({ partition }: Move): number => partition.copyBytes ?? partition.bytes
 
-/** Maximum number of concurrent copies that a broker sends or receives. */
+/** The maximum number of replicas that a broker sends or receives at the same time. */
 const COPIES_MAX = 2
 /** Many small partitions may move concurrently, provided that their total size is within this limit. */
 const SMALL_BYTES_MAX = 16 * 1024 * 1024
 const SMALL_COPIES_MAX = 20
 
-/** Returns the planned moves that can start alongside the running ones without overloading any broker. */
+/** Returns the planned moves that can start now without overloading any broker, given the moves in progress. */
 export function nextMoves(
   planned: readonly Move[],
   running: readonly Copy[],

@@ -15,7 +15,7 @@ const PARTITIONS_PER_SLICE = 256
 /** The topic in which Cruise Control collects metrics. If it exists, Cruise Control is balancing the cluster. */
 const cruiseControlTopic = '__CruiseControlMetrics'
 
-/** If balancing moves cannot start now, returns a human-readable reason. */
+/** Returns a human-readable reason if the balancer cannot start any moves now. */
 export function* balanceObstacle(state: ControllerState, nowMs: number): InSlices<string | undefined> {
   const { image } = state
   const blocker = movesBlocker(state)
@@ -44,7 +44,7 @@ function* underMinIsr({ image, config }: ControllerState): InSlices<string | und
   return undefined
 }
 
-/** If any node's version is too old to complete a move, returns the reason why all moves are blocked. */
+/** Returns the reason why all moves are blocked if any node runs a version that is too old to complete a move. */
 export function movesBlocker(state: ControllerState): string | undefined {
   const raised = raiseFeature(state, gregorVersion, MOVES_LEVEL)
   return 'code' in raised ? raised.message : undefined
@@ -53,7 +53,7 @@ export function movesBlocker(state: ControllerState): string | undefined {
 /** A move is canceled once its target broker has been down for this long. */
 const DOWN_TIMEOUT_MS = 60_000
 
-/** Returns the partitions that are waiting for a new replica on a broker that is down or now leaving. */
+/** Returns the partitions that are waiting for a new replica on a broker that is now down or being removed. */
 export function lostMoves(state: ControllerState, times: ControllerTimes): readonly PartitionImage[] {
   const { image } = state
   const isLost = (id: BrokerId): boolean => {

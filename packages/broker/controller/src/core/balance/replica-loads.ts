@@ -1,7 +1,7 @@
 import type { BrokerId } from '@gregor/base'
 import type { BalancePartition } from '@gregor/metadata'
 
-/** The replicas in one log dir of a broker, and the volume that holds the log dir. */
+/** Describes the replicas in one of a broker's log dirs, and the volume that holds that log dir. */
 export interface ReportedDir {
   /** Negative if unknown. */
   readonly totalBytes: number
@@ -22,7 +22,7 @@ const AVERAGE_MS = 3_600_000
 interface PartitionLoad {
   bytes: number
   copyBytes?: number | undefined
-  /** Bytes written per second. Undefined until there are two reports. */
+  /** The bytes written per second. Undefined until the second report arrives. */
   rate: number | undefined
   atMs: number
 }

@@ -20,7 +20,7 @@ export interface QuorumState {
   readonly directoryId: string
   /** The initial voters of the quorum. Empty if the node joined later or has no log. */
   readonly firstVoters: readonly QuorumMember[]
-  /** The members in the node's applied metadata, if any. Here `voter` means that a member currently votes. */
+  /** The members in the node's applied metadata, if any. Here, `voter` means that a member is currently a voter. */
   readonly members: readonly QuorumMember[]
   /** The voters that the node would bootstrap with. Empty if they are unknown or the node runs an older version. */
   readonly founders: readonly BrokerId[]
@@ -34,7 +34,7 @@ export interface QuorumState {
   readonly leads?: boolean
 }
 
-/** A node without a metadata log, and the voters in its config. */
+/** Describes a node that has no metadata log, and lists the voters from its config. */
 export interface BootstrappingNode {
   readonly nodeId: BrokerId
   readonly directoryId: string
@@ -52,12 +52,12 @@ export interface BootstrappingNode {
 export type BootstrapDecision =
   /** Not enough is known yet, because the `missing` nodes did not respond or have no information. */
   | { readonly type: 'wait'; readonly missing: readonly BrokerId[] }
-  /** All nodes are empty. Query them again, and bootstrap if they are still empty and have the same directories. */
+  /** No node has data. Query them again, and bootstrap if they are still empty and have the same directories. */
   | { readonly type: 'confirm'; readonly directoryIds: ReadonlyMap<BrokerId, string> }
   | { readonly type: 'first'; readonly directoryIds: ReadonlyMap<BrokerId, string> }
   /** This node is one of the initial voters, and the others have started without it. */
   | { readonly type: 'late'; readonly firstVoters: readonly QuorumMember[] }
-  /** The quorum does not know this node, or it knows only an earlier directory whose votes and acks are void (B6). */
+  /** This node is new to the quorum, or its directory is new. The old directory's votes and acks are void (B6). */
   | { readonly type: 'join' }
 
 /**

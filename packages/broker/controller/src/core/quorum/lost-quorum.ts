@@ -2,7 +2,7 @@ import type { BrokerId } from '@gregor/base'
 import type { MetadataImage } from '@gregor/metadata'
 import type { QuorumState } from './bootstrap.ts'
 
-/** The advice to give if most voters have lost their metadata logs. Callers use it to end a sentence. */
+/** The advice to give if most voters have lost their metadata logs. Callers append it to the end of a sentence. */
 export const recoveryAdvice =
   'run `gregor recover-quorum FILE --dry-run` with the server.properties of a controller that still has its metadata log'
 
@@ -10,7 +10,7 @@ export const recoveryAdvice =
 export const TERMS_SKIPPED_BY_RECOVERY = 1_000_000
 
 /**
- * Whether a member has learned the term of a recovered quorum, but still has a log from before the recovery. Such
+ * Whether a member has learned the term of a recovered quorum but still has a log from before the recovery. Such
  * members must not vote, because two of them could elect a leader in a higher term and depose the recovered voter.
  */
 export function predatesRecovery(term: number, appliedTerm: number): boolean {
@@ -30,7 +30,7 @@ export function hasLostLog(image: Image, state: QuorumState): boolean {
   return !hasLog(state) || (state.applied !== undefined && state.applied.index < image.appliedIndex)
 }
 
-/** Returns the reason why no leader could be elected even with all voters running, if the responses show one. */
+/** Explains why no leader could be elected even if all voters were running, provided that the responses show why. */
 export function whyQuorumIsLost(
   image: Image,
   voters: readonly BrokerId[],

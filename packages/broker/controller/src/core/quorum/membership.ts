@@ -138,7 +138,7 @@ function recorded(member: QuorumMember): MembershipStep {
   return { type: 'record', record: { type: 'quorumMember', member } }
 }
 
-/** A new voter fills a vacancy if there is one. It prefers the vacancy left by a voter with the same id. */
+/** A new voter replaces a removed voter if there is one. It prefers a removed voter that had the same id. */
 function recordedAsVoter({ vacancies = [] }: QuorumView, member: QuorumMember): MembershipStep {
   const filled = vacancies.includes(member.nodeId) ? member.nodeId : vacancies[0]
   const record: MetadataRecord = { type: 'quorumMember', member: { ...member, voter: true } }

@@ -52,7 +52,7 @@ export function isNewer(one: LogPosition, other: LogPosition): boolean {
   return one.term === other.term ? one.index > other.index : one.term > other.term
 }
 
-/** A partition that has no surviving broker that is known to hold all acknowledged records. */
+/** A partition for which no surviving broker is known to hold all acknowledged records. */
 export interface PartitionAtRisk {
   readonly topic: string
   readonly partition: number
@@ -65,7 +65,7 @@ export interface PartitionAtRisk {
   readonly outOfSyncOn: readonly BrokerId[]
 }
 
-/** The state of the nodes' disks. If a node is in neither set, it did not respond. */
+/** The state of the nodes' disks. A node that did not respond is in neither set. */
 export interface Disks {
   readonly surviving: ReadonlySet<BrokerId>
   readonly empty: ReadonlySet<BrokerId>

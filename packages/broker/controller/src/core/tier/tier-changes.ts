@@ -38,13 +38,13 @@ export function beforeRemoval({ image, config }: ControllerState, topic: TopicIm
   return [...forgotten, leftoverRecord(topic.id, { state: 'kept', deletedMs: wallMs, epoch, manifest, inherited })]
 }
 
-/** If the cluster has a bucket, returns the first records of an active controller's term. See `TopicHistory`. */
+/** Returns the first records of an active controller's term if the cluster has a bucket. See `TopicHistory`. */
 export function beginTerm({ image, config }: ControllerState, { random, index }: OperationContext): MetadataRecord[] {
   if (!config.values['remote.log.storage.system.enable'] && currentTermOf(image) === undefined) return []
   return termRecords(image, Buffer.from(random.bytes(8)).toString('hex'), index)
 }
 
-/** Serializes emptying and restoring, since they exclude each other. The response is undefined on success. */
+/** Keeps a topic's objects from being deleted and restored at the same time. The response is undefined on success. */
 export function changeTier(change: TierChange): Operation<Refusal | undefined> {
   return (state, context) => {
     const decided = decide(state, change, context)

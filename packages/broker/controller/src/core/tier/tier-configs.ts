@@ -34,7 +34,7 @@ export const TIER_LEVEL = 3
 
 const invalid = (message: string): Consequences => reject(ErrorCode.INVALID_CONFIG, message)
 
-/** Checks a topic's configs against the tiered storage rules. Returns any additional records that they need. */
+/** Checks a topic's configs against the tiered storage rules. Returns any extra records that the configs require. */
 export function tierOfTopic(state: ControllerState, name: string, configs: Configs): Consequences {
   const { image } = state
   const topicId = image.topicByName(name)?.id
@@ -67,7 +67,7 @@ export function tierOfTopic(state: ControllerState, name: string, configs: Confi
   return ok(leftover ? [...raised, leftoverRecord(topicId, undefined)] : raised)
 }
 
-/** Finds a partition whose replicas may all still believe that tiering is enabled and may look for objects. */
+/** Finds a partition whose replicas might all still believe that tiering is enabled and try to read objects. */
 export function unawarePartition({ image }: ControllerState, topicId: TopicId): number | undefined {
   return image.topics.get(topicId)?.partitions.find(({ leader }) => leader === NO_BROKER)?.partition
 }

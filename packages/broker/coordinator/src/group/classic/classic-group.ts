@@ -31,14 +31,14 @@ export interface Member {
   assignment: Buffer
   awaitingJoin: RequestId<JoinGroupResponse> | undefined
   awaitingSync: RequestId<SyncGroupResponse> | undefined
-  /** True until the first JoinGroup completes. A new member can expire while it waits, as its client may be gone. */
+  /** True until the first JoinGroup completes. A new member can expire while waiting, in case its client is gone. */
   isNew: boolean
   /**
    * The epoch that the member had before a downgrade from a consumer group, if that epoch differs from the generation.
    * Until the member rejoins, it keeps using this epoch and no other member gets its partitions.
    */
   epochBefore: number | undefined
-  /** The session expires at this time if the member stays silent. If the timer fires earlier, it is rescheduled. */
+  /** The time at which a silent member's session expires. If the timer fires earlier, it is rescheduled. */
   sessionDeadlineMs: number
   sessionTimer: { readonly timer: number; readonly atMs: number } | undefined
 }

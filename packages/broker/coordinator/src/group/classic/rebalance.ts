@@ -88,7 +88,7 @@ function setJoinTimer(context: GroupContext, group: ClassicGroup): void {
   group.joinTimer = context.setTimer(rebalanceTimeoutOf(group), { type: 'join-timer', groupId: group.groupId })
 }
 
-/** Completes the join phase if all members have joined. In an initial rebalance, only the delay ends the join phase. */
+/** Completes the join phase if all members have joined. An initial rebalance always waits for its delay to expire. */
 export function maybeCompleteJoin(context: GroupContext, group: ClassicGroup): void {
   if (group.state !== preparingRebalance || group.isInitialRebalance) return
   if (hasAllMembersJoined(group)) completeJoin(context, group)

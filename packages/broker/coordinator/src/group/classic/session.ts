@@ -4,7 +4,7 @@ import type { ClassicGroup, Member } from './classic-group.ts'
 /** The session timeout of a new member, which cannot send heartbeats until its first JoinGroup completes. */
 export const NEW_MEMBER_JOIN_TIMEOUT_MS = 5 * 60_000
 
-/** Usually only the deadline moves. The existing timer checks the deadline when it fires. */
+/** Usually, only the deadline has to change. The existing timer checks the deadline when it fires. */
 export function extendSession(
   context: GroupContext,
   group: ClassicGroup,

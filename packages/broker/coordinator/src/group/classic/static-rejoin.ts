@@ -10,7 +10,7 @@ import { maybeCompleteJoin, prepareRebalance } from './rebalance.ts'
 import { joinFailure, joinSuccess } from './responses.ts'
 import { cancelSession, extendSession } from './session.ts'
 
-/** From this version on, the response can instruct a leader to skip the assignment (KIP-814). */
+/** From this version on, the response can tell the group leader to skip the assignment step (KIP-814). */
 const SKIP_ASSIGNMENT_VERSION = 9
 
 /** A static member that has rejoined under a new member id. The new id is not committed yet. */

@@ -18,12 +18,12 @@ interface MemberUpdate {
   readonly memberId: string
   /** The member as currently stored in the group. */
   readonly known: KnownMember
-  /** The member as described by the request. */
+  /** The member's state according to the request. */
   readonly member: ConsumerMember
   /** The partitions that the member says it owns, or null if they are unchanged. */
   readonly owned: Assignment | null
   readonly records: GroupRecord[]
-  /** Whether a regular expression may be used to subscribe to a topic. If undefined, all topics are allowed. */
+  /** Whether a regular expression subscription may include a topic. If undefined, all topics are allowed. */
   readonly seesTopic?: ((topic: string) => boolean) | undefined
 }
 
@@ -42,7 +42,7 @@ export function advanceMember(
   return 'rejection' in target ? target : { current: reconcileMember(group, update, target) }
 }
 
-/** Whether nothing has changed except the member's own partitions. If so, the other members can be skipped. */
+/** Whether the group, the topics and this member are all unchanged. If so, the other members can be skipped. */
 function isQuiet(context: GroupContext, group: ConsumerGroup, { known, member }: MemberUpdate): boolean {
   return (
     known.member !== undefined &&

@@ -25,7 +25,7 @@ export function appendChange(context: GroupContext, groupId: string, change: Cha
   })
 }
 
-/** Responds to a request that changed nothing. A response that depends on a pending change is sent after the commit. */
+/** Responds to a request that changed nothing. If an earlier change is pending, the response waits for its commit. */
 export function respondWhenCommitted(context: GroupContext, groupId: string, response: CommittedResponse): void {
   const { pendingResponses } = context.softStateOf(groupId)
   if (pendingResponses === undefined) context.send(response)

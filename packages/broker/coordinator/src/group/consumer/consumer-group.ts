@@ -31,8 +31,8 @@ export const NEW_ASSIGNMENT: MemberAssignment = {
 /**
  * The hard state of one consumer group (KIP-848). Only `replay` changes it.
  *
- * Invariants: `owners` maps each partition that a member owns or has yet to revoke to that one member. It has no other
- * entries. `instances` has exactly the members with an instance id.
+ * Invariants: `owners` maps each owned partition to its one owner, even while revocation is pending. It has no other
+ * entries. `instances` contains exactly the members that have an instance id.
  */
 export class ConsumerGroup {
   readonly groupId: string
@@ -66,7 +66,7 @@ export class ConsumerGroup {
     return this.value.committed(ONLY) !== undefined
   }
 
-  /** Whether the group is deleted and a rollback would not restore it. */
+  /** Whether the group is deleted and would stay deleted after a rollback. */
   get isVacant(): boolean {
     return [this.value, this.targetEpochs, this.members, this.current, this.target, this.regexes].every(
       (map) => map.isVacant
@@ -97,7 +97,7 @@ export class ConsumerGroup {
     return this.current.get(memberId) ?? NEW_ASSIGNMENT
   }
 
-  /** Returns the member that owns a partition or has yet to revoke it. */
+  /** Returns the member that owns a partition, even if its revocation is pending. */
   ownerOf(topicId: string, partition: number): string | undefined {
     return this.owners.get(ownerKey(topicId, partition))
   }

@@ -109,7 +109,7 @@ interface OpenedGroup {
   readonly classic?: ClassicGroup
 }
 
-/** For a joining member, creates the group if it does not exist, or converts the classic group with that id. */
+/** Returns the group for a joining member. Creates the group, or converts the classic group, if necessary. */
 function openGroup(
   context: GroupContext,
   { groupId, memberEpoch }: ConsumerGroupHeartbeatRequest
@@ -157,7 +157,7 @@ function updatedMember(
   }
 }
 
-/** Includes the assignment if it has changed, or if a full request suggests that the member has lost its assignment. */
+/** Includes the assignment if it has changed, or if a full request suggests that the member has lost it. */
 function success(
   context: GroupContext,
   request: ConsumerGroupHeartbeatRequest,

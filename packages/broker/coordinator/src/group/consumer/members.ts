@@ -70,7 +70,7 @@ function identifyJoining(
   return { member: group.members.get(owner), current: { ...NEW_ASSIGNMENT, assigned }, replaces: owner }
 }
 
-/** A member that missed its latest epoch may use the previous one if it claims only its assigned partitions. */
+/** A member that missed its latest epoch may use the previous one, as long as it claims only assigned partitions. */
 function checkEpoch(
   current: MemberAssignment,
   { memberEpoch, topicPartitions }: ConsumerGroupHeartbeatRequest

@@ -8,7 +8,7 @@ interface ReconcileInput {
   readonly targetEpoch: number
   /** The partitions that the member says it owns, or null if they are unchanged. */
   readonly owned: Assignment | null
-  /** Whether another member owns a partition or has yet to revoke it. */
+  /** Whether another member owns a partition, even if its revocation is pending. */
   readonly isTaken: (topicId: string, partition: number) => boolean
 }
 

@@ -27,7 +27,7 @@ export interface MemberAssignment {
   readonly memberEpoch: number
   /** A member still uses this epoch if it missed the response that carried its latest epoch. */
   readonly previousMemberEpoch: number
-  /** One of MemberState, or a state that a newer version wrote. */
+  /** A MemberState value, or an unknown state written by a newer version. */
   readonly state: number
   readonly assigned: Assignment
   readonly pendingRevocation: Assignment

@@ -24,11 +24,11 @@ export interface ConsumerSoftState {
   readonly sessions: MemberSessions<ConsumerSessionTimer>
   /** The rebalance timers of members that have to revoke partitions. */
   readonly rebalances: Map<string, number>
-  /** The request that each classic member must send next, with its timer. */
+  /** For each classic member, the request that it must send next and the timer for that deadline. */
   readonly classicDeadlines: Map<string, ClassicDeadline>
   /** The number of topic changes that the group epoch already reflects. */
   topicChangesSeen: number
-  /** Topics created or deleted since the regular expressions were last matched, or undefined if that is unknown. */
+  /** The topics created or deleted since the regular expressions were last evaluated. Undefined if unknown. */
   changedTopics: Set<string> | undefined
   /** Responses that are held until the group's latest change is committed. Undefined if all changes are committed. */
   pendingResponses: CommittedResponse[] | undefined

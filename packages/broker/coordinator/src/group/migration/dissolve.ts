@@ -2,7 +2,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { disconnect, emitRemoval } from '../classic/members.ts'
 import type { GroupContext } from '../context.ts'
 
-/** Undoes a downgrade that the log rejected. Removes the classic group, if any, and makes its members retry. */
+/** Undoes a downgrade that the log rejected. Removes the classic group, if any. Its members then have to retry. */
 export function dissolveClassicGroup(context: GroupContext, groupId: string): void {
   const classic = context.state.classicGroups.get(groupId)
   if (classic === undefined) return

@@ -10,7 +10,7 @@ import type { GroupContext } from '../context.ts'
 import { dissolveClassicGroup } from './dissolve.ts'
 import { downgradeGroup, shouldDowngrade } from './downgrade.ts'
 
-/** Whether a static classic member replaces the last member that uses the consumer protocol, causing a downgrade. */
+/** Whether a static classic member is replacing the last consumer protocol member. This causes a downgrade. */
 export function takesOverFromLast(context: GroupContext, group: ConsumerGroup, request: JoinGroupRequest): boolean {
   const owner = ownerOf(group, request)
   if (owner === undefined || group.members.get(owner)!.classicMemberMetadata !== null) return false
@@ -30,7 +30,7 @@ export function takeOverFromLast(context: GroupContext, group: ConsumerGroup, re
   else downgradeGroup(context, group, { remaining, responses: [] })
 }
 
-/** Returns the member that a static member replaces when it joins without a member id. */
+/** Returns the existing member that is replaced when a static member joins without a member id. */
 function ownerOf(group: ConsumerGroup, { memberId, groupInstanceId }: JoinGroupRequest): string | undefined {
   return memberId !== '' || groupInstanceId === null ? undefined : group.instances.get(groupInstanceId)
 }

@@ -107,7 +107,7 @@ function convertMember(context: GroupContext, classic: ClassicGroup, member: Mem
   return {
     memberId: member.memberId,
     epoch: member.epochBefore ?? classic.generation,
-    // After an interrupted rebalance a member has no assignment, but a cooperative member still owns its partitions.
+    // After an interrupted rebalance, a member has no assignment, but a cooperative member still owns its partitions.
     assigned: member.assignment.length > 0 ? assigned : byTopicId(subscription.ownedPartitions, topics),
     member: {
       instanceId: member.groupInstanceId,

@@ -58,7 +58,7 @@ function withoutUndecided(
   return { ...topic, partitions }
 }
 
-/** A partition without an offset gets -1 and no error. */
+/** If a partition has no committed offset, the response contains -1 and no error. */
 function toResponse(partitionIndex: number, committed: CommittedOffset | undefined): OffsetFetchResponsePartitions {
   return {
     partitionIndex,

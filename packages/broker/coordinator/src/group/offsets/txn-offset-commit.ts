@@ -20,8 +20,8 @@ export function commitTransactionalOffsets(
 }
 
 /**
- * A producer may name the member on whose behalf it commits (KIP-447). That member must belong to the current
- * generation. If no member is named, producers are fenced only by their transactional id.
+ * A producer may commit on behalf of a specific member (KIP-447). That member must belong to the current generation. If
+ * no member is specified, producers are fenced only by their transactional id.
  */
 function validate(context: GroupContext, request: TxnOffsetCommitRequest): ErrorCode {
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = request

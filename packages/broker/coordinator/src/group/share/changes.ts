@@ -6,7 +6,7 @@ import { shareConfigOf } from './config.ts'
 import type { ShareRecord } from './records.ts'
 import type { ShareGroup } from './share-group.ts'
 
-/** The maximum number of assigned partitions per append. A batch can easily hold this many. */
+/** The maximum number of assigned partitions per append. This many partitions easily fit in one batch. */
 const PARTITIONS_PER_APPEND_MAX = 50_000
 const RETRY_MS_MIN = 250
 const RETRY_MS_MAX = 10_000
@@ -49,7 +49,7 @@ function split(records: readonly ShareRecord[]): readonly (readonly ShareRecord[
   return parts
 }
 
-/** The rollback may have restored members and states. The members need sessions, and the states may need upkeep. */
+/** The rollback may have restored members and states. The members need sessions, and the states must be rechecked. */
 function onRejected(context: GroupContext, groupId: string, errorCode: number): void {
   const group = context.state.shareGroups.get(groupId)
   if (group === undefined) return

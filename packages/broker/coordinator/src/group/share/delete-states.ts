@@ -26,13 +26,13 @@ export function deletionOf(context: GroupContext, group: ShareGroup, topicIds: R
   }
 }
 
-/** Returns the failure for each topic that may still have state. */
+/** Returns the error for each topic whose state may not have been deleted. */
 export function deletionFailures({ calls, outcomes }: FinishedDeletion): ReadonlyMap<string, CallOutcome> {
   const byTopic = calls.map(({ topicId }, index) => [topicId, outcomes[index]!] as const)
   return new Map(byTopic.filter(([, { errorCode }]) => errorCode !== ErrorCode.NONE))
 }
 
-/** Returns the records that remove each topic whose states are all deleted. For other topics, deletion is retried. */
+/** Returns records that remove the topics whose states are fully deleted. Deletion is retried for the other topics. */
 export function recordsAfterDeletion(
   context: GroupContext,
   group: ShareGroup,

@@ -20,7 +20,7 @@ export interface NextEpoch {
   readonly records: readonly ShareRecord[]
 }
 
-/** Applies a change in a new group epoch, and computes the target assignment even if no members remain. */
+/** Applies a change and bumps the group epoch. Computes the target assignment even if no members remain. */
 export function nextEpoch(context: GroupContext, group: ShareGroup, change: Change = {}): NextEpoch {
   const { groupId } = group
   const epoch = Math.max(group.epoch, context.shareSoftStateOf(groupId).foreignStateEpoch) + 1

@@ -18,7 +18,7 @@ export interface PartitionStart {
 
 /**
  * Returns the records and calls needed to create or replace states. Each attempt uses a new group epoch as its state
- * epoch. The new epoch fences delayed earlier attempts. It also fences leaders that have read the old state.
+ * epoch. The new epoch fences earlier attempts that arrive late. It also fences leaders that have read the old state.
  */
 export function initializationOf(
   context: GroupContext,

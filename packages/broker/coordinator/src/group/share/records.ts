@@ -16,7 +16,7 @@ export interface ShareAssignment {
 export interface StatePartitions {
   /** Partitions whose state may not exist yet. Excludes partitions that were added after the group subscribed. */
   readonly initializing: Assignment
-  /** Partitions whose state exists. Only these partitions are assigned to members. */
+  /** The partitions whose share state exists. Only these partitions are assigned to members. */
   readonly initialized: Assignment
   /** The ids of topics whose states may still exist. */
   readonly deleting: ReadonlySet<string>

@@ -13,9 +13,9 @@ import type { HeldResponseInput, ShareHeartbeat } from './inputs.ts'
 import type { ShareAssignment, ShareMember } from './records.ts'
 import type { ShareGroup } from './share-group.ts'
 
-/** The maximum time that a response is held while the member's partitions are initialized. */
+/** The maximum time for which a response is delayed while the member's partitions are being initialized. */
 const HOLD_MS_MAX = 2000
-/** The heartbeat interval to return if the member's partitions are still not initialized after the maximum wait. */
+/** The heartbeat interval that a member gets if its partitions are still uninitialized after the maximum wait. */
 const WAITING_INTERVAL_MS = 500
 
 /** Whether any of the member's topics has partitions that cannot be assigned yet. */
@@ -68,7 +68,7 @@ function success(
   }
 }
 
-/** A member that is waiting for partitions gets a short heartbeat interval and the reason for the delay. */
+/** If a member is waiting for partitions, it gets a short heartbeat interval and the reason for the delay. */
 function pace(
   context: GroupContext,
   group: ShareGroup,
@@ -80,7 +80,7 @@ function pace(
   return { heartbeatIntervalMs: Math.min(intervalMs, WAITING_INTERVAL_MS), errorMessage }
 }
 
-/** Holds the response until the group's next job ends or a timeout expires. */
+/** Delays the response until the group's next job ends or a timeout expires. */
 export function holdResponse(context: GroupContext, { request, requestId }: ShareHeartbeat): void {
   const input: HeldResponseInput = { type: 'share-response-timer', request, requestId }
   const timer = context.setTimer(HOLD_MS_MAX, input)

@@ -20,7 +20,7 @@ export const shareStateOf = (memberCount: number): ShareStateName =>
 export class ShareGroup {
   readonly groupId: string
   readonly members: VersionedMap<string, ShareMember>
-  /** Each member's current assignment. A member whose first response is still being held has none. */
+  /** Each member's current assignment. A member has none while its first response is still being delayed. */
   readonly current: VersionedMap<string, ShareAssignment>
   readonly target: VersionedMap<string, Assignment>
   private readonly value: VersionedMap<number, ConsumerGroupValue>

@@ -20,7 +20,7 @@ export interface RunningJob {
 /** The soft state of a share group, which may be lost in a failover. */
 export interface ShareSoftState {
   readonly sessions: MemberSessions<GroupInput>
-  /** Heartbeats that get no response until the member's partitions are initialized. Keyed by member id. */
+  /** Heartbeats whose responses are delayed until the member's partitions are initialized. Keyed by member id. */
   readonly held: Map<string, { readonly timer: number; readonly input: HeldResponseInput }>
   /** The state change in progress. A group has at most one. */
   job: RunningJob | undefined
@@ -31,7 +31,7 @@ export interface ShareSoftState {
   failure: { readonly count: number; readonly message: string } | undefined
   /** The highest state epoch of any earlier group with the same name. */
   foreignStateEpoch: number
-  /** The inputs at the time when the target assignment was last checked. */
+  /** The inputs that were used the last time the target assignment was checked. */
   checkedInputs: string
 }
 

@@ -26,7 +26,7 @@ export function partitionsOfTopics(topics: TopicsView, names: Iterable<string>):
 export const namesOf = (topics: TopicsView, topicIds: Iterable<string>): readonly string[] =>
   [...topicIds].flatMap((topicId) => topics.nameOf(topicId) ?? [])
 
-/** Whether the group has started to initialize the topic and has not deleted the topic's states since then. */
+/** Whether the group has started to initialize the topic and has not deleted its share state since then. */
 export const knowsTopic = ({ initializing, initialized }: StatePartitions, topicId: string): boolean =>
   initializing.has(topicId) || initialized.has(topicId)
 

@@ -87,7 +87,7 @@ export function write({ shard, now }: ShareContext, { requestId, key, change }: 
   const update = save(shard, { type: 'update', key, value }, requestId, success)
   const updateCountMax = shard.settings['share.coordinator.snapshot.update.records.per.snapshot']
   if (!isSnapshotDue(state, updateCountMax) || shard.oversized.has(name)) return [update]
-  // The snapshot follows the update instead of replacing it, so the write succeeds even if the snapshot is too large.
+  // The snapshot is written in addition to the update, so the write succeeds even if the snapshot is too large.
   const whenComplete = (errorCode: number): ShareEffect[] => {
     if (errorCode === ErrorCode.MESSAGE_TOO_LARGE) shard.oversized.add(name)
     return []
@@ -115,7 +115,7 @@ export function deleteState({ shard }: ShareContext, { requestId, key }: InputOf
   return [save(shard, { type: 'tombstone', key }, requestId, success)]
 }
 
-/** Returns the error for missing state. Reads and writes must fail instead of starting at offset 0. */
+/** Returns the error to use when the state is missing. Reads and writes must fail instead of starting at offset 0. */
 const whyMissing = (shard: ShareShard, key: SharePartitionKey): Rejection =>
   shard.partitionExists(key) ? notInitialized : unknownPartition
 
@@ -147,8 +147,8 @@ function replaced(state: StoredState, { leaderEpoch, startOffset, stateBatches }
 }
 
 /**
- * A delayed change never moves the state backwards. The count of completed records is relative to the start offset, and
- * can only grow while that offset stays the same.
+ * A change that arrives late never moves the state backwards. The count of completed records is relative to the start
+ * offset, and can only grow while that offset stays the same.
  */
 function updateOf(state: StoredState, change: StateChange): ShareUpdateValue {
   const startOffset = change.startOffset < 0 ? state.startOffset : change.startOffset

@@ -34,7 +34,7 @@ export type ShareInput =
   | RelocationInput<ShareStateRecord>
   /** The response is the offset below which the log can be deleted, or undefined if that offset has not advanced. */
   | { readonly type: 'prune'; readonly requestId: RequestId<number | undefined>; readonly highWatermark: number }
-  /** The log has committed the previous step's snapshots. */
+  /** The snapshots from the previous step are now committed. */
   | { readonly type: 'prune-on'; readonly pruning: Pruning }
 
 export type InputOf<Type> = Extract<ShareInput, { type: Type }>

@@ -49,7 +49,7 @@ const nextStep = (pruning: Pruning): ShareEffect => ({
   input: { type: 'prune-on', pruning }
 })
 
-/** Whether a committed state still needs records below the mark, because the state's tombstone is not committed yet. */
+/** Whether a deleted state still needs records below the mark, because its tombstone is not committed yet. */
 const isNeeded = ({ states }: ShareShard, mark: Mark): boolean =>
   [...states.committedEntries()].some(([, { origin }]) => origin.round < mark.round)
 

@@ -1,11 +1,11 @@
 import { DeliveryState, type StateBatch } from '../share-states.ts'
 
-/** Sorted, disjoint batches, stored as (first offset, last offset, rank) triples. Objects would be 3 times as large. */
+/** Sorted, disjoint batches as (first offset, last offset, rank) triples. Objects would take 3 times the memory. */
 export type Ranges = readonly number[]
 
 const WIDTH = 3
 
-/** Above this count, adjacent completed ranges are merged. Nothing depends on their exact state and delivery count. */
+/** Above this count, adjacent completed ranges are merged. Their exact states and delivery counts do not matter. */
 const EXACT_RANGES_MAX = 1000
 
 const STATE_BITS = 3
@@ -20,7 +20,7 @@ const stages: ReadonlyMap<number, number> = new Map([
   [DeliveryState.archived, DONE]
 ])
 
-/** Ranks a record by its progress. Ranks only increase, so changes can be merged in any order, even twice. */
+/** Ranks a record by its progress. Ranks only increase, so changes can be merged in any order, and more than once. */
 const rankOf = ({ deliveryState, deliveryCount }: StateBatch): number =>
   stages.get(deliveryState)! | (deliveryCount << STATE_BITS) | deliveryState
 
@@ -86,7 +86,7 @@ function overlay(left: Ranges, right: Ranges, startOffset: number): number[] {
   }
 }
 
-/** Returns the end of the range at index `at` if it contains `offset`, or else the end of the gap before it. */
+/** If the range at index `at` contains `offset`, returns its end. Otherwise, returns the end of the gap before it. */
 function sameUntil(ranges: Ranges, at: number, offset: number): number {
   const first = ranges[at] ?? Infinity
   return offset < first ? first - 1 : ranges[at + 1]!

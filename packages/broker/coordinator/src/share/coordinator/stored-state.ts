@@ -4,10 +4,10 @@ import type { SharePartitionKey, StateBatch } from '../share-states.ts'
 import { countOf, mergeRanges, type Ranges, toBatches, toRanges } from './ranges.ts'
 import type { ShareStateRecord } from './record-codec.ts'
 
-/** An update without batches takes as much space in the log as this many batches. */
+/** An update with no batches takes as much log space as this number of batches. */
 const UPDATE_WEIGHT = 4
 
-/** A snapshot is written once the updates contain this many batches (about 1 MB), regardless of their number. */
+/** A snapshot is written once the updates total this many batches (about 1 MB), however few updates there are. */
 const UPDATES_WEIGHT_MAX = 50_000
 
 /** Changes that are not merged into the ranges yet, newest first. */
@@ -26,8 +26,8 @@ interface Origin extends Pick<ShareSnapshotValue, 'snapshotEpoch' | 'stateEpoch'
 }
 
 /**
- * The state of one share partition. It is immutable and shares its ranges with the previous version. An update
- * therefore adds only about its own size, so the undo log can keep every version.
+ * The state of one share partition. It is immutable and shares its ranges with the previous version. Each update
+ * therefore uses only about its own size in memory, so the undo log can keep every version.
  */
 export interface StoredState extends Pick<ShareUpdateValue, 'leaderEpoch' | 'startOffset' | 'deliveryCompleteCount'> {
   readonly origin: Origin
@@ -52,7 +52,7 @@ export function fromSnapshot(key: SharePartitionKey, snapshot: ShareSnapshotValu
   }
 }
 
-/** Applies an update. Changes are merged once they are as large as the ranges, so merges are rare for a large state. */
+/** Applies an update. Changes are merged only once they are as large as the ranges, so big states merge rarely. */
 export function withUpdate(state: StoredState, update: ShareUpdateValue): StoredState {
   const weight = UPDATE_WEIGHT + update.stateBatches.length
   const startOffset = Math.max(state.startOffset, update.startOffset)

@@ -38,7 +38,7 @@ function input(
 const plan = (assignments: ReadonlyMap<string, Assignment>): Plan =>
   Object.fromEntries(Array.from(assignments, ([memberId, assignment]) => [memberId, Object.fromEntries(assignment)]))
 
-/** Runs the assignor, and returns the same members with the result as their previous assignment. */
+/** Runs the assignor. Returns the same members, with the result set as their previous assignment. */
 const after = ({ partitionCounts, members }: AssignorInput, assignor: Assignor): AssignorInput => {
   const assignments = assignor({ partitionCounts, members })
   return {

@@ -7,7 +7,7 @@ import { groupRecordCodec } from '../../../src/group/record-codec.ts'
 import { StoryConsumer, withTopics } from '../../support/consumer.ts'
 import { GroupStory, type Answer } from '../../support/group-story.ts'
 
-/** Creates another broker's coordinator, which knows only what is in the log. */
+/** Creates the coordinator of another broker. It knows only what is in the log. */
 function failOver(story: GroupStory): GroupStory {
   const log = story.log.map((record) => {
     const { key, value } = groupRecordCodec.encode(record)
@@ -53,7 +53,7 @@ describe('after a failover', () => {
 class Client extends StoryConsumer {
   waiting: { readonly answer: Answer<ConsumerGroupHeartbeatResponse>; readonly joins: boolean } | undefined
   joined = false
-  /** The highest epoch seen during this membership. */
+  /** The highest epoch seen since the member joined. */
   greatest = 0
 
   /** Handles a response that has arrived. */

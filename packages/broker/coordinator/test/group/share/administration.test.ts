@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { StoryConsumer } from '../../support/consumer.ts'
 import { ShareStory, unavailable } from '../../support/share-story.ts'
 
-/** Creates an empty group that has read the topics t and u. */
+/** Creates an empty group that has consumed from the topics t and u. */
 function emptyGroup(): ShareStory {
   const story = ShareStory.with({ t: 2, u: 1, unread: 1 })
   story.enter('a', ['t', 'u'])

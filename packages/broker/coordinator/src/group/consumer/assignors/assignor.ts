@@ -3,7 +3,7 @@ import type { Assignment } from '../assignment.ts'
 export interface AssignorMember {
   readonly memberId: string
   readonly instanceId: string | null
-  /** The ids of the existing topics that the member subscribes to. */
+  /** The ids of the member's subscribed topics. Topics that do not exist are omitted. */
   readonly topicIds: ReadonlySet<string>
   /** The member's part of the previous target assignment. */
   readonly previous: Assignment

@@ -18,7 +18,7 @@ export const assignUniformly: Assignor = (input) => {
   )
 }
 
-/** Members keep their partitions of existing topics that they still subscribe to. The first of two claims wins. */
+/** Members keep their partitions if the topic still exists and is still subscribed. In a conflict, the first wins. */
 function keepPrevious({ members }: AssignorInput, taken: Taken): readonly Share[] {
   const ordered = [...members].sort((left, right) => compareText(left.memberId, right.memberId))
   return ordered.map((member) => {
@@ -40,8 +40,8 @@ function keepPrevious({ members }: AssignorInput, taken: Taken): readonly Share[
 
 /**
  * Balances members that subscribe to the same topics. Each gets the same number of partitions. If the division leaves a
- * remainder, the members that already have the most get one extra. Members with too many partitions release them to the
- * others.
+ * remainder, the members that already have the most partitions each get one more. Members with too many partitions
+ * release them to the others.
  */
 function balanceEqual({ partitionCounts }: AssignorInput, shares: readonly Share[], taken: Taken): void {
   let total = 0
@@ -60,7 +60,7 @@ function balanceEqual({ partitionCounts }: AssignorInput, shares: readonly Share
   }
 }
 
-/** Releases a partition of the topic in which the member owns the most partitions. This keeps topics spread out. */
+/** Releases one partition from the topic in which the member owns the most partitions. This keeps topics spread out. */
 function giveBack(share: Share, taken: Taken): void {
   let most: number[] | undefined
   let mostTopic = ''

@@ -47,7 +47,7 @@ export function isCurrentEpoch(
   return generation === previousMemberEpoch && classicDeadlines.get(memberId)?.step === 'sync'
 }
 
-/** Whether the member must rejoin to get a newer group epoch. It first finishes revoking any partitions. */
+/** Whether the member must rejoin to get a newer group epoch. Any pending revocation is completed first. */
 export const isBehind = (group: ConsumerGroup, memberId: string): boolean => {
   const { memberEpoch, state } = group.currentOf(memberId)
   return group.epoch > memberEpoch && state !== MemberState.unrevoked

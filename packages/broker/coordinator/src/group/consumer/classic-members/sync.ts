@@ -41,7 +41,7 @@ function respond(context: GroupContext, group: ConsumerGroup, request: SyncGroup
   return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, protocolType, protocolName, assignment }
 }
 
-/** In v5 and later, SyncGroup must specify the protocol that JoinGroup returned: the member's first one (KIP-559). */
+/** From v5 on, SyncGroup must name the protocol that JoinGroup returned, which is the member's first (KIP-559). */
 function contradicts(
   { classicMemberMetadata }: ClassicMember,
   { protocolType, protocolName }: SyncGroupRequest
