@@ -58,7 +58,9 @@ const suites = {
   console: { config: { ...oneByOne, testTimeout: 120_000 }, before: [['scripts/install/chromium.sh']] },
   /** The commands in the README and the docs. */
   docs: { config: { ...oneByOne, testTimeout: 420_000 } },
-  /** Checks that the tests detect planted bugs. This suite is a simulator command with its own options. */
+  /**
+   * Checks that the tests detect deliberately injected bugs. This suite is a simulator command with its own options.
+   */
   mutants: { command: ['packages/testing/simulator/dist/io/mutant-command.js'] },
   /** Runs the examples by following their READMEs. */
   examples: { config: oneByOne },
@@ -108,7 +110,7 @@ function run(command, ...args) {
   if (status !== 0) process.exit(status ?? 1)
 }
 
-/** Returns the packages' test files that are randomized or that simulate a power failure at every point. */
+/** Returns the packages' test files that use random inputs or that simulate a power failure at every step. */
 function searches() {
   const drawn = new RegExp(`'fast-check'|\\b(?:${Object.keys(fewSeeds).join('|')})\\b`)
   return readdirSync(join(root, 'packages'), { recursive: true, encoding: 'utf8' })

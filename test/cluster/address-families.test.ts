@@ -61,7 +61,8 @@ inNetworks.each([
   test('three brokers form a cluster and respond on every port', async () => {
     const healthy = async (): Promise<RunResult | undefined> => {
       const result = await run(...ask('doctor'))
-      // Until the third broker has registered, it looks like a controller-only node, and the cluster is healthy.
+      // Until the third broker has registered, it looks like a controller-only node, so the cluster appears to be
+      // healthy.
       return result.code === 0 && result.stdout.includes('3 brokers reachable') ? result : undefined
     }
     const { stdout } = await until('the doctor finds three brokers and no problems', healthy, 60_000)

@@ -81,7 +81,7 @@ async function startEmbedded(): Promise<Caller> {
 describe.each(['socket', 'in-broker'])('the client over the %s transport', (transport) => {
   let topics = 0
 
-  /** Creates a topic with one partition led by each broker, including broker 4. */
+  /** Creates a topic in which each broker, including broker 4, leads one partition. */
   async function setUp() {
     const context = contexts.get(transport)!
     const topic = `${transport}-${topics++}`

@@ -66,8 +66,8 @@ function follow(topic: string, group: string): Consumer {
     lines,
     remarks,
     async stop() {
-      // Send the signal several times. In real use, the terminal delivers it, and npm or `timeout` then forwards it
-      // again.
+      // Send the signal several times. In real use, the terminal delivers the signal, and npm or `timeout` forwards it
+      // as well.
       for (let times = 0; times < 5 && child.exitCode === null; times++) {
         child.kill('SIGINT')
         await new Promise((resolve) => setImmediate(resolve))
@@ -137,7 +137,7 @@ test('members read each record once, even across a rebalance and a restart', asy
   await produce('shared', 100, 400)
   await until('both have read all', () => first.lines.length + second.lines.length === 400)
   expect(values(first.lines, second.lines).toSorted()).toEqual(expected(400))
-  // Each member read two of the four partitions, and no partition had two readers.
+  // Each member consumed two of the four partitions, and no partition had two readers.
   const later = [first.lines.slice(100), second.lines].map(partitionsOf)
   expect(later.map(({ size }) => size)).toEqual([2, 2])
   expect(new Set(later.flatMap((partitions) => [...partitions])).size).toBe(4)

@@ -18,7 +18,7 @@ type Settings = Readonly<Record<string, string>>
 const gregor = join(repository, 'node_modules/.bin/gregor')
 /** This prefix runs a command as if in a separate container that mounts the same directories. */
 const inContainer = ['unshare', '--pid', '--mount', '--fork', '--kill-child', '--mount-proc']
-/** Like `inContainer`, but with one directory mounted read-only. */
+/** Like `inContainer`, but mounts one directory as read-only. */
 const readOnly = (directory: string): string[] => {
   const mounted = 'mount --bind "$0" "$0" && mount -o remount,bind,ro "$0" && exec "$@"'
   return ['unshare', '--mount', 'sh', '-c', mounted, directory]

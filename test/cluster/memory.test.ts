@@ -45,7 +45,8 @@ beforeAll(async () => {
     'gregor.memory.max.bytes': String(memoryBytesMax),
     // Otherwise the watchdog would kill the follower that the test freezes.
     'stopped.process.kill.ms': '0',
-    // All consumers connect at once. With a small backlog, the kernel would reset connections while the broker is busy.
+    // All consumers connect at once. If the listen backlog were small, the kernel would reset connections while the
+    // broker is busy.
     'socket.listen.backlog.size': String(2 * slowConsumers)
   }
   cluster = await startTestCluster({ settings })

@@ -1,4 +1,4 @@
-// Tests the schema registry on real processes. Each test continues from the previous test.
+// Tests the schema registry on real processes. Each test builds on the state that the previous test leaves.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import kafkajs, { type Admin, type Producer } from 'kafkajs'
 import { permissions } from '@gregor/kafka-api'

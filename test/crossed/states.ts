@@ -121,7 +121,7 @@ export class Transactional extends State {
     return writeTransactions(this.ledger, label, messages(label, 200))
   }
 
-  /** The transaction starts this late so that it does not time out during the first wait for retention. */
+  /** The transaction starts only now, because it could otherwise time out while the test first waits for retention. */
   override async settle(): Promise<void> {
     if (this.#hasOpened) return
     this.#open = await beginTransaction(this.ledger, 'open', messages('open', 200))
@@ -163,7 +163,7 @@ export class Queue extends State {
 
   async fill(label: string): Promise<void> {
     await this.ledger.write(messages(label, 200))
-    // Skipped jobs are reported only during the check, so that they do not cause the event's other test cases to fail.
+    // Only the check reports skipped jobs, so that they do not make the event's other test cases fail.
     await this.#work(40, 10)
   }
 
@@ -195,7 +195,7 @@ export class Queue extends State {
     return this.ledger.entries.filter((job) => !this.#delivered.has(jobName(job)))
   }
 
-  /** Accepts jobs until the number of remaining jobs is `left`, or until too many consecutive fetches are empty. */
+  /** Accepts jobs until only `left` jobs remain, or until too many consecutive fetches are empty. */
   async #work(left: number, emptyFetchesMax: number): Promise<void> {
     for (let empty = 0; this.#waiting().length > left && empty < emptyFetchesMax;) {
       const deliveries = await acceptJobs(this.client, this.topic, this.#waiting().length - left)
@@ -228,8 +228,8 @@ export class Migrated extends State {
   }
 
   /**
-   * The first check expects the offsets from Kafka. Each later check expects the offsets that the previous check
-   * committed.
+   * The first check expects the offsets that were committed in Kafka. Each later check expects the offsets that the
+   * previous check committed.
    */
   override async check(): Promise<void> {
     await super.check()

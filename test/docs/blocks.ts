@@ -16,8 +16,8 @@ export interface Block {
   /** Set by `<!-- exit code: N -->`. Defaults to 0. */
   readonly exitCode: number
   /**
-   * The expected output, from the `text` block directly below. An ellipsis matches any text. An ellipsis on its own
-   * line matches any number of lines.
+   * The expected output, from the `text` block directly below. An ellipsis matches any text. If a line contains only an
+   * ellipsis, it matches any number of lines.
    */
   readonly output: string | undefined
 }

@@ -49,7 +49,7 @@ const runPages = [
   'docs/develop/testing-your-code.md'
 ]
 
-/** Pages that assume a running cluster. */
+/** These pages assume that a cluster is running. */
 const withCluster = new Set([
   'docs/operate/admin-api.md',
   'docs/reference/admin-api.md',

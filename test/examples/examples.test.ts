@@ -148,7 +148,7 @@ test('event-sourcing: derives state from events, and the table survives a restar
   expect(await happen('placed', { item: 'Milk jug', cents: 2200 })).toBe(202)
   await becomes('placed')
   expect(await happen('shipped')).toBe(409)
-  // Two concurrent payments for the same order must result in one payment.
+  // Two concurrent `paid` events for the same order must result in one payment.
   await Promise.all([happen('paid'), happen('paid')])
   await becomes('paid')
   expect(await happen('packed')).toBe(202)

@@ -1,5 +1,5 @@
-// Uses the Java clients' read-process-write loop (KIP-447) to copy a topic exactly once. The test kills brokers and
-// copiers during the copy.
+// Uses the read-process-write loop of the Java clients (KIP-447) to copy a topic with exactly-once semantics. The test
+// kills brokers and copiers during the copy.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { killBroker, type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { compileJava, startJava } from '../support/java.ts'
@@ -92,7 +92,7 @@ describe('the Java clients', () => {
         )
         expect(copiers.failures()).toEqual([])
       }
-      // Each process is killed while the most recently written records are still being copied.
+      // Each process is killed while it is still copying the most recent records.
       for (let bounce = 0; bounce < bounces; bounce++) {
         await feed(slice)
         const turn = Math.floor(bounce / 2)

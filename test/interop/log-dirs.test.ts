@@ -1,5 +1,5 @@
-// Uses Kafka's tools to move replicas between log dirs, both within a broker and across brokers. A producer keeps
-// writing throughout.
+// Uses Kafka's tools to move replicas between log dirs, both within a broker and across brokers. A producer writes
+// during the whole test.
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'

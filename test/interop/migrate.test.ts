@@ -1,5 +1,5 @@
-// Migrates an Apache Kafka cluster to Gregor in place, and then rolls the migration back. Each test continues from the
-// previous test.
+// Migrates an Apache Kafka cluster to Gregor in place, and then rolls the migration back. Each test builds on the state
+// that the previous test leaves.
 import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -116,7 +116,7 @@ async function answersOf(side: Side, api: ServedApi): Promise<readonly unknown[]
 }
 
 /**
- * These fields differ between clusters. Gregor's error messages also name the missing permission, while Kafka's are
+ * These fields differ between clusters. Gregor's error messages also name the missing permission, whereas Kafka's are
  * mostly empty.
  */
 const hidden: ReadonlySet<string> = new Set(['clusterId', 'port', 'errorMessage'])

@@ -172,7 +172,8 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     const queue = await newQueue(version, { partitions: 2 })
     const members = await Promise.all([1, 2, 3].map(() => queue.join(limitedTo(10))))
     await queue.send(...numbers(200).map((value) => ({ value, partition: Number(value) % 2 })))
-    // No member acknowledges until all three members hold records, so two members must be reading the same partition.
+    // No member acknowledges anything until all three members hold records, so two members must be reading the same
+    // partition.
     const held = await Promise.all(members.map((member) => member.take()))
     const done = held.flat()
     const accept = (record: Delivery) => (done.push(record), 'ACCEPT' as const)
@@ -318,8 +319,8 @@ describe('an unmodified KafkaShareConsumer', () => {
     await queues.admin.createTopics({ topics: topics.map((topic) => ({ topic, replicaAssignment })) })
     const queue = await newQueue('4.4', { group: { 'share.topic.priority': 'urgent,normal' } })
     const member = await queue.join(limitedTo(1), topics)
-    // A record from each topic proves that the member is assigned both partitions. The member does not fetch again
-    // until it has acknowledged the last record.
+    // Receiving a record from each topic proves that both partitions are assigned to the member. The member does not
+    // fetch again until it has acknowledged the last record.
     for (const topic of topics) await queues.send(topic, 'ready')
     await member.work(atLeast(2))
     await queues.send('urgent', 'kept')

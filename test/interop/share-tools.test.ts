@@ -56,8 +56,8 @@ const jsonLines = <Line>(output: string): Line[] =>
 
 describe('a share group with a member', () => {
   let member: ShareMember
-  // Creates two partitions with ten records each. The timestamps are one hour apart. The member finishes all but two
-  // records of the first partition.
+  // Creates two partitions with ten records each. The timestamps are one hour apart. The member processes all but two
+  // of the records in the first partition.
   beforeAll(async () => {
     await Promise.all([queues.createTopic('orders', { 'retention.ms': '-1' }, 2), queues.configureGroup('workers')])
     const records = (partition: number) =>

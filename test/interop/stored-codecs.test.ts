@@ -1,5 +1,4 @@
-// The broker recompresses batches to match the topic's compression.type. Checks that common clients can read those
-// batches.
+// Checks that common clients can read batches that the broker has recompressed to match the topic's compression.type.
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'

@@ -119,7 +119,7 @@ test('the disruption budget blocks a second eviction until the first broker has 
     )
   const evictWhenAllowed = (name: string) =>
     retry(`evicting ${name}`, async () => expect((await evict(name)).code).toBe(0), 500)
-  // The evicted pod cannot return while its node is cordoned, just as during a drain.
+  // The evicted pod cannot be rescheduled while its node is cordoned, just as during a drain.
   await node.kubectl('cordon node')
   await evictWhenAllowed('gregor-1')
   await writeBatch()

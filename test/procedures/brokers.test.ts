@@ -1,5 +1,5 @@
-// Tests the procedures for adding brokers, removing brokers and moving replicas. Each test continues with the previous
-// test's cluster.
+// Tests the procedures for adding brokers, removing brokers and moving replicas. Each test reuses the cluster of the
+// previous test.
 import { expect } from '@jest/globals'
 import { directoryId } from '../support/cluster.ts'
 import { retry } from './support/client.ts'

@@ -258,7 +258,7 @@ test(
     expect(await gregor(recover)).toMatchObject({ code: 1, stderr: expect.stringContaining('--accept-loss') })
     expect(await succeed([...recover, '--accept-loss'])).toMatch(/newest metadata is on node [456]/)
     await wipe(3)
-    // Node 2 returns with its old disk.
+    // Node 2 restarts with its old disk.
     for (const id of controllers) await cluster.start(id)
     await expectWhole(controllers, [4, 5, 6])
     expect((await readdir(node(4).dataFolder)).filter((name) => name.endsWith('-stray'))).toEqual([])

@@ -6,7 +6,6 @@ import type { LocalCluster } from '@gregor/server'
 export interface HttpOptions {
   /** Defaults to GET, or to POST if there is a body. */
   readonly method?: string
-  /** Additional request headers. */
   readonly headers?: Readonly<Record<string, string>>
   readonly body?: string | Buffer
   /** A body that is sent as application/json. */

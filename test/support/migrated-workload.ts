@@ -19,8 +19,8 @@ const groupFates = {
 }
 
 /**
- * Under Kafka, every producer commits offset 3. Every producer that is not idle also leaves an open transaction with
- * offset 5.
+ * While the cluster runs Kafka, every producer commits offset 3. Each producer that is not idle then sends offset 5 in
+ * a transaction that it leaves open.
  */
 const producerFates = {
   idle: { values: ['first', 'last'], offset: 3 },
@@ -81,7 +81,7 @@ export class MigratedWorkload {
     for (const [group] of this.#shareGroups) await client.setShareOffsets(group, { 0: 3, 1: 4 })
   }
 
-  /** Counts the untouched groups that have no offsets. */
+  /** Counts the groups that the test has not used and that have no offsets. */
   async countLostGroups(): Promise<number> {
     let count = 0
     for (const [group, fate] of this.#groups) {

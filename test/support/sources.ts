@@ -2,12 +2,11 @@ import { existsSync, readFileSync, readdirSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** The root of the repository. */
 export const repository = fileURLToPath(new URL('../..', import.meta.url))
 
 /** A hand-written source file of a package. */
 export interface SourceFile {
-  /** The path relative to the repository root. */
+  /** The path, relative to the repository root. */
   readonly path: string
   readonly package: string
   readonly text: string

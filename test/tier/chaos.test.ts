@@ -94,7 +94,7 @@ function treatInTurn(treatments: readonly Treatment[]): () => number {
 test('brokers serve clients while the bucket is missing and start using it once it exists', async () => {
   await until('the log names the cause', () => said(/cannot use the bucket: the bucket cold does not exist/))
   await writesGoOn()
-  // The proxy sends the marker write twice, so the store responds that the marker already exists.
+  // The proxy sends the request that writes the marker twice, so the store responds that the marker already exists.
   proxy.treat = twice
   await until('a broker has the bucket', () => said(/the bucket is ready/), 90_000)
 })
@@ -215,7 +215,7 @@ function killAtFirstDeletion(): Promise<number> {
   })
 }
 
-// Every partition has changed leader since the last late upload. Otherwise, it would take 15 minutes to find the
+// Every partition has changed leader since the last delayed upload. Otherwise it would take 15 minutes to find the
 // objects from such uploads.
 test('retention deletes every object even if the leader is killed partway through', async () => {
   await killBroker(cluster, 3)

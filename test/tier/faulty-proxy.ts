@@ -19,7 +19,7 @@ export interface Passage {
   readonly url: string
   /** Forwards the request and returns the store's response. */
   forward(): Promise<Answer>
-  /** Sends half of the body to the store, runs `meanwhile`, then closes the connection. */
+  /** Sends half of the body to the store, runs `meanwhile`, and then closes the connection. */
   forwardHalf(meanwhile?: () => Promise<void>): Promise<void>
   answer(answer: Answer): Promise<void>
   answerHalf(answer: Answer): Promise<void>

@@ -11,14 +11,14 @@ export interface History {
   readonly commitReads: CommitRead[]
   /**
    * The final contents of every partition, read from the leader and from each disk. They are read after all faults have
-   * been healed and all producers have stopped.
+   * ended and all producers have stopped.
    */
   readonly finals: Poll[]
   /** All transactions that were written to the transactional topic. */
   readonly transactions: Transaction[]
   readonly committedPolls: CommittedPoll[]
   /**
-   * The committed records after all faults have been healed. One copy comes from the leader. The others are derived
+   * The committed records after all faults have ended. One copy comes from the leader. The other copies are derived
    * from the markers on each disk.
    */
   readonly committedFinals: CommittedPoll[]
@@ -36,7 +36,6 @@ export interface Send {
   readonly idempotent: boolean
   /** The time of the first attempt. */
   readonly sentMs: number
-  /** The number of attempts that were sent. */
   attempts: number
   /** The number of attempts that may have been appended. This excludes attempts that were definitely rejected. */
   possible: number

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { Client, type ClientWorld, type RequestOptions, Violation, checkCode } from '@gregor/simulator'
 import type { History } from '../checker/history.ts'
 
-/** The state shared by all clients of a run. */
+/** The state shared by all clients in a test run. */
 export interface Stage {
   readonly world: ClientWorld
   readonly history: History

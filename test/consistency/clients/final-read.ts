@@ -11,7 +11,7 @@ import { IsolationLevel, type Position, fetchFrom, readRecords } from './fetch.t
 /** Handles a leader's response and returns the next fetch offset. */
 type Take = (position: Position, data: PartitionData) => number
 
-/** Reads every partition from start to end. Call this after the faults are healed and the producers have stopped. */
+/** Reads every partition from start to end. Call this after the faults have ended and the producers have stopped. */
 export async function readToTheEnd(stage: Stage, timeoutMs: number): Promise<void> {
   const actor = new Actor(stage, 'final reader')
   const take: Take = ({ partition, offset: from }, { highWatermark, records: bytes }) => {
@@ -71,7 +71,7 @@ async function readPartition(
   }
 }
 
-/** Reads the groups' committed offsets after all faults are healed. */
+/** Reads the groups' committed offsets after all faults have ended. */
 export async function readCommittedOffsets(stage: Stage, groups: readonly string[], timeoutMs: number): Promise<void> {
   const actor = new Actor(stage, 'final committer')
   const deadlineMs = performance.now() + timeoutMs

@@ -72,7 +72,8 @@ export class Producer extends MortalActor {
     const { random } = this.stage.world
     const made = { batches: 0, sequence: 0 }
     while (this.running) {
-      // A leader accepts any sequence number from an unknown producer, so the first batch is sent alone.
+      // A leader accepts any sequence number from an unknown producer, so the producer sends its first batch on its
+      // own.
       const count = this.#idempotent && made.batches > 0 ? 1 + random.int(inFlightMax) : 1
       await this.#deliver(
         partition,

@@ -44,7 +44,8 @@ export class TransactionLoad {
   }
 
   /**
-   * Lets the open transactions complete but starts no new ones. Does not wait for transactions of crashed producers.
+   * Lets the open transactions complete, but does not start new transactions. Does not wait for the transactions of
+   * crashed producers.
    */
   async stopWriting(): Promise<void> {
     this.#writing = false

@@ -20,7 +20,7 @@ export interface Begun {
 
 /**
  * A transactional producer that writes to several partitions in each transaction. It commits most transactions and
- * aborts the rest. It occasionally crashes mid-transaction. If it is fenced, it exits.
+ * aborts the rest. It occasionally crashes in the middle of a transaction. If it is fenced, it exits.
  */
 export class TransactionalProducer extends MortalActor {
   readonly #options: SessionOptions

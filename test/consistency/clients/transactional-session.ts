@@ -37,7 +37,7 @@ type Verdict = Step | number | undefined
 /** If a batch or an AddPartitionsToTxn request has not succeeded after this long, its transaction is aborted. */
 const deliveryTimeoutMs = 4000
 
-/** Error codes after which the coordinator must be looked up again. */
+/** These error codes mean that the client must look up the coordinator again. */
 const lostCoordinator: ReadonlySet<Verdict> = new Set([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.NOT_COORDINATOR,

@@ -17,8 +17,8 @@ interface SceneFault {
 
 const minuteMs = 60_000
 /**
- * The maximum clock jumps. They are too small to justify any error, because brokers accept timestamps up to an hour
- * ahead (`message.timestamp.after.max.ms`) and keep idle producers for a day (`producer.id.expiration.ms`).
+ * The maximum clock jumps. Such jumps must not cause any errors, because brokers accept timestamps up to an hour ahead
+ * (`message.timestamp.after.max.ms`) and keep idle producers for a day (`producer.id.expiration.ms`).
  */
 const jumpMs = { back: 50 * minuteMs, ahead: 12 * 60 * minuteMs }
 

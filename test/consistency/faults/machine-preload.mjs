@@ -22,7 +22,7 @@ if (ownBroker !== undefined && isMainThread) {
  */
 function failSyncs() {
   const { open, fsync, fdatasync, write, writev } = fs
-  /** The descriptors that were opened with O_DSYNC. Each write to such a descriptor is also a sync. */
+  /** The descriptors that were opened with O_DSYNC. Each write to such a descriptor is synced immediately. */
   const durable = new Set()
   const outcome = (syscall, error) =>
     machine.syncsFail

@@ -7,7 +7,6 @@ export interface Strike extends Stretch {
   readonly kind: string
 }
 
-/** The result of a run. */
 export interface RunReport {
   readonly seed: number
   readonly minutes: number
@@ -19,7 +18,6 @@ export interface RunReport {
   readonly anomalies: readonly Anomaly[]
 }
 
-/** Formats the report as text. */
 export function reportLines(report: RunReport): string[] {
   const { seed, minutes, history, left, groups, anomalies } = report
   const { sends, polls } = history

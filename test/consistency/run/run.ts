@@ -140,7 +140,7 @@ class Run {
   }
 
   /**
-   * Injects faults one at a time, and heals each fault before injecting the next. Stops when the time is up or a
+   * Injects faults one at a time, and undoes each fault before injecting the next. Stops when the time is up or a
    * violation is found.
    */
   async #trouble(): Promise<void> {

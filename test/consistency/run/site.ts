@@ -3,7 +3,6 @@ import type { LocalClusterLayout } from '@gregor/server'
 import type { TestCluster } from '../../support/cluster.ts'
 import type { Observer } from '../faults/observer.ts'
 
-/** The context available to every fault. */
 export interface Trial {
   readonly random: SeededRandom
   /** Resolves when every partition has acknowledged a new batch, or when the timeout expires. */

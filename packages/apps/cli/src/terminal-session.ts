@@ -9,7 +9,7 @@ export interface TerminalSession extends Session {
   readonly status: (line: string) => void
   /** The lines of standard input, grouped as they arrive. Throws if a line is longer than `bytesMax`. */
   readonly lines: (bytesMax: number) => AsyncIterable<readonly Buffer[]>
-  /** Prompts for a password without echo, or reads it from piped input. Resolves with '' if there is none. */
+  /** Prompts for a password without echoing it, or reads it from a pipe. Resolves with '' if none is given. */
   readonly secret: (prompt: string) => Promise<string>
   readonly terminal: boolean
 }

@@ -33,7 +33,7 @@ export interface BorrowedSegment {
 /** Describes the Kafka node that this node was migrated from. */
 export interface Origin {
   readonly kafkaMetadataDir: string
-  /** The name and size of the last file in Kafka's metadata log. This value changes as soon as Kafka runs again. */
+  /** The name and size of the last file in Kafka's metadata log. This value changes if Kafka is started again. */
   readonly kafkaLogEnd: string
   /** Number of directories that were built. */
   readonly folders: number

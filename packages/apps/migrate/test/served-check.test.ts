@@ -9,7 +9,7 @@ import { ServedCheck } from '../src/check/served-check.ts'
 import { offset, OFFSETS, type Stored } from './support/kafka-coordinators.ts'
 
 interface Scenario {
-  /** The current leader. Node 1 runs the check and was the leader in Kafka. */
+  /** The current leader. The check runs on node 1, which was the leader under Kafka. */
   readonly leader?: number
   readonly epochEnd?: number
   readonly committedOffset?: number

@@ -1,6 +1,6 @@
 import { KafkaError } from '@gregor/client'
 
-/** The cluster's state does not allow the operation, and no Kafka error code fits. This error maps to HTTP 409. */
+/** Thrown if the cluster's state forbids the operation and no Kafka error code applies. It maps to HTTP 409. */
 export class ConflictError extends KafkaError {
   override readonly name = 'ConflictError'
 

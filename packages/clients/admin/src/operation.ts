@@ -39,7 +39,7 @@ export interface Operation<Input = never, Result = unknown> {
   readonly permission: Permission
   /** An object schema. */
   readonly result: Schema
-  /** Returns data, never text. Rejects with a KafkaError. */
+  /** Resolves with data, never with formatted text. On failure, rejects with a KafkaError. */
   readonly run: (session: Session, input: Input) => Promise<Result>
 }
 

@@ -27,7 +27,7 @@ export async function handshake(wire: Wire, address: Address): Promise<ApiVersio
   const frame = await wire.exchange((correlationId) =>
     encodeRequest(ApiVersionsApi, { correlationId, clientId, version: API_VERSIONS_VERSION, message })
   )
-  // In every version the error code follows the correlation id.
+  // In every version, the error code follows the correlation id.
   const unsupported = frame.length >= 6 && frame.readInt16BE(4) === ErrorCode.UNSUPPORTED_VERSION
   const response = decoded(address, () => decodeResponse(ApiVersionsApi, frame, unsupported ? 0 : API_VERSIONS_VERSION))
   if (!unsupported) checked(response.errorCode, addressText(address))

@@ -66,8 +66,8 @@ export async function fetchRecords(
 }
 
 /**
- * Reads from one position for random access. It neither waits nor retries. Throws if the partition returns an error.
- * With `skipDeleted`, a position before the log start returns no records, and `nextOffset` is the log start offset.
+ * Fetches once from the given position, without waiting or retrying. Throws if the partition returns an error. With
+ * `skipDeleted`, a position before the log start returns no records, and `nextOffset` is the log start offset.
  */
 export function fetchAt(
   cluster: Cluster,
@@ -118,7 +118,7 @@ function selectBatches(
   const isAborted = createAbortedFilter(bytes, aborted)
   let nextOffset = from
   for (const batch of batchesOf(bytes)) {
-    // Corruption can make a normal batch look skippable. A corrupt batch is therefore kept, so that reading it throws.
+    // Corruption can make a normal batch look skippable. Keep a corrupt batch, so that the reader gets an error.
     const maySkip =
       (isControl(batch.attributes) || isTransactional(batch.attributes)) && hasValidCrc(bytes, batch.position)
     if (!maySkip || (!isAborted(batch) && !isControl(batch.attributes))) batches.push(batch)

@@ -10,7 +10,7 @@ export const neverAborted: AbortSignal = new AbortController().signal
 export type RetryContext = Pick<ClientContext, 'clock' | 'pause' | 'stopping' | 'retryTimeoutMs'>
 
 export interface RetryOptions {
-  /** Ends the retries. Defaults to the context's `stopping`. */
+  /** Cancels the retries. Defaults to the context's `stopping` signal. */
   readonly signal?: AbortSignal | undefined
   /** Defaults to `isTransient`. */
   readonly retryIf?: (error: unknown) => boolean

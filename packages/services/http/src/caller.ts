@@ -21,7 +21,7 @@ export interface OpenSession extends Session {
   readonly close: () => void
 }
 
-/** A principal and its client address. A caller may outlive its request. The current ACLs always apply to it. */
+/** A principal and its client address. A caller may outlive its request, but is always subject to the current ACLs. */
 export interface Caller {
   /** For example `User:alice`. */
   readonly principal: string

@@ -13,7 +13,7 @@ export type SendEvents = (events: ServerEvent | readonly ServerEvent[]) => Promi
 
 /** Proxies close connections that are idle for too long. */
 const COMMENT_EVERY_MS = 15_000
-/** When a node shuts down, its clients spread their reconnects randomly over this interval. */
+/** When a node shuts down, its clients reconnect at random times within this interval. */
 const RETURN_WITHIN_MS = 3000
 
 /**

@@ -32,7 +32,7 @@ export interface HttpNode {
   readonly connectionsMax: number
   /** The broker's memory budget. Request bodies and unsent responses are already counted against it. */
   readonly memory: BrokerMemory
-  /** The broker as a caller, with all permissions. */
+  /** The caller that represents the broker itself. It has all permissions. */
   readonly self: Caller
   /** Aborts when the node starts to shut down. */
   readonly stopping: AbortSignal

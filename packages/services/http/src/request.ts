@@ -16,7 +16,7 @@ export interface HttpRequest {
   readonly headers: Headers
   /** The content type in lower case without parameters, or '' if there is none. */
   readonly contentType: string
-  /** Returns the whole body. Can be called repeatedly. Fails with 413 if it exceeds `bytesMax` (default: 1 MiB). */
+  /** Returns the whole body, or fails with 413 if it exceeds `bytesMax` (default: 1 MiB). Can be called repeatedly. */
   readonly body: (bytesMax?: number) => Promise<Buffer>
   /** Returns undefined for an empty body. Fails with 400 if the JSON is invalid or more than 100 levels deep. */
   readonly json: (bytesMax?: number) => Promise<unknown>

@@ -16,15 +16,15 @@ export interface Route {
   /** For example 'Write on the topic'. This is enforced by the handler's Kafka requests or by `caller.require`. */
   readonly permission: string
   /**
-   * Who may call the route. `users` (the default) allows clients that could use the Kafka port. `guests` also allows
-   * clients that have not logged in. `brokers` allows `askBroker` but no external requests.
+   * Determines who may call the route. `users` (the default) allows clients that could use the Kafka port. `guests`
+   * also allows clients that have not logged in. `brokers` allows only calls through `askBroker`.
    */
   readonly access?: 'users' | 'guests' | 'brokers'
   /** Set if the route changes nothing even though its method is not GET. Read-only mode allows such routes. */
   readonly isReadOnly?: true
-  /** The route is a GET that delivers its data only once. HEAD is rejected, because it would discard that data. */
+  /** Set for a GET route that delivers its data only once. HEAD is rejected, because it would discard the data. */
   readonly consumes?: true
-  /** The route is a GET request that joins a group if the query has this parameter. */
+  /** If the query string has this parameter, a GET request to the route joins a group. */
   readonly joinsBy?: string
   readonly handle: (request: HttpRequest) => HttpResponse | Promise<HttpResponse>
 }

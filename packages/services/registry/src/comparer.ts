@@ -29,7 +29,7 @@ export class Comparer {
     this.#formats = formats
   }
 
-  /** With `isLookup`, this also accepts a schema that would no longer be valid as a new registration. */
+  /** If `isLookup` is set, the function also accepts a schema that could no longer be registered. */
   async parse(
     state: RegistryState,
     sent: Proposal,
@@ -80,7 +80,7 @@ export class Comparer {
     return undefined
   }
 
-  /** Finds the same schema under any subject of the context. An import considers only the id that it specifies. */
+  /** Finds the same schema under any subject in the context. For an import, only the requested id is considered. */
   async findEquivalent(state: RegistryState, parsed: Parsed): Promise<Version | undefined> {
     const { proposal, facts } = parsed
     const index =

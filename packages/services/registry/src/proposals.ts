@@ -77,7 +77,7 @@ export async function lookUp(
   throw errors.noSchema()
 }
 
-/** Checks compatibility with one version, or with all versions that a registration would check. */
+/** Checks compatibility with one version, or with all the versions that are checked when a schema is registered. */
 export async function testCompatibility(
   setting: Setting,
   submission: Submission,

@@ -54,7 +54,7 @@ export class Registry {
 
   /**
    * Explains why Gregor must not use this schema to encode a record for these subjects. Returns undefined if encoding
-   * is allowed. With `withLatest`, the rules of the subject's latest version also apply.
+   * is allowed. If `withLatest` is set, the rules of the subject's latest version also apply.
    */
   whyNotWritable(schema: Version, subjects: readonly string[], { withLatest = false } = {}): string | undefined {
     const { state } = this.store.reader

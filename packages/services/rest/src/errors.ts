@@ -40,7 +40,7 @@ export const faultCodes = {
   busy: RestCode.unavailable
 } as const
 
-/** Sent with status 503 so that load balancers and `curl --retry` back off and retry. Confluent uses status 500. */
+/** This code has status 503, so that load balancers and `curl --retry` back off and retry. Confluent uses 500. */
 const RETRIABLE_CODE = 50003
 
 export function restError(code: RestCode, message: string): HttpError {

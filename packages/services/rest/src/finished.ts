@@ -1,7 +1,7 @@
 import { errorResponse, type Route } from '@gregor/http'
 import { restErrorOf } from './errors.ts'
 
-/** Makes a route use Confluent's error codes. Also ends its responses with a newline, which suits terminals. */
+/** Makes a route use Confluent's error codes. Also appends a newline to its responses, for display in a terminal. */
 export const finished = (route: Route): Route => ({
   ...route,
   async handle(request) {

@@ -40,7 +40,7 @@ export interface ObservedNode {
   readonly metadataLosses: number
   /** Whether a bit was flipped in one of the node's logs. If so, the node may replace a log with a new one. */
   readonly damaged: boolean
-  /** Whether a log directory of the node has failed. If so, the node recreates those logs in another directory. */
+  /** Whether a log directory of the node has failed. If so, the node recreates the lost logs in another directory. */
   readonly lostDir: boolean
 }
 
@@ -83,7 +83,7 @@ export interface Checker {
   bucketChanged?(change: BucketChange): void
   /** Called after an event on this node, once its microtasks have run. */
   afterEvent?(node: ObservedNode): void
-  /** Called when the cluster has healed and is idle. */
+  /** Called when the cluster has recovered from all faults and is idle. */
   atEnd?(): Promise<void> | void
 }
 
@@ -133,6 +133,6 @@ export interface Workload {
   stop(): void
   readonly idle: boolean
   counts(): Readonly<Record<string, number>>
-  /** Called after healing and `stop`. Throws a Violation if the final state contradicts an earlier response. */
+  /** Called after `stop`, once the faults have ended. Throws a Violation if the final state contradicts a response. */
   check(): Promise<void>
 }

@@ -6,7 +6,6 @@ import { keepAlive } from './io/keep-alive.ts'
 import type { ReservedPort } from './io/reserved-port.ts'
 import { MisuseError } from './misuse.ts'
 
-/** One broker of a cluster. */
 export interface TestBroker {
   /** The broker id, starting at 1. */
   readonly id: number
@@ -27,7 +26,6 @@ export interface TestBroker {
   resume(): void
   /** Simulates a full disk. Writes block, and the broker exits after ten seconds if it cannot write its metadata. */
   fillDisk(): void
-  /** Reverts `fillDisk()`. */
   freeDisk(): void
 }
 

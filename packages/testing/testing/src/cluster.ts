@@ -14,7 +14,6 @@ import type { KeptLog } from './kept-log.ts'
 import { checkCount, MisuseError } from './misuse.ts'
 import { textsOf, type TopicSettings } from './settings.ts'
 
-/** Options for creating a topic. */
 export interface TopicOptions {
   /** Defaults to 1. */
   readonly partitions?: number
@@ -79,7 +78,6 @@ export class TestCluster implements AsyncDisposable {
     return this.#machine(`broker(${id})`, id)
   }
 
-  /** Returns the leader of a partition. */
   leaderOf(topic: string, partition = 0): TestBroker {
     const call = `leaderOf('${topic}', ${partition})`
     const found = this.#serving(call).image.topicByName(topic)?.partitions[partition]
@@ -129,7 +127,7 @@ export class TestCluster implements AsyncDisposable {
     await keepAlive(this.#deleteGroups(call))
   }
 
-  /** A client that is still running may auto-create the topic with default settings before this call does. */
+  /** A client that is still running may auto-create the topic with default settings before this method creates it. */
   async #recreate(call: string, name: string, options: TopicOptions): Promise<void> {
     const endMs = this.#time.nowMs + ADMIN_MS_MAX
     for (;;) {

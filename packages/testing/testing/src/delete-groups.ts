@@ -24,7 +24,7 @@ export async function deleteGroupsAt(broker: BrokerProcess): Promise<number[]> {
   return [errorCode, ...results.map((result) => result.errorCode)].filter((code) => code !== ErrorCode.NONE)
 }
 
-/** If a consumer stops during a coordinator move, it stays a member and blocks new members until it times out. */
+/** If a consumer stops while its coordinator is moving, it stays a member and blocks new members until it times out. */
 async function removeMembers(broker: BrokerProcess, groupId: string): Promise<void> {
   const described = await broker.ask(DescribeGroupsApi, { groups: [groupId] })
   const members = described.groups.flatMap((group) => group.members)

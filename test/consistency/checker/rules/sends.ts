@@ -31,7 +31,7 @@ export function checkAckOffset({ partition, places, final }: PartitionIndex, sen
 
 /**
  * Checks that a rejected batch is absent, and that a stored batch is contiguous. A batch may appear at most once for
- * each attempt that could have been appended.
+ * each attempt that may have appended it.
  */
 export function checkPlaces({ partition, places }: PartitionIndex, send: Send): Anomaly[] {
   const { values, idempotent, possible } = send

@@ -15,7 +15,7 @@ export class PrintBuffer {
     this.#length = end
   }
 
-  /** Empties the buffer. Later writes do not overwrite the returned bytes. */
+  /** Empties the buffer and returns its contents. Later writes do not overwrite the returned bytes. */
   take(): Buffer {
     const taken = this.#bytes.subarray(0, this.#length)
     this.#bytes = Buffer.allocUnsafeSlow(BYTES_MIN)

@@ -16,7 +16,7 @@ const GRACE_MS = 5000
 /** A job has its own process group, so it does not receive Ctrl-C and can be stopped together with its children. */
 const hasGroups = process.platform !== 'win32'
 
-/** Rejects if the command cannot be started. With `keepsOutputFree`, all command output goes to stderr. */
+/** Rejects if the command cannot be started. If `keepsOutputFree` is set, all output of the command goes to stderr. */
 export async function openProgram(
   [name = '', ...args]: readonly string[],
   { keepsOutputFree }: { readonly keepsOutputFree: boolean }

@@ -23,7 +23,7 @@ const SHARE_UPDATE_TYPE = 1
 /** Transaction state names, indexed by the state code in the log records. */
 const transactionStates = ['Empty', 'Ongoing', 'PrepareCommit', 'PrepareAbort', 'CompleteCommit', 'CompleteAbort']
 
-/** Marks a key whose latest record would be skipped by the coordinator. */
+/** Marks a key whose latest record the coordinator would skip. */
 export interface SkippedRecord {
   readonly key: Buffer
   readonly offset: number
@@ -49,9 +49,9 @@ export class EntryReplay {
   readonly #topic: string
   readonly #decode: (key: Buffer, value: Buffer | null) => unknown
   readonly #entries = new Map<string, StoredEntry>()
-  /** The offsets that open transactions have written, keyed by entry id and producer id. */
+  /** The offsets that were written in open transactions, keyed by entry id and producer id. */
   readonly #pending = new Map<string, Map<number, Entry>>()
-  /** The latest record of each key, if it supersedes all earlier ones. As a result, most records are never decoded. */
+  /** Each key's latest record, if it supersedes all earlier ones. Most records therefore never have to be decoded. */
   readonly #deferred = new Map<string, Omit<KeyedRecord, 'key'>>()
   /** Keys that were written in a transaction. Their records and markers must be applied in order. */
   readonly #transactional = new Set<string>()

@@ -30,7 +30,7 @@ interface Finding {
   readonly mismatches: readonly string[]
 }
 
-/** A difference must persist for this many rounds, because a coordinator may expose uncommitted changes. */
+/** A difference counts only after this many rounds, because a coordinator may expose uncommitted changes. */
 const ROUNDS_FOR_MISMATCH = 5
 
 /** The members of a classic group are stored in the group's record. */
@@ -73,7 +73,7 @@ export class ServedCheck {
     const logs = this.#inventory.logs.filter((log) => this.#pending.has(logName(log)))
     for (const [leader, led] of groupBy(logs, (log) => this.#partitionOf(log)?.leader)) {
       if (leader === NO_BROKER) continue
-      // `checkMetadata` found these topics, so they must have been deleted since then.
+      // These topics existed when `checkMetadata` ran, so a missing topic must have been deleted since then.
       if (leader === undefined)
         for (const log of led) this.#finish(logName(log), { served: {}, changed: 1, mismatches: [] })
       else await this.#attempt(() => this.#checkAt(leader, led))

@@ -25,7 +25,7 @@ const ROUND_MS = 1_000
 const ROUNDS_PER_WARNING = 60
 const LOGGED_MISMATCHES_MAX = 100
 
-/** Returns undefined if the check has finished. A failed check is logged again on every start. */
+/** Returns undefined if the check has finished. If the check failed, the failure is logged again on every start. */
 export async function openCheck(place: CheckContext): Promise<StartCheck | undefined> {
   const saved = await readResult(place.metadataDir)
   if (saved === undefined) return undefined

@@ -109,7 +109,7 @@ function originOf({ metadataDir, roles, values }: KafkaNode, found: FoundNode, l
   }
 }
 
-/** Turns disk errors into messages for the operator, because they are not bugs. */
+/** Turns disk errors into messages for the operator, because such errors are not bugs. */
 function explained(error: unknown): unknown {
   const { code, message } = asError(error) as NodeJS.ErrnoException
   if (error instanceof DirectoryLockedError)

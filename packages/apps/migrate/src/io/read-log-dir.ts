@@ -119,7 +119,7 @@ function withoutOpenIndexes(files: FoundLog['files'], activeBase: number): Found
   return new Map([...files].filter(([name]) => !open.includes(name)))
 }
 
-/** Within a log, the message format is never downgraded, so checking a segment's first batch is enough. */
+/** The message format is never downgraded within a log, so it is enough to check the first batch of a segment. */
 async function formatOf(path: string): Promise<number> {
   const header = await readBytes(path, 0, BATCH_HEADER_BYTES)
   // A preallocated segment starts with zeros.

@@ -94,13 +94,13 @@ async function clusterOf(directory: string, { nodeId }: KafkaNode): Promise<stri
   return values.get('cluster.id') ?? refuse(`${path} has no cluster.id. Restore the file`)
 }
 
-/** Allows for clock skew between hosts, and for a slow copy that includes records written while it was running. */
+/** Allows for clock skew between hosts, and for records that were written while a slow copy was running. */
 const marginMs = (fileBytes: number): number => 1_000 + fileBytes / 1_000
 
 /**
  * Distinguishes the original files of a killed Kafka node from a copy that was taken while Kafka was running. The
- * originals contain every acknowledged record, but a copy lacks the later ones. The contents look the same. However,
- * the files in a copy are hard links, or their creation time is later than their last record.
+ * originals contain every acknowledged record, but a copy lacks the later records. The contents look the same. However,
+ * the files in a copy either are hard links or were created after their last record was written.
  */
 async function isOriginal({ lastWrite }: KafkaMetadata): Promise<boolean> {
   if (lastWrite === undefined) return false

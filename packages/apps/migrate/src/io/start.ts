@@ -42,7 +42,7 @@ export function settingsAfterMigration(
   return settings
 }
 
-/** Rejects Kafka's own directories before anything is written. Otherwise Kafka's records would seem to be lost. */
+/** Rejects Kafka's own directories before anything is written. Otherwise Kafka's records would appear to be lost. */
 export function rejectKafkaDirectory({ logDirs, metadataDir }: Directories): void {
   // A Gregor topic could have the same name as Kafka's metadata log.
   if (existsSync(join(metadataDir, 'metadata'))) return

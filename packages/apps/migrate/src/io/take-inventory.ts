@@ -20,7 +20,7 @@ const STREAMS_TYPES = { first: 17, last: 23 }
 /** Record types in which Kafka 4.0 cached topic metadata. Later Kafka versions ignore them too. */
 const OBSOLETE_TYPES = new Set([4, 9])
 
-/** The migration is blocked if there is a record that its coordinator would be unable to find or read. */
+/** A record blocks the migration if its coordinator would be unable to find or read it. */
 export async function takeInventory(
   found: FoundNode,
   options: { readonly nodeId: number; readonly imported: MetadataImage; readonly findings: Findings }
@@ -138,7 +138,7 @@ function reportSkipped(records: readonly (SkippedRecord & { readonly log: FoundL
   }
 }
 
-/** Finds metadata problems before the downtime begins. Otherwise they would fail the check on the first start. */
+/** Finds metadata problems before the downtime begins. Otherwise they would make the first start's check fail. */
 function checkImported(inventory: Inventory, imported: MetadataImage, findings: Findings): void {
   const misplaced = inventory.logs.flatMap((log) =>
     [...new Set(log.entries.map(({ owner }) => owner))]

@@ -11,7 +11,7 @@ import { refuse } from '../refusal.ts'
 import { gregorDirectoryOf, isVolumeRoot } from './gregor-directory.ts'
 import { hasRun, kafkaLogEnd, readMarker } from './markers.ts'
 
-/** A Gregor directory counts as empty if it has only file system entries, lock files and leftovers of marker writes. */
+/** A Gregor directory counts as empty if it has only OS-created entries, lock files and unfinished marker files. */
 export const isIgnorableEntry = (name: string): boolean =>
   name === 'lost+found' || name.startsWith('.lock') || name === `${MARKER_FILE}.tmp`
 

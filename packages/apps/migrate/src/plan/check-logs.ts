@@ -80,8 +80,8 @@ function isAheadOf({ topics }: KafkaImage, { topicId, partition, leaderEpoch, fi
 }
 
 /**
- * In a swap, Kafka first deletes the old segment that has the same name as the new one. If that file still exists, all
- * the other old segments exist too.
+ * When Kafka swaps in a new segment, it first deletes the old segment that has the same name. If that file still
+ * exists, all the other old segments exist too.
  */
 function isHalfSwapped({ files }: FoundLog): boolean {
   return [...files.keys()].some((name) => name.endsWith(SWAP_SUFFIX) && !files.has(name.slice(0, -SWAP_SUFFIX.length)))

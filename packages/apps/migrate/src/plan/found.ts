@@ -12,7 +12,7 @@ export interface FoundLog {
   readonly files: ReadonlyMap<string, number>
   /** The last leader epoch in the log, or -1 if there is none. */
   readonly leaderEpoch: number
-  /** Undefined if Kafka was killed, as the last segment may be torn. While Kafka runs, this is the high watermark. */
+  /** Undefined if Kafka was killed, because the last segment may be torn. If Kafka is running, the high watermark. */
   readonly endOffset: number | undefined
   /** The oldest message format in any segment of the log. */
   readonly magic: number
@@ -27,6 +27,6 @@ export interface FoundLog {
 export interface FoundDir {
   readonly path: string
   readonly logs: readonly FoundLog[]
-  /** Directories that Kafka was about to delete, had marked as stray, or was using as the target of a replica move. */
+  /** Directories that Kafka was about to delete, stray directories, and the target directories of replica moves. */
   readonly leftovers: readonly string[]
 }

@@ -9,8 +9,8 @@ export const isMoving = ({ adding, removing }: KafkaPartition): boolean => addin
 
 /**
  * A partition starts without a leader and waits for its last leader, because only that broker is certain to have the
- * records acknowledged with acks=1. The other complete replicas are listed in the last known ELR. They take over if the
- * last leader was killed (see `giveWay` in the controller).
+ * records that were acknowledged with acks=1. The other complete replicas are listed in the last known ELR. They take
+ * over if the last leader was killed (see `giveWay` in the controller).
  */
 export function importPartition(
   place: { readonly topicId: TopicId; readonly partition: PartitionIndex },

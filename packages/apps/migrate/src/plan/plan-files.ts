@@ -21,7 +21,7 @@ export interface PlannedFile {
 export interface LogPlan {
   readonly log: FoundLog
   readonly files: readonly PlannedFile[]
-  /** The last segment, if it is hard-linked. Gregor then starts an empty segment after it. */
+  /** The last segment, if it is hard-linked. In that case, Gregor appends to a new, empty segment. */
   readonly borrowed: PlannedFile | undefined
 }
 

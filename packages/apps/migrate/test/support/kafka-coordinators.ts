@@ -91,7 +91,7 @@ export const internalTopicRecords = (...names: readonly string[]): Buffer[] =>
 export const segmentOf = (dir: string, { topic: name, owner }: Pick<Stored, 'topic' | 'owner'>): string =>
   join(dir, `${name}-${partitionFor(owner, PARTITIONS)}`, offsetFileName(0, '.log'))
 
-/** Writes the internal topics that contain these records to a log directory, with all their partitions. */
+/** Writes all partitions of the internal topics to a log directory. The topics contain the given records. */
 export async function writeInternalTopics(dir: string, records: readonly Stored[]): Promise<void> {
   for (const name of new Set(records.map((record) => record.topic))) {
     for (let index = 0; index < PARTITIONS; index++) {

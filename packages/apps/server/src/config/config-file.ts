@@ -47,7 +47,7 @@ export interface ConfigFile {
   readonly problems: readonly FileProblem[]
   /** Warnings about unknown and duplicate keys, ready to print. */
   readonly warnings: readonly string[]
-  /** Creates a problem that points to the line where the key is set. */
+  /** Creates a problem report that points to the line on which the key is set. */
   readonly problem: (key: string, message: string) => FileProblem
 }
 

@@ -79,7 +79,7 @@ export function nodeConfigFrom(origin: string, settings: Iterable<readonly [stri
   return toNodeConfig(checkProperties(origin, { properties, problems: [] }), noSources)
 }
 
-/** Validates the keys against each other. Throws a ConfigFileError that lists all problems. */
+/** Checks that the keys are consistent with each other. Throws a ConfigFileError that lists all problems. */
 export function toNodeConfig({ problem, ...found }: ConfigFile, sources: VariableSources): NodeConfig {
   const warnings = [...found.warnings]
   const problems: FileProblem[] = [...found.problems]

@@ -16,8 +16,8 @@ const overrides = 'max.connections.per.ip.overrides'
 const isAllowed = (name: string, text: string): boolean => parseConfigValue(brokerKey(name)!, text).ok
 
 /**
- * Values that Kafka or Gregor's first release accepts but that Gregor cannot use. None of them affects security, so
- * they cause a warning instead of preventing startup.
+ * Values that Gregor cannot use, although Kafka or Gregor's first release accepts them. None of them affects security,
+ * so they cause a warning instead of preventing startup.
  */
 const tolerances = new Map<string, Tolerance>([
   ['replica.selector.class', { effect: 'Gregor cannot load Java classes, so consumers read from the leader' }],

@@ -17,7 +17,7 @@ export interface LocalBrokerLayout {
   readonly dataFolder: string
 }
 
-/** The ports of the first broker. Each additional broker uses the next higher ports. */
+/** The ports of the first broker. For each additional broker, the port numbers increase by one. */
 export interface FirstPorts {
   readonly kafka: number
   readonly rpc: number
@@ -73,7 +73,7 @@ export function settingsOfBroker(layout: LocalClusterLayout, broker: LocalBroker
   }
 }
 
-/** Uses one replica per broker, up to three. */
+/** Sets the replication factors to the number of brokers, up to a maximum of three. */
 export function replicationSettings(brokers: number): Record<string, string> {
   const replicas = String(Math.min(3, brokers))
   const inSync = String(Math.max(1, Math.min(3, brokers) - 1))

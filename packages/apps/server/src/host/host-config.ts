@@ -46,7 +46,7 @@ export function readHostConfig(
   return { file: first, processes, warnings: [...warnings] }
 }
 
-/** Only warns if there are too few cores. All brokers must start anyway, because each of them stores data. */
+/** Having too few cores causes only a warning. All brokers must start anyway, because each of them stores data. */
 export function warnOfCores({ processes: { length } }: Pick<HostConfig, 'processes'>, cores: number): string[] {
   if (length <= cores) return []
   return [

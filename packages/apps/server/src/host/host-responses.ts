@@ -64,7 +64,7 @@ function readinessOf(responses: BrokerResponses): AdminResponse {
   return { status: 503, text: lines.join('') }
 }
 
-/** Only one broker has the data, so the lowest status code wins. For example, "no such group" beats "wrong broker". */
+/** Only one broker has the data, so the lowest status wins. For example, "no such group" overrides "wrong broker". */
 function bestOf(responses: BrokerResponses): AdminResponse {
   return responses.toSorted((a, b) => a.status - b.status)[0]!
 }

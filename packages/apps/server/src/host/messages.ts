@@ -3,9 +3,9 @@ import type { AdminResponse } from '../node/admin-responses.ts'
 
 /** Messages from `gregor server` to one of its broker processes. */
 export type ToProcess =
-  /** The first message. The config contains passwords, so it is not passed in arguments or files. */
+  /** The first message. It carries the config, because passwords must not appear in arguments or files. */
   | { readonly type: 'start'; readonly file: string; readonly properties: readonly Property[] }
-  /** Sent with an HTTP connection. `first` holds the bytes that were already read from it. */
+  /** Sent together with an HTTP connection. `first` holds the bytes that were already read from the connection. */
   | { readonly type: 'connection'; readonly first: Uint8Array }
   | AdminMessage
 

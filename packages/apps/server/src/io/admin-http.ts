@@ -20,7 +20,7 @@ export interface AdminHttpOptions {
   /** Ports that are intended for clients rather than only for metrics. */
   readonly clientPorts: readonly number[]
   readonly connectionsMax: number
-  /** The addresses to suggest to a Kafka client that connects here by mistake, such as PLAINTEXT://broker:9092. */
+  /** If a Kafka client connects here by mistake, these addresses are suggested, such as PLAINTEXT://broker:9092. */
   readonly kafkaAddresses: readonly string[]
   readonly log: LogLimiter
 }
@@ -33,7 +33,7 @@ interface Connection {
 
 /** The timeout for receiving the first byte of a connection, and for receiving the headers of a request. */
 const ARRIVAL_MS = 10_000
-/** Longer than the idle timeout of load balancers, so that they never send a request on a closing connection. */
+/** This exceeds the idle timeout of load balancers, so that they never reuse a connection that is being closed. */
 const KEEP_ALIVE_MS = 65_000
 /** Number of connections reserved for metrics and health checks. */
 const RESERVED_FOR_METRICS = 10
@@ -61,7 +61,7 @@ export class AdminHttp {
   }
 
   async listen(address: HostPort): Promise<number> {
-    // A minimal buffer stops the socket after its first read. Any further bytes would be lost in a handover.
+    // With a minimal buffer, the socket stops after one read. Any further bytes would be lost in a handover.
     const buffer = this.#options.handOver === undefined ? {} : { highWaterMark: 1 }
     const listener = createTcpServer({ ...buffer, noDelay: true, keepAlive: true }, (socket) => this.accept(socket))
     await new Promise<void>((resolve, reject) => {

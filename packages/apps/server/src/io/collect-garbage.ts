@@ -8,7 +8,7 @@ import { nodeClock } from './node-ports.ts'
 /** How often buffer memory is checked. The longer interval applies while usage is low. */
 const POLL_INTERVAL_MS = 100
 const IDLE_POLL_INTERVAL_MS = 400
-/** After the pool has dropped this many bytes, a garbage collection is forced. An idle process would not run one. */
+/** Garbage collection is forced once the pool has dropped this many bytes, because an idle process never runs it. */
 const TRIMMED_BYTES_MIN = 8 * 1024 * 1024
 
 /** For the lifetime of the process, triggers garbage collection whenever buffer memory approaches `bytesMax`. */
@@ -35,7 +35,7 @@ function noteTraffic(bytes: number): void {
   if (youngPacer.isDue(bytes)) garbageCollector()({ type: 'minor' })
 }
 
-/** Wraps a file system so that unpooled read buffers are garbage collected promptly. */
+/** Wraps a file system so that unpooled read buffers are garbage-collected promptly. */
 export function collectingAfterReads(fileSystem: FileSystem): FileSystem {
   return {
     ...fileSystem,
@@ -59,7 +59,7 @@ export const garbageCollector = (): Collect => (exposed ??= exposeCollector())
 function exposeCollector(): Collect {
   setFlagsFromString('--expose-gc')
   const collect = runInNewContext('gc') as Collect
-  // Reset the flag, because it is process-wide and the process may belong to an application.
+  // Reset the flag, because it affects the whole process, and the broker may be embedded in an application.
   setFlagsFromString('--no-expose-gc')
   return collect
 }

@@ -15,7 +15,7 @@ export interface UnexpectedClientsOptions {
 const portText = (port: number): string =>
   `port ${port}, which carries gRPC traffic between the nodes of the cluster (controller.listener.names)`
 
-/** Logs which kind of client connected to the inter-node port by mistake, and which address it should use. */
+/** If a client connects to the inter-node port by mistake, logs the kind of client and the correct address. */
 export function warnOfUnexpectedClients({
   port,
   listener,

@@ -56,7 +56,7 @@ export class WorkerThread<Task, Reply> {
     this.#idle = setTimeout(() => this.#end(), this.#idleMs).unref()
   }
 
-  /** Forgets the worker immediately, so that a message sent while it is exiting starts a new thread. */
+  /** Drops the worker immediately, so that a new thread handles any message that is sent while it exits. */
   #end(): void {
     void this.#worker?.terminate()
     this.#worker = undefined

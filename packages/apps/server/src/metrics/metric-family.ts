@@ -6,7 +6,7 @@ export type Labels = Readonly<Record<string, string>>
 interface Series {
   /** For a histogram or summary, this is the number of observations. */
   readonly value: number
-  /** Returns the series' lines in Prometheus text format, with one entry for each header of its family. */
+  /** Returns the lines of the series in Prometheus text format, one for each header in the metric family. */
   lines(nowMs: number): readonly string[]
 }
 

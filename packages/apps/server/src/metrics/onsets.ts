@@ -8,7 +8,7 @@ const isIntact = ({ leader, isr, replicas }: PartitionImage): boolean => leader 
  * In a healthy cluster, there are no entries.
  */
 export class Onsets {
-  /** Each change replaces the partition object in the image, so entries for deleted topics are garbage collected. */
+  /** Each change replaces the partition object in the image, so entries for deleted topics are garbage-collected. */
   readonly partitions = new WeakMap<PartitionImage, PartitionOnset>()
   readonly fencedMs = new Map<number, number>()
 

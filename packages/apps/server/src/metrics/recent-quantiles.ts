@@ -12,7 +12,7 @@ const MIDDLES = Array.from({ length: BUCKETS }, (_, index) =>
 )
 /** The half-life of a value's weight. This gives a window of about five minutes, as in Kafka's histograms. */
 const HALF_LIFE_MS = 60_000
-/** A bucket with less weight than this is treated as empty. */
+/** A histogram bucket whose weight is below this value is treated as empty. */
 const NEGLIGIBLE = 0.001
 
 /**

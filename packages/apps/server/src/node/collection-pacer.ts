@@ -1,7 +1,7 @@
 /** A garbage collection is triggered only after buffers have reached this fraction of their memory limit. */
 const FULL = 3 / 4
 
-/** This fraction of the limit must be allocated between collections. Otherwise live buffers would cause constant GC. */
+/** The fraction of the limit to allocate between collections. Without it, live buffers would cause constant GC. */
 const GROWTH = 1 / 8
 
 /**
@@ -12,7 +12,7 @@ export class CollectionPacer {
   readonly #bytesMax: number
   #bytesAfter = 0
 
-  /** `bytesMax` is the memory limit for all buffers, live or garbage. */
+  /** `bytesMax` is the memory limit for all buffers, including those that are waiting for garbage collection. */
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax
   }

@@ -11,7 +11,7 @@ export function groupSettings(values: BrokerConfigValues): GroupSettings {
   return { ...values, 'group.consumer.assignors': [...new Set(names)] }
 }
 
-/** Notifies groups only when topics are created, expanded or deleted, and ignores other partition changes. */
+/** Notifies groups only when a topic is created, expanded or deleted. Other partition changes are ignored. */
 export function notifyGroups(groups: GroupCoordinator, { partitions, removedTopics }: MetadataDelta): void {
   const removed = removedTopics.map(({ name }) => name)
   const changed = new Set(removed)

@@ -18,7 +18,7 @@ export interface DirectoryIdentity {
    * or if it was given a new id when the metadata log was recreated.
    */
   readonly storageId?: string | undefined
-  /** `gregor.metadata.sealed`: since this key was set, only versions that seal the metadata log have written it. */
+  /** `gregor.metadata.sealed`: only versions that seal the metadata log have written to it since this key was set. */
   readonly sealed: boolean
 }
 

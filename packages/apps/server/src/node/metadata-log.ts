@@ -9,8 +9,8 @@ export interface MetadataLog {
   readonly storage: RaftStorage
   /**
    * This node's directory id in the quorum. Normally this is the directory's own id. If the log was lost, the node
-   * needs a new id, because the other voters rely on the promises recorded in the old log. The new id is stored only
-   * after the other voters have admitted the node with that id.
+   * needs a new id, because the other voters rely on the votes and acknowledgements that the old log recorded. The new
+   * id is stored only after the other voters have admitted the node with that id.
    */
   readonly directoryId: string
   readonly isLost: boolean

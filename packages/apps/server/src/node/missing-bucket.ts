@@ -17,7 +17,7 @@ export function missingBucketError(image: MetadataImage, { values }: NodeConfig)
   )
 }
 
-/** Runs the same check on a controller-only node. Such a node does not register, so it has to wait for its metadata. */
+/** Runs the bucket check on a controller-only node. Such a node does not register, so it must wait for metadata. */
 export function checkBucketOfController(
   controller: Pick<ControllerNode, 'image' | 'leaderId'>,
   options: { readonly config: NodeConfig; readonly scheduler: Scheduler; readonly onFailure: (error: Error) => void }

@@ -54,7 +54,7 @@ export interface RunningNodeOptions {
 
 /** How long a broker that is shutting down waits for the controller to move leadership to other brokers. */
 const CONTROLLED_SHUTDOWN_MS = 5000
-/** How long in-flight requests may take after the listeners are closed. */
+/** How long in-flight requests may take to finish after the listeners are closed. */
 const REQUEST_GRACE_MS = 1000
 
 export async function runNode(options: RunningNodeOptions): Promise<RunningNode> {
@@ -157,7 +157,7 @@ class Node {
   #opening = false
   #serving = false
   #settledIndex = 0
-  /** Kept after the controller session ends, because the clean-shutdown marker must contain this epoch (KIP-966). */
+  /** This outlives the controller session, because the clean-shutdown marker must contain this epoch (KIP-966). */
   lastBrokerEpoch = -1
 
   constructor(resources: NodeResources) {
@@ -255,7 +255,7 @@ class Node {
     this.#serveOnceCaughtUp()
   }
 
-  /** Opens the listeners once the metadata has caught up to this broker's registration. */
+  /** Opens the listeners once the broker's metadata includes its own registration. */
   #serveOnceCaughtUp(): void {
     const { config, onFailure } = this.#resources
     const { controller, broker } = this.parts

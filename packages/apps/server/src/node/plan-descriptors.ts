@@ -16,7 +16,7 @@ export const descriptorUses = ({ logDirs, values }: NodeConfig): DescriptorUses 
   hasTier: values['remote.log.storage.system.enable']
 })
 
-/** Keeping more files open than this does not improve performance. */
+/** The limit on open log files. A higher limit does not improve performance. */
 const LOG_FILES_MAX = 1024
 /** File descriptors for the runtime, metadata log, peers, admin port, and each directory's journal and checkpoints. */
 const RESERVED = 100

@@ -30,7 +30,7 @@ export interface Platform {
   readonly prepareBatch: PrepareBatchInWorker
   /** Reads the records of compacted logs without blocking the event loop. */
   readonly openCompactionPass: OpenCompactionPass
-  /** Speeds up reading many partition directories at startup. */
+  /** Speeds up startup if there are many partition directories to read. */
   readonly directorySurvey?: DirectorySurvey
   readonly createClientListener: CreateClientListener
   /** Loads the HTTP services, if the platform has them. */

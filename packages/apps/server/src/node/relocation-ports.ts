@@ -5,7 +5,7 @@ import { coordinatorVersion, levelsOf, type MetadataImage } from '@gregor/metada
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { BrokerRequests } from './broker-requests.ts'
 
-/** This must be longer than the time that a coordinator waits for the writes that a request triggers. */
+/** This must be longer than the time for which a coordinator waits for its writes while handling a request. */
 const DEADLINE_MS = 35_000
 
 /** Lets an internal topic's coordinators relocate state that is in the wrong partition after a migration. */

@@ -51,9 +51,9 @@ export interface GregorNodeOptions {
   readonly config: NodeConfig
   readonly loggers: LoggerTree
   readonly lostLogLines: () => number
-  /** Called on a failure after which the process must exit. */
+  /** Called when a failure requires the process to exit. */
   readonly onFailure: (error: Error) => void
-  /** False if the node is embedded in an application, in which case `stop` must leave nothing behind. */
+  /** False if the node is embedded in an application. In that case, `stop` must release all resources. */
   readonly ownsProcess: boolean
   /** Set if the parent process owns the HTTP ports. Returns the metrics and health of all the host's brokers. */
   readonly askHost?: ((url: string) => Promise<AdminResponse>) | undefined

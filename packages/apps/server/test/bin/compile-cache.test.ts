@@ -66,7 +66,8 @@ test('a broker caches its compiled code and reuses it on the next start', async 
   const kept = await keptFiles()
   expect(kept.size).toBeGreaterThan(5)
   await runBroker()
-  // If V8 had rejected the cache because of different flags, the code would have been recompiled and rewritten.
+  // If V8 had rejected the cache because of different flags, the code would have been recompiled and the cache
+  // rewritten.
   expect(await keptFiles()).toEqual(kept)
 }, 30_000)
 

@@ -219,8 +219,8 @@ async function tokenOf(cluster: TestCluster, via: number): Promise<Buffer> {
 }
 
 /**
- * Kills a broker and waits until it is back in the ISR. Returns the partitions for which it is the preferred leader but
- * not the current leader.
+ * Kills a broker and waits until it is back in the ISR. Returns the partitions that have this broker as their preferred
+ * leader but are now led by another broker.
  */
 async function withoutPreferredLeader(cluster: TestCluster, via: number): Promise<number[]> {
   const away = BrokerId(cluster.ids.find((id) => id !== via && id !== cluster.activeId)!)

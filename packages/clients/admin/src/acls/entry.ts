@@ -19,7 +19,7 @@ export const accessFields = {
   name: s.optional(s.name('The name of the resource, or * for all. Required unless the resource is the cluster.'))
 }
 
-/** An input identifies exactly one ACL, even in a removal. An omitted field gets its default and is not a wildcard. */
+/** An input identifies exactly one ACL, even for removal. An omitted field takes its default. It is not a wildcard. */
 export const aclInput = s.object({
   ...accessFields,
   prefixed: s.optional(s.boolean('Apply the ACL to all resources whose names start with the given name.')),

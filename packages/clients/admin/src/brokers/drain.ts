@@ -33,7 +33,7 @@ export const previewDrain = operation({
   async run(session, { id }) {
     await knownBroker(session.cluster, id)
     await setDraining(session.cluster, id, { draining: true, validateOnly: true })
-    // The controller has just found a target for every replica, so it has no reasons to report.
+    // The controller has just found a target for every replica, so there are no stuck replicas to explain.
     return drainStatus(session, id, () => Promise.resolve([]))
   }
 })

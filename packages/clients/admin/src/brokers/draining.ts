@@ -11,7 +11,7 @@ const drainKey = 'gregor.drain'
 
 const resourceOf = (id: number): ReturnType<typeof requestName> => requestName({ kind: 'broker', name: String(id) })
 
-/** The request goes to the broker itself, or to any other broker if that one is down. */
+/** The request goes to the broker in question. If that broker is down, the request goes to any other broker. */
 export async function isDraining(cluster: Cluster, broker: KnownBroker): Promise<boolean> {
   const { id, fenced } = broker
   const connection = fenced ? await cluster.any() : await cluster.at(broker)

@@ -100,7 +100,7 @@ export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly
   }
 }
 
-/** Replaces stopped brokers with running ones where possible. The choice varies by partition to balance the leaders. */
+/** Replaces stopped brokers with running ones where possible. The choice varies by partition to spread leadership. */
 function newReplicas(replicas: readonly number[], running: readonly number[], partition: number): number[] {
   if (running.length === 0) throw new KafkaError('no other broker is running that could lead the partitions')
   const start = partition % running.length

@@ -99,7 +99,7 @@ function lossMessage({ nodeId }: Session, id: number, lost: readonly LostRecords
   return `without broker ${id}, ${count(lost.length, 'partition')} would lose records: ${examples}${more}. ${advice}`
 }
 
-/** How long to wait until an observer with the controller role replaces the removed voter. */
+/** How long to wait for an observer with the controller role to replace the removed voter. */
 const REPLACEMENT_MS = 5_000
 
 /** Waits briefly for a replacement voter. `remaining` is the number of voters if no replacement joins. */

@@ -53,7 +53,7 @@ export async function connectionFor(cluster: Cluster, { kind, name }: Resource):
   if (kind !== 'broker' || name === 'default') return cluster.any()
   if (!/^\d{1,10}$/.test(name)) throw new InvalidInputError(`broker ${name}: expected the id of a broker, or "default"`)
   const id = Number(name)
-  // The metadata lists only live brokers. Distinguish a broker that is down from one that does not exist.
+  // The metadata lists only live brokers, so check whether this broker is down or does not exist.
   if (!(await cluster.brokers()).has(id)) await knownBroker(cluster, id)
   return cluster.broker(id)
 }

@@ -4,7 +4,7 @@ import { distinct, isBehind, type PartitionLag } from './lag.ts'
 import { mapInSlices } from './map-in-slices.ts'
 import { firstTimestamp, recordsAt } from './records-at.ts'
 
-/** Caches the timestamp of the oldest unread record at each position. Infinity if only transaction markers remain. */
+/** Caches the timestamp of the oldest unread record at each position, or Infinity if only markers remain. */
 export interface UnreadTimes {
   get(lag: PartitionLag): number | undefined
   set(lag: PartitionLag, timeMs: number): void
@@ -15,7 +15,7 @@ export interface LagSecondsOptions {
   /** Returns the time at which the first record started waiting. Defaults to the record's timestamp. */
   readonly timeOf?: (records: FetchedRecords) => number
   readonly mayRead?: (topic: string) => boolean
-  /** One batch must be read for each position. For positions beyond these limits, `lagSeconds` stays null. */
+  /** Each position requires reading one batch. After a limit is reached, `lagSeconds` stays null for the rest. */
   readonly readsMax?: number
   readonly bytesMax?: number
 }
@@ -44,7 +44,7 @@ export async function withLagSeconds(
 
 const largestFirst = (a: PartitionLag, b: PartitionLag): number => b.lag! - a.lag!
 
-/** Picks distinct positions round-robin, so that a group with many partitions does not starve the others. */
+/** Picks distinct positions from each group in turn, so that a group with many partitions cannot starve others. */
 export function positionsToRead(groups: readonly (readonly PartitionLag[])[], countMax: number): PartitionLag[] {
   const chosen = new Map<string, PartitionLag>()
   for (let rank = 0; chosen.size < countMax; rank++) {

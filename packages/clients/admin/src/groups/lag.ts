@@ -123,8 +123,8 @@ export interface GroupOffsetsLag extends ListedGroup {
 const GROUPS_PER_REQUEST = 50
 
 /**
- * Returns all groups, with the lag of those that pass `mayDescribe`. `unlisted` explains why groups may be absent.
- * `missing` explains why groups or their offsets may be absent.
+ * Returns all groups, and the lag of each group that passes `mayDescribe`. `unlisted` explains why groups may be
+ * absent. `missing` explains why groups or their offsets may be absent.
  */
 export async function groupLags(
   session: Session,

@@ -50,7 +50,7 @@ export interface OffsetChange extends TopicPartition {
 export interface OffsetRequest {
   readonly target: OffsetTarget
   readonly committed: readonly CommittedOffset[]
-  /** Defaults to all partitions in which either the group or the target has an offset. */
+  /** Defaults to all partitions for which either the group or the target has an offset. */
   readonly partitions: readonly TopicPartition[] | undefined
 }
 

@@ -34,7 +34,7 @@ export function firstRecord({ bytes, batches, fromOffset }: FetchedRecords): Kaf
   return undefined
 }
 
-/** Negative if the record has no timestamp. The result may be off by a second, which avoids most decompression. */
+/** Negative if the record has no timestamp. To avoid most decompression, the result may be off by up to a second. */
 export function firstTimestamp(records: FetchedRecords): number {
   const { baseTimestamp, maxTimestamp } = records.batches[0]!
   if (Math.abs(maxTimestamp - baseTimestamp) < 1000) return maxTimestamp

@@ -10,7 +10,7 @@ export function requireTime(text: string): number {
   return value
 }
 
-/** A time in 1973. A smaller number is probably an offset or a time in seconds, not a record timestamp. */
+/** A timestamp in 1973. A smaller number is probably an offset or a time in seconds, not a record timestamp. */
 export const EARLIEST_PLAUSIBLE_MS = 1e11
 
 /** Rejects a number that looks like an offset. As a timestamp, it would silently select the beginning of the log. */

@@ -82,7 +82,7 @@ function assignmentOf({ memberAssignment }: DescribedGroupMember): GroupMember['
   try {
     return decodeVersioned(decodeConsumerProtocolAssignment, memberAssignment, { versionMax }).assignedPartitions
   } catch {
-    // The group leader wrote these bytes, and the broker does not validate them.
+    // These bytes may be malformed. The group leader wrote them, and the broker does not validate them.
     return []
   }
 }

@@ -31,7 +31,7 @@ function idsBy(brokers: readonly BrokerFacts[], valueOf: (broker: BrokerFacts) =
 }
 
 export function checkReach(facts: Facts): CheckResult {
-  // Skip the lost voters, because the quorum finding already explains why they do not respond.
+  // Skip the unavailable voters, because the quorum finding already explains why they do not respond.
   const brokers = facts.brokers.filter(({ id }) => lostVoters(facts)?.ids.includes(id) !== true)
   const todo = 'give each broker its own advertised.listeners'
   const shared = idsBy(brokers, addressText).map(({ value, ids }): Observation | false => {
@@ -88,7 +88,7 @@ export function checkAgreement(facts: Facts): CheckResult {
 }
 
 export function checkClocks(facts: Facts): CheckResult {
-  // The two sources use different reference clocks, so they cannot be mixed. Use the source that covers more brokers.
+  // The two sources use different reference clocks, so they cannot be mixed. Choose the one that covers more brokers.
   const direct = statuses({ ...facts, vitals: { value: [] } }, 'clock')
   const relayed = statuses({ ...facts, brokers: facts.brokers.map((broker) => ({ ...broker, status: {} })) }, 'clock')
   const { known, unknown } = direct.known.length > relayed.known.length ? direct : relayed
@@ -107,7 +107,7 @@ export function checkClocks(facts: Facts): CheckResult {
 export function checkReadiness(facts: Facts): CheckResult {
   const { known, unknown } = statuses(facts, 'shortages')
   const observations = known.flatMap(({ id, value }) => {
-    // The disk check reports these directories.
+    // These directories are reported by the disk check.
     const full = vitalsOf(facts, id)?.dirs.filter(({ isShort }) => isShort) ?? []
     return value.map((line, index): Observation | false => {
       const [detail, todo = `check the log of broker ${id}`] = splitAtColon(line)

@@ -46,9 +46,9 @@ function brokerRules(own: BrokerVitals): Rule[] {
   const { memory, commitMs } = own
   const broker = `broker ${own.id}`
   const events = (name: RateName, minutes: number) => eventsOf(own, name, minutes)
-  // A single burst is over before anyone can react, so only events from the last minute are counted.
+  // A single burst ends before anyone can react to it, so only events from the last minute are counted.
   const ongoing = (name: RateName): Measurement => ({ ...events(name, 15), count: events(name, 1).count })
-  // Brokers count the samples that exceed the threshold. If more than 1% do, the 99th percentile exceeds it too.
+  // Brokers count the samples above the threshold. If they make up more than 1%, the p99 is above the threshold.
   const p99 = (slow: RateName, all: RateName): Measurement =>
     events(slow, 5).count > events(all, 5).count / 100 ? ongoing(slow) : { count: 0 }
   const shrinks = events('isrShrinks', 4).count > 0 ? events('isrShrinks', 10) : { count: 0 }

@@ -69,7 +69,7 @@ function adviceFor(led: readonly PartitionFacts[]): (Observation | false)[] {
   ]
 }
 
-/** `state` starts with a verb in the singular. */
+/** `state` must start with a verb in the third person singular. */
 function observe(condition: ConditionId, own: readonly PartitionFacts[], state: string, todo: string) {
   const pluralState = state.replace(/^\w+/, (verb) => ({ is: 'are', has: 'have' })[verb] ?? verb.slice(0, -1))
   const title = plural(own.length, `partition ${state}`, `partitions ${pluralState}`)

@@ -15,7 +15,7 @@ export const internalFactsPath = '/console/api/health-facts'
 /** An HTTP date is truncated to whole seconds, so it is half a second old on average. */
 const DATE_ERROR_MS = 500
 
-/** The Kafka requests run in sequence, because a slow response delays the others on its connection. */
+/** The Kafka requests run in sequence, because a slow response delays all other responses on the same connection. */
 export async function collectFacts(session: Session, registered: readonly KnownBroker[]): Promise<Facts> {
   const [brokers, internal] = await Promise.all([
     Promise.all(registered.map((broker) => readBroker(session, broker))),

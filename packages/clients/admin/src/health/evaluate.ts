@@ -39,7 +39,7 @@ const checks: Readonly<Record<string, (facts: Facts) => CheckResult | undefined>
   transactions: checkTransactions
 }
 
-/** An incomplete run of these checks is a failure, because scripts stop the next broker if `doctor` exits with 0. */
+/** `doctor` fails if one of these checks is incomplete, because scripts stop the next broker if it exits with 0. */
 const requiredChecks = new Set(['brokers', 'quorum', 'partitions'])
 
 const todo = 'check again with the Describe permission on the cluster, from a host that can reach an admin port'

@@ -9,7 +9,7 @@ import type { TierTrouble } from '../tier/troubles.ts'
 import type { QueueFacts } from '../why/queue-facts.ts'
 import type { RecentHistory } from './history.ts'
 
-/** `isUnknown` means that the failure says nothing about the cluster, for example if a permission is missing. */
+/** `isUnknown` means that the failure reveals nothing about the cluster. A missing permission is one example. */
 export type Fact<Value> =
   | { readonly value: Value; readonly failure?: undefined; readonly isUnknown?: undefined }
   | { readonly value?: undefined; readonly failure: string; readonly isUnknown?: boolean }
@@ -89,7 +89,7 @@ export interface PartitionFacts extends TopicPartition {
 }
 
 export interface TierFacts extends Pick<TierReports, 'withoutBucket' | 'missing'> {
-  /** `partitions` counts all affected partitions, while `places` may list only the first few. */
+  /** `partitions` counts all affected partitions, whereas `places` may list only the first few. */
   readonly troubles: readonly (TierTrouble & { readonly partitions: number })[]
   readonly size?: { readonly bytes: number; readonly partitions: number }
 }

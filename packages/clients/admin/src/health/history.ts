@@ -23,7 +23,7 @@ export interface RecentHistory {
 }
 
 export const SAMPLE_INTERVAL_MS = 10_000
-/** A forecast that is based on a shorter period would react to every burst. */
+/** The minimum period on which a forecast is based. With a shorter period, the forecast would react to every burst. */
 const FORECAST_PERIOD_MIN_MS = 1_800_000
 
 export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)

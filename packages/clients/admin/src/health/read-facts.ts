@@ -22,7 +22,7 @@ const WATCH_MS = 2000
 const CONCURRENT_QUEUES_MAX = 8
 const tieredKey = 'remote.log.storage.system.enable'
 
-/** Turns an expected failure into a missing fact. */
+/** Catches an expected failure and reports the fact as unavailable. */
 export async function attempt<Value>(reading: Promise<Value>): Promise<Fact<Value>> {
   try {
     const value = await ifAllowed(reading)

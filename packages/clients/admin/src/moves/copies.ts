@@ -26,7 +26,7 @@ export const moveProgress = s.object({
 
 export type MoveProgress = s.Infer<typeof moveProgress>
 
-/** If a new replica is not in sync yet, this waits for `watchMs` to measure the copy rate. */
+/** If a new replica is not in sync yet, this function waits for `watchMs` to measure the copy rate. */
 export async function progressOf(
   session: Session,
   moves: readonly MovingPartition[],

@@ -31,7 +31,7 @@ export async function beginAtEarliest(session: Session, queue: Queue): Promise<v
   const resource = { kind: 'group', name: group } as const
   const setting = (await ifAllowed(settingsOf(cluster, resource)))?.get(offsetResetKey)
   if (setting?.source === 'group') return
-  // The config also applies to partitions that are added later, but a worker may not have permission to set it.
+  // The config also covers partitions that are added later. However, a worker may not have permission to set it.
   const change = { set: { [offsetResetKey]: 'earliest' }, unset: [] }
   const isSet = isNew && (await ifAllowed(applyConfigs(session, resource, change).then(() => true))) === true
   if ((await startAtOldest(session, group, fresh)) || isSet) return

@@ -24,7 +24,7 @@ import { deadLetterTopicIn, findPartitions, settingsOf } from './queue.ts'
 const redriveGroupOf = (group: string): string => `${group}.redrive`
 export const isRedriveGroup = (group: string): boolean => group.endsWith(redriveGroupOf(''))
 
-/** Reads a group's dead letters as of the time the reader was opened. Other groups may share the dead-letter topic. */
+/** Reads the dead letters that a group had when the reader was opened. Other groups may share the dead-letter topic. */
 export class DeadLetterReader {
   readonly group: string
   readonly topic: string
@@ -81,7 +81,7 @@ export class DeadLetterReader {
     await this.save([...next.values()])
   }
 
-  /** Throws if dead letters cannot be marked as resent. Without this check, every run would resend them. */
+  /** Throws if dead letters cannot be marked as resent. Otherwise every run would resend the same dead letters. */
   async checkMarking(): Promise<void> {
     await this.save(this.#starts.map((at) => ({ ...at, offset: this.#marks.get(partitionText(at)) ?? at.offset })))
   }

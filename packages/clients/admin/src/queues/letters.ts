@@ -58,7 +58,7 @@ export interface FoundJob extends Job {
   readonly from: 'source' | 'copy'
 }
 
-/** Prefers the original record, because it is complete. If it differs from the copy, the topic was recreated. */
+/** Prefers the original record, because it is complete. If the two records differ, the topic was recreated. */
 export function jobOf({ copy }: DeadLetter, source: Job | undefined): FoundJob | undefined {
   const isSame = (a: Buffer | null, b: Buffer | null): boolean => a === null || (b !== null && a.equals(b))
   if (source && (copy === undefined || (isSame(copy.key, source.key) && isSame(copy.value, source.value))))
@@ -73,7 +73,7 @@ export const originHeader = 'redriven-from'
 export const jobName = (origin: string, job: Job | undefined): string =>
   [origin, ...[job?.key, job?.value].map((bytes) => bytes && crc32c(bytes))].join()
 
-/** Increments the redrive count. Removes time headers that are in the past or would cause another dead letter. */
+/** Increments the redrive count. Drops time headers that are in the past or would get the job dead-lettered again. */
 export function redriven(job: Job, source: FetchPosition, nowMs: number, retentionMs: number): Job {
   const before = Number(/^\d{1,9}$/.exec(headerText(job, 'redriven') ?? '')?.[0] ?? 0)
   const dropped = ['redriven', originHeader, ...(hasExpired(job, nowMs) ? ['expires-at'] : [])]
@@ -97,7 +97,7 @@ export function delayMsOf({ headers }: Job, nowMs: number): number {
   return value === undefined ? 0 : readTimeHeader(value) - nowMs
 }
 
-/** Returns notes for the user on how the time headers of a resent job are handled. */
+/** Returns notes that tell the user how the time headers of a resent job are handled. */
 export function timeNotes(job: Job, nowMs: number, retentionMs: number): string[] {
   const delayMs = delayMsOf(job, nowMs)
   const notes = hasExpired(job, nowMs) ? ['without its expires-at'] : []

@@ -96,7 +96,7 @@ async function checkNames({ cluster, pause }: Session, { group, topics }: Queue,
     throw new InvalidInputError(`"priority" contains ${unknown}, which is not among the topics ${topics.join()}`)
   const coordinator = await cluster.coordinator(group, pause)
   if (!(await isShareGroup(coordinator, group)) || options.group !== undefined) return
-  // If the user passes only a name and a group with that name exists, do not create a topic with that name.
+  // If the user passes only a name, and a group with that name already exists, do not create a topic with that name.
   const read = [...new Set((await shareOffsets(coordinator, group)).map(({ topic }) => topic))]
   if (read.length > 0 && !read.includes(group))
     throw new InvalidInputError(
@@ -167,7 +167,7 @@ function configStep(session: Session, group: string, changed: Readonly<Record<st
   const keys = Object.keys(changed)
   if (keys.length === 0) return undefined
   return async (dryRun) => {
-    // A dry run skips the dead-letter topic's name, because that topic may not have been created yet.
+    // A dry run does not validate the name of the dead-letter topic, because that topic may not exist yet.
     const { [deadLetterTopicKey]: _, ...checkable } = changed
     const change = { set: dryRun ? checkable : changed, unset: [], validateOnly: dryRun }
     await applyConfigs(session, { kind: 'group', name: group }, change)

@@ -5,7 +5,7 @@ import { findPartitions } from './queue.ts'
 
 /** Read ahead, because dead-lettered records are often adjacent in the log. */
 const READ_BYTES = 64 << 10
-/** The maximum number of partitions whose last fetch is cached. */
+/** The maximum number of partitions for which the last fetch response is cached. */
 const KEPT_MAX = 64
 
 interface FetchedRange {

@@ -2,7 +2,7 @@ import { type Cluster, unlessFailed } from '@gregor/client'
 import { brokerValues } from '../brokers/broker-values.ts'
 import { configsOf, resourceText } from '../configs/resources.ts'
 
-/** Returns the recoverable topics and the time left for each. Undefined if there are none or access is denied. */
+/** Returns the recoverable topics with their remaining time, or undefined if there are none or access is denied. */
 export async function undeletable(
   cluster: Cluster,
   names: readonly string[]

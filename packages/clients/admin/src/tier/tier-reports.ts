@@ -9,7 +9,7 @@ import { queryLeaders, type LeaderReports } from '../leader-reports.ts'
 
 export interface LeaderTier extends TierReport {
   readonly leader: number
-  /** The leader's current time. Compare the other timestamps with this one. */
+  /** The leader's current time. Compare the other timestamps with this value. */
   readonly atMs: number
 }
 

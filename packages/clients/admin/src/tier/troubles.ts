@@ -28,7 +28,7 @@ const failures: Readonly<Record<Activity, string>> = {
 export function tierTroubles(reports: readonly LeaderTier[]): TierTrouble[] {
   const all = reports.flatMap((report) => {
     const fails = (wanted: Activity): boolean => report.problems.some(({ activity }) => activity === wanted)
-    // If the leader cannot list the bucket, it attempts no uploads or deletions. Their last errors are then stale.
+    // If the leader cannot list the bucket, it attempts no uploads or deletions, so errors from those are stale.
     const current = report.problems.filter(
       ({ activity }) => !fails('list') || activity === 'list' || activity === 'read'
     )
@@ -68,7 +68,7 @@ const tooSlow = {
   todo: 'check the bucket, the network and remote.log.manager.copy.max.bytes.per.second; wait if the backlog shrinks'
 }
 
-/** The object store's own response appears in parentheses. It is part of the cause, not of the advice. */
+/** The object store's response appears in parentheses. It belongs to the cause of the problem, not to the advice. */
 export function causeAndTodo(message: string): Pick<TierTrouble, 'cause' | 'todo'> {
   const [, cause, first = '', rest] = /^(.+?)\. ([A-Z])([^()]*)$/s.exec(message) ?? []
   if (cause === undefined) return { cause: message, todo: 'see docs/runbooks/bucket-fails.md' }

@@ -35,7 +35,7 @@ export const abortTransaction = operation({
     const request = { transactionalId: id, transactionTimeoutMs, producerId, producerEpoch }
     const { errorCode } = await coordinator.request(InitProducerIdApi, request)
     if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.PRODUCER_FENCED) throw ended()
-    // CONCURRENT_TRANSACTIONS means that the transaction is ending. It does not say whether it will commit or abort.
+    // CONCURRENT_TRANSACTIONS means that the transaction is ending, but not whether it will commit or abort.
     if (errorCode !== ErrorCode.CONCURRENT_TRANSACTIONS) checked(errorCode, `transaction ${id} was not aborted`)
     if ((await stateOf(coordinator, id)).transactionState.endsWith('Commit')) throw ended()
     const details = `producer ${producerId}, open since ${new Date(startMs).toISOString()}`

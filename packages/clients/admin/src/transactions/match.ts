@@ -35,7 +35,7 @@ export interface OpenWrite extends TopicPartition, ProducerState {
 
 const HANGS_AFTER_MS = thresholdOf('transaction-hangs') * 60_000
 
-/** Matches open writes to the coordinators' transactions. `unclaimed` lists the writes that match no transaction. */
+/** Matches the partitions' open transactions to the coordinators' transactions. `unclaimed` lists unmatched ones. */
 export function matchWrites(coordinated: readonly TransactionState[], writes: readonly OpenWrite[], nowMs: number) {
   const byProducer = groupBy(writes, ({ producerId }) => producerId)
   const unclaimed = new Set(writes)

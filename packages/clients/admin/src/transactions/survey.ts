@@ -17,7 +17,7 @@ import { matchWrites, type OpenTransaction, type OpenWrite } from './match.ts'
 
 interface Survey {
   readonly transactions: readonly OpenTransaction[]
-  /** Open writes that no coordinator will commit or abort. */
+  /** Open transactions that no coordinator will commit or abort. */
   readonly orphans: readonly OpenWrite[]
   readonly missing: string[]
 }
@@ -28,8 +28,8 @@ const openStates = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
 const PARTITIONS_PER_STEP = 500
 
 /**
- * Compares the open writes in partitions with the coordinators' transactions. `orphans` is reliable only if the session
- * may describe every transactional id. Otherwise a transaction that the session cannot see would look like an orphan.
+ * Compares the open transactions in the partitions with those that the coordinators report. `orphans` is reliable only
+ * if the session may describe every transactional id. Otherwise a hidden transaction would look like an orphan.
  */
 export async function surveyTransactions(
   { cluster, clock }: Session,

@@ -7,7 +7,7 @@ import { queryLeaders, type LeaderReports } from '../leader-reports.ts'
 export interface LeaderReport extends SharePartitionReport {
   readonly topic: string
   readonly leader: number
-  /** The leader's clock. Compare the other timestamps with this one. */
+  /** The leader's current time. Compare the other timestamps with this value. */
   readonly atMs: number
 }
 

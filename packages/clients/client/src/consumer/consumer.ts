@@ -13,10 +13,10 @@ import { Cursor, type Fetched } from './cursor.ts'
 import { FetchSlot } from './fetch-slot.ts'
 import { Subscription, type SubscriptionOptions } from './subscription.ts'
 
-/** How long a leader may hold a fetch. This is also the longest that one poll waits. */
+/** How long a leader may delay a fetch response. This is also the maximum wait of one poll. */
 const WAIT_MS_MAX = 1000
 const DEFAULT_FETCH_BYTES_MAX = 4 << 20
-/** Limits how many records one `pollRecords` call skips to reach the current position. */
+/** The maximum number of records that one `pollRecords` call skips in order to reach the current position. */
 const STEPS_MAX = 10_000
 /** Each header counts as at least this many bytes. Even an empty header takes about this much space as text. */
 const HEADER_BYTES_MIN = 24
@@ -26,7 +26,7 @@ export interface ConsumerOptions extends Isolation {
   readonly endOf?: (place: TopicPartition) => number
   /** Returns a new offset if the position is out of range, or throws. By default, gaps are skipped and reported. */
   readonly outOfRange?: (position: FetchPosition, log: { readonly start: number; readonly end: number }) => number
-  /** The size limit for a fetch from one leader. A batch that exceeds it is still returned in full. */
+  /** The size limit for a fetch from one leader. A batch that exceeds the limit is still returned in full. */
   readonly fetchBytesMax?: number
   /** Makes `poll` start the next fetches before it returns. */
   readonly prefetch?: boolean
@@ -42,7 +42,7 @@ export interface ConsumerOptions extends Isolation {
 
 export interface PollOptions {
   readonly waitMs?: number
-  /** Ends the wait. Defaults to the context's `stopping`. */
+  /** Cancels the wait. Defaults to the context's `stopping` signal. */
   readonly signal?: AbortSignal
 }
 
@@ -64,7 +64,7 @@ export class Consumer {
   #leaders: ReadonlyMap<string, number> = new Map()
   #leadersExpireMs = -Infinity
   #failure: unknown
-  /** True if the last poll ran out of steps while skipping to its start offset. A refetch would repeat that work. */
+  /** True if the last poll hit its limit while skipping to its start offset. A refetch would repeat that work. */
   #isSkipping = false
 
   constructor(context: ClientContext, options: ConsumerOptions = {}) {
@@ -123,8 +123,8 @@ export class Consumer {
   /** Returns the fetched batches without decoding them. The result may be empty, even before the wait is over. */
   async poll(options: PollOptions = {}): Promise<Fetched[]> {
     await this.#awaitRecords(options)
-    // A partition whose position is below a known end offset must have records. Wait briefly for them, so that the
-    // order of the results is reproducible.
+    // If a partition's position is below a known end offset, the partition must have more records. Wait briefly for
+    // them, so that the order of the results is reproducible.
     const deadlineMs = this.#nowMs() + WAIT_MS_MAX
     while (this.#filled().length > 0 && this.#nowMs() < deadlineMs && this.#isFetchingKnownRecords())
       if (!(await this.#sleep(deadlineMs - this.#nowMs(), options.signal))) break
@@ -135,7 +135,7 @@ export class Consumer {
     return fetched.sort((a, b) => byPlace(a.place, b.place))
   }
 
-  /** Assigns the partitions and reads each one to its `endOf`, unless the context stops. Closes the consumer. */
+  /** Assigns the partitions and reads each to its `endOf`, unless the context stops. Then closes the consumer. */
   async *readToEnd(start: readonly FetchPosition[]): AsyncGenerator<Fetched> {
     this.assign(start)
     try {
@@ -187,7 +187,7 @@ export class Consumer {
     if (failure !== undefined) throw failure
   }
 
-  /** Returns false if the signal has aborted. */
+  /** Returns false if the signal has been aborted. */
   async #sleep(delayMs: number, signal = this.#context.stopping): Promise<boolean> {
     this.#alarm.reset()
     signal.addEventListener('abort', this.#alarm.ring)

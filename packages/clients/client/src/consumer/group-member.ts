@@ -14,7 +14,7 @@ import { neverAborted, retry } from '../retry.ts'
 
 /** How long this member may take to release partitions before the coordinator removes it. */
 const REBALANCE_TIMEOUT_MS = 60_000
-/** After the user stops the command, an unavailable coordinator is retried for at most this long. */
+/** After the user stops the command, requests to an unavailable coordinator are retried for at most this long. */
 const STOP_TIMEOUT_MS = 5000
 const LEAVE_TIMEOUT_MS = 1000
 
@@ -62,7 +62,7 @@ export class GroupMember {
   #failure: unknown
   #ended = false
   #heartbeatLoop: Promise<unknown> = Promise.resolve()
-  /** The first heartbeat after the process resumed from a suspension. Undefined if it was never suspended. */
+  /** The first heartbeat after the process was suspended and resumed. Undefined if it was never suspended. */
   #heartbeatAfterSuspension: Promise<unknown> | undefined
   readonly #alarm: Alarm
 
@@ -115,7 +115,7 @@ export class GroupMember {
 
   /**
    * Sends a request to the coordinator on behalf of the member, and retries on transient errors. Returns undefined if
-   * the member has been removed since `incarnation`. The heartbeat loop then rejoins. Errors are prefixed with `what`.
+   * the member was removed after `incarnation` began. The heartbeat loop then rejoins. `what` is the error prefix.
    */
   async request<Value>(
     { what, incarnation }: { readonly what: string; readonly incarnation: number },

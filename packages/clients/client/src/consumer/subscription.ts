@@ -19,7 +19,7 @@ interface Assignable {
 export interface SubscriptionOptions extends MemberOptions {
   /** Returns the start positions for partitions that have no committed offset. */
   readonly startOf: (places: readonly TopicPartition[]) => Promise<FetchPosition[]> | FetchPosition[]
-  /** The last chance to commit offsets for partitions that are moving to another member. */
+  /** Gives the caller a last chance to commit offsets for partitions that are moving to another member. */
   readonly onRevoke?: (positions: readonly FetchPosition[]) => Promise<void>
   /** Called after an assignment has been applied. It receives the committed offsets of the newly added partitions. */
   readonly onAssigned?: (topics: Assignment['topics'], committed: readonly CommittedOffset[]) => void

@@ -21,7 +21,7 @@ export interface Batch {
   readonly builder: BatchBuilder
   /** Set for batches from `Producer.send`. Batches from `Producer.append` keep only the encoded records. */
   readonly tracked?: readonly TrackedRecord[]
-  /** The first codec is used. The others are fallbacks for a single record that is too large. */
+  /** The first codec is the one normally used. The others are fallbacks for a single record that is too large. */
   readonly codecs: readonly CompressionCodec[]
   /** False once the batch has been sent. From then on, the batch must not change. */
   isOpen: boolean
@@ -36,9 +36,9 @@ export function trackedBatch(tracked: readonly TrackedRecord[], codecs: Batch['c
 }
 
 /**
- * Returns the batches that replace a rejected batch. The error is stored in the tracked records that caused the
- * rejection. A leader rejects a batch as a whole, so the remaining records are resent in two halves. Throws the error
- * if a record from `append` caused it.
+ * A leader rejects a batch as a whole. This function stores the error in the tracked records that caused the rejection,
+ * and returns the remaining records as two new batches. It throws the error if a record from `append` caused the
+ * rejection.
  */
 export function splitRejected(batch: Batch, error: RecordRejectedError): Batch[] {
   const { builder, tracked, codecs } = batch

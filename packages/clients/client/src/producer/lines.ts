@@ -85,7 +85,7 @@ function begin(head: Buffer): { readonly decoder: TextDecoder | undefined; reado
   return { decoder: mark.encoding === 'utf-8' ? undefined : new TextDecoder(mark.encoding, { fatal: true }), chunk }
 }
 
-/** Omit `chunk` to signal the end of the input. That call throws if a character is incomplete. */
+/** Omit `chunk` to signal the end of the input. The function then throws if the last character is incomplete. */
 function decoded(decoder: TextDecoder, chunk?: Buffer): Buffer {
   try {
     return Buffer.from(chunk === undefined ? decoder.decode() : decoder.decode(chunk, { stream: true }))

@@ -11,7 +11,7 @@ import { advance, type BatchIdentity, type IdentitySource } from './producer-ids
 const IN_FLIGHT_MAX = 5
 /** The approximate encoded size of a record, excluding its key, value and headers. */
 const RECORD_OVERHEAD_BYTES = 16
-/** A record above this size skips the first codec, because brokers close the connection on very large requests. */
+/** A record above this size skips the first codec, because brokers close the connection if a request is very large. */
 const UNCOMPRESSED_BYTES_MAX = 8_000_000
 
 /** The log has lost the producer's state, for example after an unclean election. The batch was not written. */
@@ -169,7 +169,7 @@ export class PartitionWriter {
     return produceBatch(this.#owner.context.cluster, { ...this.#place, records }, this.#owner)
   }
 
-  /** The error has no code, because the last attempt's code does not show whether an earlier attempt was written. */
+  /** The error has no code, because the last error code does not show whether an earlier attempt wrote the batch. */
   #timedOut(cause: KafkaError): KafkaError {
     return new KafkaError(`cannot write to ${this.#name}: ${cause.message}`, { cause })
   }

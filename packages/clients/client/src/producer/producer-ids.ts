@@ -20,7 +20,7 @@ export interface BatchIdentity extends ProducerId {
 /** Provides a partition writer with the identity of its next batch. Partitions are keyed by `partitionText`. */
 export interface IdentitySource {
   acquire(partition: string): Promise<BatchIdentity>
-  /** `next` is the identity of the batch that follows the last acknowledged one. */
+  /** `next` is the identity of the batch that follows the last acknowledged batch. */
   release(partition: string, next: BatchIdentity): void
   /** The batch with this identity failed, but may have been written. */
   discard(partition: string, failed: BatchIdentity): void
@@ -33,8 +33,8 @@ export const advance = (identity: BatchIdentity, records: number): BatchIdentity
 })
 
 /**
- * A pool of idle producer ids that short-lived producers share. A log remembers each id for a day, so a new id for
- * every HTTP request would exhaust the broker's memory. With a pool, the number of ids in a partition is limited to its
+ * A pool of idle producer ids that is shared by short-lived producers. A log remembers each id for a day, so using a
+ * new id for every HTTP request would exhaust the broker's memory. With a pool, a partition never has more ids than its
  * peak number of concurrent writers.
  */
 export class ProducerIdPool extends LruMap<BatchIdentity[]> {
@@ -46,7 +46,7 @@ export class ProducerIdPool extends LruMap<BatchIdentity[]> {
 export class IdempotentIds implements IdentitySource {
   readonly #cluster: Cluster
   readonly #pool: ProducerIdPool
-  /** A new id can be used for all partitions, but it can start at sequence 0 only once per partition. */
+  /** All partitions can use a new producer id, but each of them can start at sequence 0 only once with that id. */
   #fresh: { readonly id: Promise<ProducerId>; readonly usedIn: Set<string> } | undefined
 
   constructor(cluster: Cluster, pool = new ProducerIdPool()) {

@@ -25,7 +25,7 @@ export interface ProducerOptions {
   readonly fallbackCompression?: readonly CompressionCodec[]
   /** A batch that is still too large for the topic is split. */
   readonly batchBytesMax?: number
-  /** Stops the retries. By default, they continue after `stopping` aborts, so that queued records are still written. */
+  /** Cancels retries. By default, they continue after `stopping` is aborted, so that queued records are written. */
   readonly signal?: AbortSignal
   readonly idPool?: ProducerIdPool
   readonly transaction?: TransactionOptions
@@ -37,7 +37,8 @@ export interface ProducerRecord extends NewRecord, TopicPartition {}
 
 /**
  * Writes records in order within each partition. `send` returns a result per record, so a rejected record does not
- * block the others. `append` is for streams. It keeps no per-record state, pipelines batches, and stops on a failure.
+ * block the others. `append` is for streams. It keeps no per-record state, pipelines batches, and stops at the first
+ * failure.
  */
 export class Producer {
   /** Rejects once a record from `append` has failed and no batches are in flight. */
@@ -74,7 +75,7 @@ export class Producer {
     this.failed.catch(() => {})
   }
 
-  /** Returns the results in the order of the records. In a transaction, any failed record prevents the commit. */
+  /** Returns the results in the order of the records. In a transaction, a single failed record prevents the commit. */
   async send(records: readonly ProducerRecord[]): Promise<SendResult[]> {
     this.#transactions?.checkOpen()
     const tracked = records.map((record) => ({ record, result: undefined as TrackedRecord['result'] }))

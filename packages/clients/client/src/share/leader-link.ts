@@ -148,7 +148,7 @@ export class LeaderLink {
           deliveries.push({ ...record, topic, partition, lock, lockMs })
         }
         for (const offset of gaps) skipped.push({ ...at, offset, type: 'gap' })
-        // Another client may be able to decode these records. If none can, they are archived at the delivery limit.
+        // Another client may be able to decode these records. Otherwise they are archived at the delivery limit.
         for (const offset of unreadable) skipped.push({ ...at, offset, type: 'release' })
         if (unreadable.length > 0)
           this.#session.remark(`${partitionText(at)}: the batch at offset ${unreadable[0]} cannot be decoded`)
@@ -157,7 +157,7 @@ export class LeaderLink {
     return { deliveries, faults, skipped, hasGaps: skipped.some(({ type }) => type === 'gap') }
   }
 
-  /** Sends at most one acknowledgement per lock. A second one waits for the next request, which is scheduled. */
+  /** Sends at most one acknowledgement per lock. If a lock has a second one, another request is scheduled for it. */
   async #sendWaiting(): Promise<void> {
     const ofLocks = [...groupBy(this.#waiting, ({ lock }) => lock).values()]
     this.#waiting = ofLocks.flatMap((all) => all.slice(1))
@@ -177,7 +177,7 @@ export class LeaderLink {
     if (!share.open) for (const { lock } of sent) if (this.#locks.get(lock)?.isKeyed === true) this.#locks.detach(lock)
     for (const own of groupBy(sent, ({ topicId, partition }) => `${topicId}:${partition}`).values()) {
       const outcome = outcomeAt(own[0]!)
-      // If one lock is lost, all acknowledgements for its partition fail. Bisect to find out which lock it is.
+      // If one lock is lost, all acknowledgements for its partition fail. Bisect the list to find the lost lock.
       if (outcome.status === 'lost' && own.length > 1) await this.#sendHalves(own)
       else for (const one of own) this.#settle(one, outcome)
     }

@@ -9,7 +9,7 @@ interface Lock {
   readonly place: RecordPlace
   /** Undefined if the leader has changed or is unreachable. */
   leader: number | undefined
-  /** True if the record has a key. In a group with key ordering, locks on keyed records survive a leader change. */
+  /** True if the record has a key. In a group with key ordering, the lock on such a record survives a leader change. */
   readonly isKeyed: boolean
   readonly lockMs: number
   /** The lock's expiry time. It is measured from the leader's response, so the lock has certainly expired by then. */

@@ -5,7 +5,7 @@ type Take = ShareConsumer['take']
 /** Like the leaders, the client starts every Nth `take` with a lower-priority topic, so that no topic is starved. */
 const TAKES_PER_REVERSAL = 10
 
-/** A leader applies share.topic.priority only to its own partitions, so poll all leaders for each rank in turn. */
+/** A leader applies share.topic.priority only to its own partitions, so poll all leaders one priority at a time. */
 export function takeByPriority(
   consumer: { readonly take: Take },
   topics: readonly string[],
@@ -27,7 +27,7 @@ function ranksOf(topics: readonly string[], priority: readonly string[]): string
   return [...named, topics.filter((topic) => !priority.includes(topic))].filter(({ length }) => length > 0)
 }
 
-/** The lower ranks take turns going first. Otherwise a middle rank could be starved by two busy ranks. */
+/** The lower priorities take turns being first. Otherwise two busy priorities could starve the one between them. */
 function rotated(ranks: string[][], take: number): string[][] {
   if (take % TAKES_PER_REVERSAL !== 0 || ranks.length < 2) return ranks
   const lower = ranks.slice(1).toReversed()

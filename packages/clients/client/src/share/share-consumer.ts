@@ -43,7 +43,7 @@ export interface TakeOptions {
   readonly waitMs: number
   /** The size limit of a fetch from one leader. A leader always returns at least one batch. */
   readonly bytesMax?: number
-  /** Ends the wait. Records that were already acquired are still returned. */
+  /** Cancels the wait for records. Records that were already acquired are still returned. */
   readonly signal?: AbortSignal
 }
 
@@ -63,7 +63,7 @@ export class ShareConsumer {
   /** Incremented each round, so that a different leader is polled first each time. */
   #round = 0
   #faults: KafkaError[] = []
-  /** True if the last poll reached offsets that compaction has removed. */
+  /** True if the last poll reached a range of offsets whose records were removed by compaction. */
   #isInGaps = false
   #outage: { readonly sinceMs: number; isReported: boolean } | undefined
   #taking: Promise<unknown> | undefined

@@ -134,7 +134,7 @@ export class ShareMember {
     const connection = await this.#coordinator.connection()
     // A member cannot join with an empty subscription.
     const topics = memberEpoch === JOINING && this.#topics.length === 0 ? this.#subscription.topics : this.#topics
-    // When the request lists the topics, the response includes the assignment. A lost response is therefore harmless.
+    // If the request lists the topics, the response includes the assignment. Losing a response is therefore harmless.
     const subscribedTopicNames = memberEpoch === LEAVING ? null : topics
     const message = { groupId: group, memberId: this.id, memberEpoch, subscribedTopicNames }
     const response = await connection.request(ShareGroupHeartbeatApi, message)

@@ -23,7 +23,7 @@ export interface ConfigList {
 /** Null means that the resource does not set the config. Swapping `from` and `to` undoes a change. */
 export interface ConfigEdit {
   readonly key: string
-  /** The change is rejected if the current value differs from this one. */
+  /** The change is rejected if the config's current value differs from this value. */
   readonly from: string | null
   readonly to: string | null
 }

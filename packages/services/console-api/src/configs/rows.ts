@@ -25,7 +25,7 @@ export function isSameValue({ kind }: Resource, name: string, a: string | null, 
   return normal(a) === normal(b)
 }
 
-/** The broker may run another version with different keys, so its response may not match the local table of keys. */
+/** The broker may run a different version, so the keys in its response may not match the local table of keys. */
 export function configRow(
   { kind, name }: Resource,
   config: DescribeConfigsResourceResult,

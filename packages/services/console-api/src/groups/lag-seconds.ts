@@ -3,7 +3,7 @@ import type { FetchedRecords } from '@gregor/client'
 import { type HttpRequest, type Part, permissions } from '@gregor/http'
 import { RecordTimes } from './record-times.ts'
 
-/** Each read fetches a whole batch, possibly from disk. If a call hits a limit, later calls read the rest. */
+/** Each read fetches a whole batch, possibly from disk. If a call reaches a limit, later calls do the other reads. */
 const limits = { readsMax: 200, bytesMax: 8 << 20 }
 
 /** Defines the time from which a record's lag is measured. A node has a separate cache for each `Timing`. */

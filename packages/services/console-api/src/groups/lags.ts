@@ -15,7 +15,7 @@ import { type Queue, timedShareLags } from './share-lags.ts'
 
 export interface GroupLag extends ListedGroup, LagSummary<GroupPartitionLag> {}
 
-/** Omits groups that the caller may not see. `missing` explains other gaps. `seconds: false` avoids reading records. */
+/** Omits groups that the caller may not see. `missing` explains other omissions. `seconds: false` reads no records. */
 export async function groupLags(
   request: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
   { seconds = true } = {}
@@ -47,7 +47,7 @@ export interface TopicReader extends Pick<LagSummary, 'lag' | 'lagSeconds'> {
   readonly group: string
 }
 
-/** Maps each topic to the groups that have offsets in it, sorted by their lag in that topic (largest first). */
+/** Maps each topic to the groups that have offsets in it. The group with the largest lag in the topic comes first. */
 export function readersByTopic(groups: readonly Pick<GroupLag, 'id' | 'partitions'>[]): Map<string, TopicReader[]> {
   const readers = groups.flatMap(({ id, partitions }) =>
     [...groupBy(partitions, ({ topic }) => topic)].map(([topic, own]) => {

@@ -58,7 +58,7 @@ const startOffsets: OffsetStore = {
   }
 }
 
-/** Returns the topics that have no offsets left after the moves. Share groups delete offsets only by topic. */
+/** Returns the topics that have no offsets after the reset. Share groups can delete offsets only for whole topics. */
 export function emptiedTopics(moves: readonly Move[], before: readonly CommittedOffset[]): string[] {
   const removed = new Set(moves.filter(({ to }) => to === null).map(partitionText))
   return [...groupBy([...moves, ...before], ({ topic }) => topic)]

@@ -16,7 +16,7 @@ import { destinations, type Move, moveRow, reversed } from './moves.ts'
 import { nextRecords } from './next-records.ts'
 import { storeOf } from './offset-store.ts'
 
-/** The body has `kept` or `to`. The field that `to` names is required. `topic` is optional (e.g. `orders:0,1`). */
+/** The body has `kept` or `to`. `to` names another field, which is required. `topic` (`orders:0,1`) is optional. */
 export async function previewMoves(request: HttpRequest, group: string): Promise<OffsetPreviewResponse> {
   const { session } = request
   request.caller.require(permissions.group.describe, group)

@@ -41,7 +41,7 @@ export interface RecordDescription {
   readonly offset: string
   /** For example `a worker has it`. */
   readonly status: string
-  /** Sentences that describe the record: which worker holds it, which attempt this is, and what happens next. */
+  /** Sentences that say which worker holds the record, which delivery attempt this is, and what happens next. */
   readonly details: readonly string[]
 }
 
@@ -83,7 +83,7 @@ export interface GroupEventRow {
   readonly detail: string
   readonly clientId: string | null
   readonly host: string | null
-  /** The partitions that were assigned to a member when it left the group, for example `orders-0 at 17`. */
+  /** The partitions that a member owned when it left the group, for example `orders-0 at 17`. */
   readonly had: readonly string[]
 }
 

@@ -39,7 +39,7 @@ function dueTime(records: FetchedRecords): number {
 
 const byDueTime = timingBy(dueTime)
 
-/** Measures only the wait for a worker. Excludes the time that a record spends scheduled, key-blocked or in backoff. */
+/** Measures only the wait for a worker. Time does not count while a record is scheduled, key-blocked or in backoff. */
 export async function timedShareLags(
   request: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
   queues: readonly Queue[]

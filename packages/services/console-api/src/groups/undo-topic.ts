@@ -6,7 +6,7 @@ import { compressionOf, type KafkaRecord } from '@gregor/protocol'
 import { asBroker } from '../as-broker.ts'
 import { MOVES_BYTES_MAX } from './moves.ts'
 
-/** This topic stores saved offsets, so that any broker can undo a change after a restart. Created on first use. */
+/** This topic is created on first use. It stores old offsets, so that any broker can undo a change after a restart. */
 const place = { topic: '__gregor_undo', partition: 0 }
 const KEPT_MS = 24 * 3_600_000
 const REPLICAS_MAX = 3

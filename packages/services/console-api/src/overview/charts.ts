@@ -30,7 +30,7 @@ export async function charts({ node, caller }: HttpRequest): Promise<ChartsRespo
   }
 }
 
-/** Traffic is summed over the brokers. Latency and lag are the maximum of any broker. */
+/** Traffic is summed over all brokers. For latency and lag, the highest value on any broker is used. */
 export function trendsOf(node: HttpNode): NonNullable<OverviewResponse['trends']> {
   const histories = [...node.part(clusterVitals).histories.values()]
   const timesMs = timesOf(histories, node.clock.wallMs())

@@ -14,7 +14,7 @@ const GROUPS_FRESH_MS = 5000
 /** Results are cached for this long, because every partition must be queried to list the transactions. */
 const TRANSACTIONS_FRESH_MS = 15_000
 const WATCHES_MAX = 50
-/** Longer than the usual interval between two offset commits. */
+/** This period is longer than the usual interval between two offset commits. */
 const TREND_MS = 120_000
 
 /** Tracks the lag of delayed groups over time, to tell whether they are falling behind or catching up. */

@@ -90,7 +90,7 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
 const map = <From, To>(fact: Fact<From>, change: (value: From) => To): Fact<To> =>
   fact.failure === undefined ? { value: change(fact.value) } : fact
 
-/** Uses the brokers' `vitals`, because the full reports are too large to poll if there are thousands of partitions. */
+/** Uses the brokers' status summaries, because the full reports on thousands of partitions are too large to poll. */
 function tierOf(vitals: readonly Vitals[], maySee: (place: { readonly topic: string }) => boolean): Facts['tier'] {
   const troubles = vitals.flatMap(({ tier }) => tier?.troubles ?? [])
   return {

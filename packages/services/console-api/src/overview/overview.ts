@@ -6,7 +6,7 @@ import type { ClusterFinding, OverviewResponse } from './responses.ts'
 import { trendsOf } from './charts.ts'
 import { factsFor } from './facts.ts'
 
-/** A finding is dropped if no poll has seen it for this long, because it may have been resolved in the meantime. */
+/** A finding is dropped if no poll has reported it for this long, because it may have been resolved in the meantime. */
 const FORGET_MS = 30_000
 const order = Object.keys(conditions)
 

@@ -11,7 +11,7 @@ import { Tail } from './read/tail.ts'
 import { TopicReader } from './read/topic-reader.ts'
 import { filterOf, readOptionsOf, viewFields } from './view.ts'
 
-/** The delay after each event that contains records. Each event has a row limit, so this caps rows per second. */
+/** The delay after each event that contains records. Events have a row limit, so this delay limits the row rate. */
 const PAUSE_MS = 1000
 const IDLE_PAUSE_MS = 300
 const nothing: TailProgress = { rows: [], notes: [], skipped: null }

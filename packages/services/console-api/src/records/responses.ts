@@ -75,7 +75,7 @@ export interface ScanProgress {
   /** The rows found since the previous event. */
   readonly rows: readonly RecordRow[]
   readonly notes: readonly string[]
-  /** The remaining range. A scan of this range picks up where this one stopped, with no gaps or duplicates. */
+  /** The remaining range. A scan of this range continues where the current scan stopped, with no gaps or duplicates. */
   readonly rest: string
   /** The number of offsets scanned so far. `left` is the number of offsets in `rest`. */
   readonly passed: string

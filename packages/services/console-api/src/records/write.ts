@@ -88,7 +88,7 @@ async function encodeBySchema(request: HttpRequest, draft: Draft, name: string):
     : new HttpError(422, `${name} does not match schema ${id}: ${message}`)
 }
 
-/** Returns the original payload if the draft is unedited, because re-encoding could produce different bytes. */
+/** Returns the original payload if the draft was not edited, because re-encoding could produce different bytes. */
 async function unchanged(
   { node }: HttpRequest,
   draft: Draft,

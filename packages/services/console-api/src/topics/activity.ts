@@ -2,7 +2,7 @@ export interface Activity {
   readonly end: number
   readonly atMs: number
   readonly recordsPerSecond: number | undefined
-  /** Cached, because the log must be read to find it. Reset to undefined when the end offset changes. */
+  /** Finding this value requires reading the log, so it is cached until the end offset changes. */
   readonly lastWriteMs: number | undefined
 }
 

@@ -4,7 +4,7 @@ import { type HttpRequest, permissions } from '@gregor/http'
 import type { PartitionImage } from '@gregor/metadata'
 import { offsetsAt } from './offsets.ts'
 
-/** Sends no request if the caller lacks the permission, because the denials would fill the audit log. */
+/** Sends no request if the caller lacks the permission, because denied requests would fill the audit log. */
 export function sizesOf(
   { node, caller, session }: HttpRequest,
   partitions: readonly PartitionImage[],

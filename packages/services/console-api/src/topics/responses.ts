@@ -23,7 +23,7 @@ export interface TopicFigures {
   readonly recordsPerSecond: number | null
   /** The largest timestamp, or -1 if there are no records. */
   readonly lastWriteMs: number | null
-  /** Sorted by lag, largest first. Null if no groups were found but at least one coordinator did not respond. */
+  /** Sorted by lag, largest first. Null if no groups were found and at least one coordinator did not respond. */
   readonly groups: readonly { readonly group: string; readonly lag: string | null }[] | null
 }
 

@@ -9,7 +9,7 @@ import { bodyOf, long } from '../input.ts'
 
 /**
  * Writes an abort marker for an orphaned transaction that starts at `offset` in a partition (KIP-664). This is not an
- * admin operation, because the broker needs its own permissions to prove that no coordinator knows the transaction.
+ * admin operation, because the broker needs its own permissions to prove that no coordinator has the transaction.
  */
 export async function abortOrphan(request: HttpRequest): Promise<void> {
   const { caller, node } = request

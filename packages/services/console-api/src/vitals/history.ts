@@ -20,7 +20,7 @@ export function valuesAt(timesMs: readonly number[], history: History, name: Ser
   return timesMs.map((atMs) => (byTime.get(atMs) === undefined ? null : Number(byTime.get(atMs))))
 }
 
-/** Combines the series of all brokers. The result has a gap only where all the series have a gap. */
+/** Combines the series of all brokers. The result has a gap only where every series has a gap. */
 export function combined(lines: readonly Values[], combine: (values: number[]) => number): Values {
   return (lines[0] ?? []).map((_, index) => {
     const known = lines.flatMap((line) => line[index] ?? [])

@@ -6,7 +6,7 @@ const PLACES_MAX = 10
 
 /** A broker's tiered storage failures. This report stays bounded in size even if thousands of partitions fail. */
 export interface TierVitals extends Pick<TierFacts, 'troubles'> {
-  /** The reason why the broker has been unable to use the bucket ever since it started. */
+  /** The reason why the broker has not been able to use the bucket since it started. */
   readonly claimProblem: string | null
 }
 

@@ -16,11 +16,11 @@ export interface Vitals extends Omit<BrokerVitals, 'clock'> {
   readonly startedMs: number
   readonly dirs: readonly BrokerDir[]
   readonly memory: BrokerMemoryUse
-  /** The topics for which this broker delivers no new records to a share group. Only older brokers read this field. */
+  /** The topics in which this broker is delivering no new records to a share group. Only older brokers read this. */
   readonly stalls?: readonly QueueStall[]
   /**
-   * For each share group that this broker coordinates, the age of the oldest unfinished record as a fraction of
-   * retention.ms. Only brokers of older versions read this field.
+   * The age of each share group's oldest unfinished record, as a fraction of retention.ms. Covers the groups that this
+   * broker coordinates. Only brokers that run older versions read this field.
    */
   readonly retentionUsed?: readonly (readonly [group: string, part: number])[]
   /** Absent in versions without tiered storage. */

@@ -30,7 +30,7 @@ export function sliceOf(...stored: readonly Buffer[]): Slice {
   }
 }
 
-/** Creates a fetcher over each partition's batches. One fetch returns up to `batchesMax` batches. */
+/** Creates a fetcher that serves the given batches for each partition. One fetch returns up to `batchesMax` batches. */
 export function fetcherOf(logs: readonly (readonly Buffer[])[], batchesMax: number, startOffset = 0): FetchBatches {
   return (partition, offset) => {
     if (offset < startOffset)

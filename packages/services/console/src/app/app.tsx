@@ -10,7 +10,7 @@ import { Sidebar } from './sidebar.tsx'
 export function App() {
   const wantsLogin = useSignal(false)
   const principal = session.value?.principal
-  // The next user must not see or undo the previous user's changes.
+  // The next user must not be able to see or undo the previous user's changes.
   useLayoutEffect(() => void (notices.value = []), [principal])
   if (principal === undefined || principal === null || wantsLogin.value) {
     return (

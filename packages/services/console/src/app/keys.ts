@@ -10,7 +10,7 @@ const actions: Readonly<Record<string, () => void>> = {
   '?': () => (isHelpOpen.value = true)
 }
 
-/** Single-letter shortcuts do not work in fields or dialogs. The user can also turn them off. */
+/** Single-letter shortcuts are disabled in input fields and dialogs. The user can also turn them off completely. */
 export function onKey(event: KeyboardEvent): void {
   if (event.ctrlKey || event.metaKey || event.altKey || !(event.target instanceof Element)) return
   const action = actionOf(event.key, event.target)

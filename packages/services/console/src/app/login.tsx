@@ -8,7 +8,7 @@ interface LoginProps {
   readonly isOptional: boolean
 }
 
-/** Replaces the requested page but leaves the URL unchanged, so that the page opens once the user has logged in. */
+/** This form replaces the requested page. The URL stays the same, so that the page opens after the login. */
 export function Login({ onDone, isOptional }: LoginProps) {
   const user = useSignal('')
   const password = useSignal('')

@@ -12,10 +12,10 @@ interface Session {
   readonly version: string
 }
 
-/** The page must report an unresponsive broker within 2 s. This interval plus the timeout must be less than that. */
+/** The page must report an unresponsive broker within 2 s, so this interval plus the timeout must be below 2 s. */
 const PAUSE_MS = 500
 const TIMEOUT_MS = 1200
-/** Longer than the timeout that triggers the notice, so that a slow response can still clear the notice. */
+/** This is longer than the timeout that triggers the notice, so that a slow response can still clear the notice. */
 const GIVE_UP_MS = 5000
 
 /** The logged-in user and the broker that serves the page. Undefined until the first response. */
@@ -26,7 +26,7 @@ export const lostSinceMs = signal<number | undefined>(undefined)
 
 export const isConnected = computed(() => lostSinceMs.value === undefined)
 
-/** Polls the broker and the login state. A stream would use one of the six connections that all tabs share. */
+/** Polls the broker and the login state. A stream would occupy one of the six connections that all tabs share. */
 export function watchConnection(): void {
   effect(() => {
     // Logins and logouts count as changes, so they are shown immediately.

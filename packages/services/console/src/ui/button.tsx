@@ -10,10 +10,10 @@ import { Text } from './text.tsx'
 
 export interface ButtonProps {
   readonly kind?: 'plain' | 'primary' | 'danger' | 'quiet'
-  /** For table rows. A small button that is disabled shows the reason only on hover or when pressed. */
+  /** Set this in table rows. If a small button is disabled, it shows the reason only on hover or when pressed. */
   readonly small?: boolean
   readonly icon?: IconName
-  /** The label for screen readers, if the visible text does not distinguish this button from others. */
+  /** The label for screen readers. Set it if the visible text does not distinguish this button from others. */
   readonly label?: string
   readonly submit?: boolean
   readonly expanded?: boolean
@@ -25,7 +25,7 @@ export interface ButtonProps {
   readonly off?: string | undefined
   /** Disables the button without an explanation. Use this when the reason is obvious. */
   readonly disabled?: boolean
-  /** If this returns a promise, the button waits for it and shows any rejection as a notice. */
+  /** If this function returns a promise, the button waits for the promise and shows a notice if it rejects. */
   readonly onClick?: () => unknown
   readonly children?: ComponentChildren
 }

@@ -17,7 +17,7 @@ const UNDO_MS = 600_000
 
 export const notices = signal<readonly Notice[]>([])
 
-/** Failure notices and notices with `undo` stay visible for ten minutes, even if the user opens another page. */
+/** Notices that report a failure or offer `undo` stay visible for ten minutes, even if the user opens another page. */
 export function notify(text: string, options: NoticeOptions = {}): void {
   const notice = { text, ...options }
   notices.value = [...notices.value.filter((earlier) => earlier.undo !== undefined), notice]

@@ -10,7 +10,7 @@ export interface PageProps<Name extends string = never> {
   readonly params: Readonly<Record<Name, string>>
 }
 
-/** Maps paths to an area's pages. The first match is shown. */
+/** Maps paths to the pages of one console section. The first matching page is shown. */
 export type Pages = Readonly<Record<string, (props: { params: never }) => ComponentChildren>>
 
 interface Link {

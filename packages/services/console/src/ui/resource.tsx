@@ -29,7 +29,7 @@ interface ResourceOptions {
   readonly body?: unknown
 }
 
-/** The displayed data is marked as stale if a response is later than this. */
+/** The displayed data is marked as stale if a response is overdue by more than this time. */
 const GRACE_MS = 7000
 
 /** Data from components that were just unmounted. The next tab reuses it, so that the heading does not flicker. */

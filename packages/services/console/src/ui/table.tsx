@@ -33,7 +33,7 @@ interface TableProps<Row> {
 
 type Order = { readonly title: string; readonly isDescending: boolean } | undefined
 
-/** Rows become cards on a phone. `j` and `k` focus the first link or button of the next or previous row. */
+/** On a phone, rows become cards. The `j` and `k` keys focus the first link or button in the next or previous row. */
 export function Table<Row>({ label, columns, rows, rowKey, empty, detail, pageSize = 200 }: TableProps<Row>) {
   const order = useSignal<Order>(undefined)
   const page = useSignal(0)

@@ -6,7 +6,7 @@ import type { Route } from '../route.ts'
 
 type Settings = Pick<HttpNode, 'config' | 'metadata'>
 
-/** Every response has these headers. They stop browsers from loading from other origins or running inline code. */
+/** Every response has these headers. They forbid browsers to load content from other origins or run inline code. */
 export const safetyHeaders: Headers = {
   'content-security-policy':
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; " +
@@ -68,7 +68,7 @@ function hasEffect({ consumes, joinsBy }: Route, url: string): boolean {
   return consumes === true || (joinsBy !== undefined && queryOf(url).has(joinsBy))
 }
 
-/** Without TLS, a GET such as an image request has no Origin header, so only the Referer can prove its origin. */
+/** Without TLS, a GET request (e.g. for an image) has no Origin header, so only the Referer can prove its origin. */
 function mayBeForeign(headers: Headers, node: Settings): boolean {
   const isBrowser = headers['user-agent']?.startsWith('Mozilla/') === true && headers['accept-language'] !== undefined
   if (!isBrowser || headers['origin'] !== undefined || headers['sec-fetch-site'] !== undefined) return false

@@ -53,7 +53,7 @@ function tlsObstacle(listener: KafkaListener, arrival: Arrival): string | undefi
   return `Clients of the listener ${name} use TLS. Use https:// on this port.`
 }
 
-/** The admin port is often open for Prometheus. It must not be a way around a listener's bind address or firewall. */
+/** The admin port is often open for Prometheus. Clients must not bypass a listener's bind address or firewall here. */
 function networkObstacle(listener: KafkaListener, arrival: Arrival): string | undefined {
   if (isFromThisHost(arrival)) return undefined
   const { name, address, sasl } = listener

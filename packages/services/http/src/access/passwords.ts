@@ -29,7 +29,7 @@ export class Passwords {
   readonly #thread = new Semaphore(1)
   /** The client addresses of the attempts that are waiting for the thread. */
   readonly #waiting: string[] = []
-  /** Every basic-auth request is checked, so results are cached under a digest of user, password and credential. */
+  /** Basic auth is checked on every request, so results are cached by a digest of user, password and credential. */
   readonly #checks = new Map<string, Promise<boolean>>()
 
   constructor(users: Users | undefined, random: Random) {
@@ -93,7 +93,7 @@ export class Passwords {
     return false
   }
 
-  /** Checking an unknown user takes as long as checking a wrong password. */
+  /** The check takes the same time for an unknown user as for a wrong password. */
   async #matchesScramCredential(mechanism: ScramMechanism, { user, password }: Attempt): Promise<boolean> {
     const credential = this.#users!.credential(user, mechanism) ?? this.#users!.decoy(user, mechanism)
     const { storedKey } = scramKeys(mechanism, await saltPassword(mechanism, password, credential))

@@ -25,7 +25,7 @@ interface RelayOptions {
 }
 
 const TIMEOUT_MS_BY_DEFAULT = 30_000
-/** These headers apply only to the broker that received the request, and are not forwarded. */
+/** These headers are meant only for the broker that received the request, so they are not forwarded. */
 const privateHeaders = new Set(['authorization', 'cookie', 'connection'])
 
 /**

@@ -14,7 +14,7 @@ export interface NodeExchange {
   readonly arrival: Arrival
 }
 
-/** A client that stops reading is disconnected after this long, if other requests need the memory that it holds. */
+/** If a client stops reading and other requests need the memory that it holds, it is disconnected after this long. */
 const STALLED_MS = 5000
 
 /** Passes a request to the service and sends the response. Never rejects. */

@@ -7,7 +7,7 @@ import { onAbort } from '../waiting.ts'
 export const BODY_BYTES_BY_DEFAULT = 1024 * 1024
 const ARRIVAL_MS = 10_000
 const JSON_LEVELS_MAX = 100
-/** The share of request memory for HTTP bodies. The rest is for Kafka requests, even if HTTP handlers send them. */
+/** The fraction of request memory for HTTP bodies. The rest is for Kafka requests, including those of HTTP handlers. */
 const SHARE_OF_MEMORY = 1 / 4
 
 export class Bodies {

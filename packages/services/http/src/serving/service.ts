@@ -29,17 +29,17 @@ export interface HttpServiceOptions {
   /** Returns the reason why the node is not serving Kafka clients, or undefined if it is. */
   readonly whyNotServing: () => string | undefined
   readonly openRelay: OpenRelay
-  /** Called at the first request. */
+  /** Called when the first request arrives. */
   readonly loadRoutes: () => Promise<readonly Route[]>
   readonly streamsMax: number
 }
 
-/** At shutdown, requests have this long to finish. Each `Part` then has the same time to close. */
+/** At shutdown, requests have this long to finish. Each `Part` then has the same amount of time to close. */
 const GRACE_MS = 1000
 /** The interval at which a running request checks whether its login has expired. */
 const LOGIN_CHECK_MS = 1000
 
-/** Serves a node's routes. For each request, it finds the route, admits the client and calls the handler. */
+/** Serves a node's routes. For each request, it finds the route, checks the client's access and calls the handler. */
 export class HttpService {
   readonly node: HttpNode
   readonly #options: HttpServiceOptions
@@ -95,7 +95,7 @@ export class HttpService {
     this.#relay.accept(stream)
   }
 
-  /** Ends streams, gives other requests a grace period, and then closes every `Part` that a route has opened. */
+  /** Ends all streams and gives the other requests a grace period. Then closes every `Part` that a route has opened. */
   async close(): Promise<void> {
     const { scheduler } = this.node
     this.#stop.abort()

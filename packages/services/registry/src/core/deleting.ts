@@ -21,7 +21,7 @@ export function deleteSubject(state: RegistryState, { scope: subject, permanent 
   }
   if (live.length === 0) throw errors.subjectDeleted(subject)
   requireUnreferenced(state, live, isLive)
-  // Compaction keeps only the last DELETE_SUBJECT record, so this one must also cover previously deleted versions.
+  // Compaction keeps only the last DELETE_SUBJECT record, so the new record must also cover earlier deletions.
   return { entries: [{ type: 'DELETE_SUBJECT', subject, value: all.at(-1)!.version }], result: numbersOf(live) }
 }
 
@@ -67,7 +67,7 @@ export function purge(state: RegistryState, versions: readonly Version[]): Entry
   return [...highestIdEntries(state, contexts), ...removals]
 }
 
-/** If another registry has deleted the highest ids, this stores them again. Otherwise compaction would erase them. */
+/** Stores the highest ids again if another registry has deleted them. Otherwise compaction would erase them. */
 export function idsToKeep(state: RegistryState): Entry[] {
   const isAtRisk = (context: string, id: number): boolean =>
     state.notedIds.get(context) !== id && state.withId(context, id).length === 0

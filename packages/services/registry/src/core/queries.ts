@@ -14,7 +14,7 @@ export function effectiveConfig(state: RegistryState, scope: string): EffectiveC
   })
 }
 
-/** Returns the scope's own config plus the effective compatibility level, which clients expect in every response. */
+/** Returns the scope's own config and the effective compatibility level. Clients expect the level in every response. */
 export function ownConfig(state: RegistryState, scope: string): EffectiveConfig | undefined {
   const own = state.configs.get(scope)
   if (own === undefined && scope !== globalScope) return undefined

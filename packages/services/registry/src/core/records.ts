@@ -142,7 +142,7 @@ function readVersion(value: Fields): Omit<Version, 'subject' | 'version'> {
   return { ...content, id: required(integerIn, value, 'id'), guid, deleted: flagIn(value, 'deleted') ?? false }
 }
 
-/** Extracts the id from an unreadable record, such as a schema of an unknown type. Data may still use the id. */
+/** Extracts the id from an unreadable record, such as a schema of an unknown type. Stored data may refer to the id. */
 export function salvageId({ value }: StoreRecord): Entry | undefined {
   try {
     const fields = parseFields(value ?? '')

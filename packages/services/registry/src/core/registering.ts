@@ -42,8 +42,8 @@ export function withSchema(state: RegistryState, proposal: Proposal): Proposal {
 }
 
 /**
- * Computes the metadata and rules of a new version. If the proposal has none, they come from the latest version. They
- * take precedence over the config's defaults, but not over the config's overrides.
+ * Computes the metadata and rules of a new version. If the proposal has none, those of the latest version are used. The
+ * result takes precedence over the config's defaults, but not over the config's overrides.
  */
 export function contractFor(state: RegistryState, proposal: Proposal): Contract {
   const { subject, metadata, ruleSet } = proposal
@@ -85,7 +85,7 @@ export function possibleMatches(
   return [...digests].flatMap((digest) => numbered.filter((version) => contractDigest(version) === digest))
 }
 
-/** Returns one version for each id that the proposal could reuse. The caller must still compare the texts. */
+/** Returns one version for each id that the proposed schema could reuse. The caller must still compare the texts. */
 export function possibleEquivalents(state: RegistryState, proposal: Proposal, ids: readonly number[]): Version[] {
   const versions = ids.flatMap((id) => state.withId(contextOf(proposal.subject), id).slice(0, 1))
   const references = referencesText(proposal)

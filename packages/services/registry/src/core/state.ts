@@ -51,7 +51,7 @@ export class RegistryState {
     return this.#highestIds
   }
 
-  /** The highest ids that are stored in a dedicated NOOP record. */
+  /** The highest ids, as stored in dedicated NOOP records. */
   get notedIds(): ReadonlyMap<string, number> {
     return this.#notedIds
   }
@@ -106,7 +106,7 @@ export class RegistryState {
     return this.#byReference.all(versionKeyText(place))
   }
 
-  /** A deletion needs a tombstone for each encoding of its key. Otherwise compaction would undo the deletion. */
+  /** A deletion needs a tombstone for each encoding of the entry's key. Otherwise compaction would undo it. */
   recordsOf(entry: Entry): StoreRecord[] {
     const record = recordOf(entry)
     const foreign = record.value === null ? (this.#foreignKeys.get(record.key) ?? []) : []

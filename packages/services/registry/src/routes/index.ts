@@ -19,7 +19,7 @@ const inContext = new Router(
   endpoints.map((endpoint) => routeOf(endpoint, ({ param }) => contextNamed(param('context'))))
 )
 
-/** A client whose base URL ends in `/contexts/.name` uses that context transparently. */
+/** If a client's base URL ends in `/contexts/.name`, all its requests use that context. */
 const contextRoutes = (['GET', 'POST', 'PUT', 'DELETE'] as const).map((method): Route => ({
   method,
   path: '/contexts/{context}/{path*}',

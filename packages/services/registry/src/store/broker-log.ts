@@ -138,7 +138,7 @@ export class BrokerLog implements SchemasLog {
   *#recordsIn(bytes: Buffer, from: number, aborted: readonly AbortedTransaction[]): Generator<LoggedRecord> {
     const isAborted = createAbortedFilter(bytes, aborted)
     for (const batch of batchesOf(bytes)) {
-      // Skipping the batch would lose schemas that another replica still has. Their ids would then be reassigned.
+      // Skipping the batch would lose schemas that another replica still has. Their ids would then be reused.
       if (!hasValidCrc(bytes, batch.position)) {
         throw new Unavailable(`its record batch at offset ${batch.baseOffset} does not match its checksum`)
       }

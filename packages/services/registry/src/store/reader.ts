@@ -21,7 +21,7 @@ const emptyCopy = (topicId?: string): Copy => ({ topicId, state: new RegistrySta
 
 const TAIL_WAIT_MS = 2000
 const TAIL_BACKOFF_MS = 250
-/** The local copy is reloaded after it has been stale this long, because it may have missed compacted tombstones. */
+/** If the local copy is stale for this long, it is reloaded, because compaction may have removed unread tombstones. */
 const STALE_AFTER_MS = 600_000
 const RECORDS_PER_YIELD = 100
 const WARNINGS_MAX = 20
@@ -48,7 +48,7 @@ export class StoreReader {
     return this.#copy.next
   }
 
-  /** Reads all records that were acknowledged before this call. Callers share a read only if it has not started yet. */
+  /** Reads all records that were acknowledged before this call. Callers can share a read that has not started yet. */
   catchUp(): Promise<Term | undefined> {
     this.#waiting ??= this.#oneAtATime.run(() => {
       this.#waiting = undefined
@@ -57,7 +57,7 @@ export class StoreReader {
     return this.#waiting
   }
 
-  /** Keeps the copy up to date for callers that cannot wait: record validation, and requests during an election. */
+  /** Keeps the local copy up to date, because record validation and requests during an election cannot wait. */
   async #tail(): Promise<void> {
     this.#isTailing = true
     const { log, logger, scheduler, stopping } = this.#ports
@@ -108,7 +108,7 @@ export class StoreReader {
           `the schema registry is skipping a record of ${schemasTopic}. ${problem}`
         )
       }
-      // Yield only while building a new copy, because requests must not see a partial change in the current copy.
+      // Yield only while a new copy is being built, because requests must not see a partial change in the current copy.
       if (copy !== this.#copy && count++ % RECORDS_PER_YIELD === 0) await yieldToEventLoop(this.#ports)
     }
     copy.next = next

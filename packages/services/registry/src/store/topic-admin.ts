@@ -13,7 +13,7 @@ const SET = 0
 /** Confluent's registry and Karapace elect their leaders in groups with this protocol type. */
 const registryProtocol = 'sr'
 
-/** Without these configs, schemas could be lost and their ids reassigned. */
+/** Without these configs, schemas could be lost and their ids could be reused. */
 const neededConfigs = Object.entries({ 'cleanup.policy': 'compact', 'unclean.leader.election.enable': 'false' })
 /** Defaults that operators may override. */
 const defaultConfigs = Object.entries({

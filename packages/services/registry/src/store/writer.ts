@@ -15,7 +15,7 @@ interface Ports extends Time {
 
 /** A change that has been queued for longer than this is rejected, because its client has probably given up. */
 const QUEUED_MS_MAX = 15_000
-/** Maximum number of times a change is re-evaluated because the topic has grown in the meantime. */
+/** The maximum number of times that a change is re-evaluated because other records were appended in the meantime. */
 const DECISIONS_MAX = 5
 
 const busy = (): Error =>
@@ -51,7 +51,7 @@ export class StoreWriter {
         const term = await this.#lead()
         const { state, position } = this.#reader
         const decision = await decide(state)
-        // A request that changes nothing must not take over another registry's topic.
+        // A request that changes nothing must not cause this registry to take over another registry's topic.
         if (decision.entries.length === 0) return decision
         await log.claim()
         if (!isSameTerm(this.#settled?.term, term)) await this.#append(term, [noopRecord])

@@ -3,7 +3,7 @@ import type { StoreRecord } from '../../src/core/records.ts'
 import type { LoggedRecord } from '../../src/core/state.ts'
 import { isSameTerm, type SchemasLog, type Term, Unavailable } from '../../src/store/schemas-log.ts'
 
-/** An in-memory `_schemas`. It never wakes a waiting reader, so brokers see only what they explicitly fetch. */
+/** An in-memory `_schemas` topic. It never wakes a waiting reader, so brokers see only what they explicitly fetch. */
 export class MemoryLog implements SchemasLog {
   records: LoggedRecord[] = []
   current: Term | undefined

@@ -1,4 +1,4 @@
-/** Returns the media type in `offers` that the Accept header prefers. In a tie, the earlier offer wins. */
+/** Returns the media type in `offers` that the Accept header prefers. If there is a tie, the earlier type wins. */
 export function preferred<Type extends string>(accept: string | undefined, offers: readonly Type[]): Type | undefined {
   const ranges = (accept?.trim() || '*/*')
     .toLowerCase()

@@ -138,7 +138,7 @@ export class Fields {
     return value === undefined ? undefined : new Fields(value, this.#code, this.#prefix + name)
   }
 
-  /** `read` gets each item as a field, as in `list('ids', (item, at) => item.integer(at))`. */
+  /** `read` receives each item as a field, as in `list('ids', (item, at) => item.integer(at))`. */
   list<Item>(name: string, read: (item: Fields, at: string) => Item | undefined): Item[] | undefined {
     const items = this.json(name)
     if (items === undefined) return undefined

@@ -15,7 +15,7 @@ import { type Receipt, receiptsIn, receiptText } from './receipts.ts'
 import { shareConfigOf } from './share-config.ts'
 import { requirePermissions } from './take.ts'
 
-/** The limit is large because the body may contain entire lines from a take response, including the record values. */
+/** The limit is large because the body may contain entire lines from a `take` response, including the record values. */
 const BODY_BYTES_MAX = 16 << 20
 
 interface Result {

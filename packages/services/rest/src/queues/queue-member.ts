@@ -7,11 +7,11 @@ import { type Taker, Takers, type TakeRequest } from './takers.ts'
 export const RECORDS_PER_TAKE_MAX = 500
 /** The size limit of a fetch from one leader. A larger batch is still returned in full. */
 const FETCH_BYTES_MAX = 1 << 20
-/** A fetch round serves the requests that were pending when it began. Rounds are short, as clients may disconnect. */
+/** A fetch round serves the requests that were pending at its start. Rounds are short, since clients may disconnect. */
 const ROUND_MS_MAX = 250
-/** A member leaves after this long with no requests and no locks. The group can then be reset or deleted. */
+/** A member leaves if it has had no requests and no locks for this long. The group can then be reset or deleted. */
 const IDLE_MS_MAX = 5000
-/** A `take` request without records fails if a partition stays unavailable this long. New groups need time to start. */
+/** An empty `take` request fails if a partition stays unavailable for this long. New groups need time to start. */
 const UNAVAILABLE_MS_MAX = 5000
 const IDLE_CHECK_MS = 1000
 
@@ -34,8 +34,8 @@ export interface MemberOptions {
 
 /**
  * A share group member that serves any number of HTTP workers. It acquires only as many records as the workers are
- * waiting for. A subscription takes partition assignments away from other members, so this member unsubscribes once the
- * share state of every partition is known to be initialized.
+ * waiting for. A subscription takes partition assignments away from other members, so this member unsubscribes once it
+ * knows that the share state of every partition is initialized.
  */
 export class QueueMember {
   readonly #options: MemberOptions
@@ -103,7 +103,7 @@ export class QueueMember {
     this.#busyAtMs = this.#nowMs
   }
 
-  /** Requests never time out during a round. Otherwise their acquired records would waste a delivery attempt. */
+  /** Requests never time out during a round. Otherwise the records acquired for them would lose a delivery attempt. */
   async #round(takers: readonly Taker[]): Promise<void> {
     const wanted = takers.reduce((sum, { recordsMax }) => sum + recordsMax, 0)
     const leftMs = this.#obstacle === undefined ? Math.min(...takers.map(({ endMs }) => endMs)) - this.#nowMs : Infinity

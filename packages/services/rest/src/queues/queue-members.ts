@@ -14,7 +14,7 @@ const NEW_LEADER_WAIT_MS = 3000
 const MEMBERS_MAX = 200
 const LOCKS_MAX = 50_000
 
-/** Workers with the same user, group and topics share one member. */
+/** Workers that have the same user, group and topics share one group member. */
 interface Queue {
   readonly principal: string
   readonly group: string

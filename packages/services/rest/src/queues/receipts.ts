@@ -26,7 +26,7 @@ export function receiptText({ broker, member, lock }: Receipt): string {
   return bytes.toString('base64url')
 }
 
-/** Returns the distinct receipts in a body. It may contain bare receipts or the JSON lines of a take response. */
+/** Returns the distinct receipts in a body. The body holds bare receipts or the JSON lines of a `take` response. */
 export async function receiptsIn(body: Buffer): Promise<Receipt[]> {
   const texts = new Set<unknown>()
   for await (const text of textsIn(body))

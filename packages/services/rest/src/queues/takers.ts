@@ -5,7 +5,7 @@ export interface TakeRequest {
   readonly recordsMax: number
   /** The monotonic time at which the request gives up and returns no records. */
   readonly endMs: number
-  /** Ends the wait without records. */
+  /** Cancels the wait. No records are returned. */
   readonly signal: AbortSignal
 }
 

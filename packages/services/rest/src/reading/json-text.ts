@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 
-/** Larger data is treated as binary, because parsing and escaping it would use too much memory and block the loop. */
+/** Data above this size is treated as binary, because parsing and escaping it would take too much memory and time. */
 export const TEXT_BYTES_MAX = 4 << 20
 
 /** If the bytes are JSON, returns them as one line. Preserves number formatting, duplicate keys and key order. */

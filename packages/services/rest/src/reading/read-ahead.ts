@@ -16,7 +16,7 @@ export class ReadAhead {
     this.#bytesMax = bytesMax
   }
 
-  /** Updates a holder's size. Evicts other holders if necessary, but never this one. */
+  /** Updates the size of a holder. If necessary, other holders are evicted, but the given holder never is. */
   hold(holder: Holder, bytes: number): void {
     this.release(holder)
     if (bytes === 0) return

@@ -24,7 +24,7 @@ export type Decoded = Result<string, string>
 /** Schema details that accompany the JSON. A producer needs them to reproduce the original bytes from the JSON. */
 interface SchemaNote {
   readonly id: number
-  /** The Protobuf message type, unless it is the first one in the schema. */
+  /** The Protobuf message type. Undefined if it is the first type in the schema. */
   readonly message: string | undefined
   /** The stored bytes. Set only if the JSON would encode to different bytes. */
   readonly base64: string | undefined
@@ -71,7 +71,7 @@ export class Decoder {
     })
   }
 
-  /** Decodes to JSON that encodes back to the same bytes. An entry is undefined if no schema can decode the data. */
+  /** Decodes to JSON that can be encoded back into the same bytes. An entry is undefined if no schema fits the data. */
   async decodeExactly(records: readonly Encoded[], field: Field): Promise<(NotedJson | undefined)[]> {
     const results = await this.#each(records, field, (source, payloads) =>
       registryOf(this.#context.node).formats.decodeAndCheck(source, payloads)

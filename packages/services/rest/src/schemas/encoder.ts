@@ -22,7 +22,7 @@ export class Encoder {
   static async find(request: HttpRequest, choice: SchemaChoice): Promise<Encoder> {
     const subjects = [`${request.param('topic')}-${choice.field}`, ...(choice.subject ? [choice.subject] : [])]
     const schema = await findSchema(request, choice)
-    // Schema text has no rules, so it may match a version from before the rules were added. Also check the latest one.
+    // Schema text contains no rules, so it may match a version that predates them. Check the latest version too.
     const withLatest = choice.id === undefined && choice.text !== undefined
     return new Encoder(request.node, schema, registryOf(request.node).whyNotWritable(schema, subjects, { withLatest }))
   }

@@ -5,7 +5,7 @@ import { errors, faultCodes, RestCode, restError } from '../errors.ts'
 
 export const subjectStrategies = ['TOPIC_NAME', 'RECORD_NAME', 'TOPIC_RECORD_NAME'] as const
 
-/** Selects a schema. In order of precedence: an `id`, a `text` to register, a `version`, or else the latest version. */
+/** Selects a schema by `id`, by `text` (which is registered) or by `version`, in that order. Defaults to the latest. */
 export interface SchemaChoice {
   readonly field: 'key' | 'value'
   readonly type?: SchemaType | undefined

@@ -14,7 +14,7 @@ import { type EventId, parseEventId } from './event-id.ts'
 
 type Member = ConsumerGroupDescribeResponse['groups'][number]['members'][number]
 
-/** Commits the offsets that an event id contains. This works on any broker and never rewinds the group. */
+/** Commits the offsets in an event id. Any broker can handle the request. The commit never rewinds the group. */
 export async function commitEvent(request: HttpRequest): Promise<HttpResponse> {
   const { caller, session } = request
   const id = await eventIdIn(request)

@@ -3,7 +3,7 @@ import { errors } from '../errors.ts'
 /** The next offset to read, by partition. */
 export type Offsets = ReadonlyMap<number, number>
 
-/** A stream's position, as in `0:12,1:7`. In a group, it ends in `@member.group`, so that any broker can commit it. */
+/** A stream's position, such as `0:12,1:7`. A group adds `@member.group`, so that any broker can commit the id. */
 export interface EventId {
   readonly offsets: Offsets
   readonly member?: { readonly id: string; readonly group: string } | undefined

@@ -48,7 +48,7 @@ function lineStream({ node, signal }: HttpRequest, produce: (send: SendEvents) =
 }
 
 function lineOf({ event, id, data }: ServerEvent): string {
-  // Only an EventSource needs these events, because it reconnects automatically.
+  // Only an EventSource needs these events, because only an EventSource reconnects automatically.
   if (event === 'start' || event === 'end') return ''
   return event === 'record' ? `${data.slice(0, -1)},"id":"${id}"}\n` : `{"event":"${event}",${data.slice(1)}\n`
 }

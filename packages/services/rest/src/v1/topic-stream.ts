@@ -18,7 +18,7 @@ import { recordsAsJson } from './record-json.ts'
 
 /** How often a stream checks whether its topic has gained partitions or has been deleted. */
 const TOPIC_AGE_MS_MAX = 1000
-/** Each event id lists all partitions. The more partitions, the fewer records are sent per event-loop iteration. */
+/** Each event id lists all partitions, so fewer records are sent per event-loop iteration if there are many. */
 const ID_OFFSETS_PER_TURN = 20_000
 
 export interface StreamPlan extends ReadOptions {
@@ -103,7 +103,7 @@ export class TopicStream {
     const { group, topic, start } = this.#plan
     if (group === undefined) {
       this.#consumer.assign(start)
-      // Send the position now. Otherwise a client that reconnects before it receives a record would skip records.
+      // Send the position now. Otherwise a client would skip records if it reconnected before receiving any.
       return send({ event: 'start', id: this.#id(offsetsOf(start)), data: '{}' })
     }
     this.#subscription = await this.#consumer.subscribe({
@@ -115,7 +115,7 @@ export class TopicStream {
     })
   }
 
-  /** Handles rebalances while the send is blocked, so that a stalled client cannot hold on to reassigned partitions. */
+  /** Handles rebalances while a write is blocked, so that a stalled client cannot keep reassigned partitions. */
   async #syncGroupUntil(sent: Promise<void>): Promise<void> {
     for (let isSent = false; !isSent;) {
       const assigned = new Promise<false>((resolve) => (this.#onAssignment = () => resolve(false)))

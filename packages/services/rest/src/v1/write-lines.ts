@@ -34,7 +34,7 @@ interface Block {
   readonly bytes: number
 }
 
-/** Writes a body of any length as it arrives. After an error, the response says which lines were not written. */
+/** Writes the lines of a body of any length as they arrive. After an error, the response names the unwritten lines. */
 export async function writeLines(request: HttpRequest, writing: LineWriting): Promise<HttpResponse> {
   if (Number(request.headers['content-length'] ?? Infinity) >= UPLOAD_BYTES_MIN) countUpload(request)
   const tally = new Tally()

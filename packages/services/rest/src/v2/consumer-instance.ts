@@ -153,7 +153,7 @@ export class ConsumerInstance {
     this.#syncWhileIdle()
   }
 
-  /** Commits only if the client requested the close. A client that vanished may not have processed its last records. */
+  /** Commits only if the client asked to close. A client that disappeared may not have processed its last records. */
   async close({ confirmed }: { readonly confirmed: boolean }): Promise<void> {
     this.#isClosed = true
     this.#endRead()

@@ -61,7 +61,7 @@ export async function createInstance(
     `Consumer instance ${name} already exists. Use it, delete it, or choose another name.`
   )
   if (here.has(key)) throw exists
-  // Add the instance first. If two brokers create instances with the same name concurrently, one of them sees it.
+  // Add the instance before asking other brokers, so that a concurrent creation with the same name is detected.
   here.add(key, () => new ConsumerInstance(request, name, settings))
   if (chosenName !== undefined && (await findHost(request, name)) !== undefined) {
     await here.delete(key)

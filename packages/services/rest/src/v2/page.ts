@@ -39,7 +39,7 @@ export class Page {
     return [...this.#firsts.values()]
   }
 
-  /** Adds the records. If a record does not fit or cannot be rendered, the consumer is rewound to it. */
+  /** Adds the records. If a record does not fit or cannot be rendered, the consumer is rewound to that record. */
   async fill(records: readonly ConsumerRecord[], consumer: HttpConsumer): Promise<void> {
     let taken = 0
     try {

@@ -8,14 +8,14 @@ import { Page } from './page.ts'
 
 export const TIMEOUT_MS_DEFAULT = 1000
 export const TIMEOUT_MS_MAX = 60_000
-/** After the first records arrive, the request waits this long for more, because other leaders may be slower. */
+/** After the first records arrive, the request waits this long for more of them, as other leaders may be slower. */
 const LINGER_MS = 100
 
 export interface PollOptions {
   readonly format: Format
   /** The default if the request has no timeout. */
   readonly timeoutMs: number
-  /** The response is delayed until the keys and values total this many bytes or the timeout expires. */
+  /** The response is delayed until the keys and values reach this size in total, or until the timeout expires. */
   readonly bytesMin: number
   readonly signal: AbortSignal
   /** Called before each poll while the response is still empty. The assignment may change only at these points. */

@@ -19,7 +19,7 @@ interface Body {
   readonly records: readonly Fields[]
 }
 
-/** Nothing is written unless all records can be encoded. Leader errors are reported per record in `offsets`. */
+/** Nothing is written unless all records can be encoded. `offsets` reports the leader's error for each record. */
 export async function produce(request: HttpRequest, fixedPartition?: number): Promise<object> {
   const format = formatOf(request.contentType)
   const writer = await TopicWriter.open(request, request.param('topic'))

@@ -71,7 +71,7 @@ interface Collection<Item> {
   /** The description on the reference page, for example 'the partitions of a topic'. */
   readonly what: string
   readonly permission: string
-  /** Gives an item's path relative to the list, and maps each path parameter to a field of the item. */
+  /** The path of an item, relative to the list, and the item field that supplies each path parameter. */
   readonly item: {
     readonly path: string
     readonly keys: Readonly<Record<string, keyof Item>>

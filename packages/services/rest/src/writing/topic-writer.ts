@@ -56,7 +56,7 @@ export class TopicWriter {
       return { topic, partition, key, value, headers, timestamp }
     })
     const results = await this.#producer.send(routed.filter(({ partition }) => partition in partitions))
-    // The records of a failed batch share one error, so it is converted once.
+    // All records of a failed batch share one error, so each error is converted only once.
     const errors = new Map<unknown, WriteResult>()
     let next = 0
     return routed.map(({ partition }) => {

@@ -3,7 +3,10 @@ import { type HttpNode, type HttpRequest, type Part, pause, RETRY_TIMEOUT_MS } f
 import { ApiKey, ErrorCode } from '@gregor/protocol'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
-/** For a wait of up to this length, the clock advances automatically. For a longer one, the test must advance it. */
+/**
+ * If a wait is no longer than this, the clock advances automatically. For a longer wait, the test must advance the
+ * clock.
+ */
 const BACKOFF_MS = 100
 
 /** Handles all requests except Metadata. */

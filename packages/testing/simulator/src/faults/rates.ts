@@ -1,6 +1,6 @@
 import type { SeededRandom } from '../world/random.ts'
 
-/** The maximum rate of each fault kind, per simulated minute. Reordering the entries would change every seed's run. */
+/** The maximum rate of each fault kind, per simulated minute. Reordering the entries would change every run. */
 const maxRates = {
   kill: 40,
   killLeader: 40,
@@ -39,7 +39,7 @@ export const faultKinds = Object.keys(maxRates) as readonly FaultKind[]
 /** Fault rates per simulated minute. Kinds that are not listed do not occur. */
 export type FaultRates = ReadonlyMap<FaultKind, number>
 
-/** The minimum rates for the fault kinds that `drawFaults` skips. A run enables them through `withFault`. */
+/** The minimum rates of the fault kinds that `drawFaults` skips. A run can enable these faults with `withFault`. */
 const minRates = {
   cutReplicaLink: 10,
   logDirFails: 1,

@@ -11,7 +11,7 @@ import type { SimCluster } from '../world/sim-cluster.ts'
 const LATE_CALLS_MS = 200
 const LIMIT_MS = 60_000
 
-/** Returns how many times a run restores its backup. Uses a separate random generator, so other runs are unaffected. */
+/** Returns how often a run restores its backup. Uses a separate random generator, so that other runs are unaffected. */
 export function drawRestores(seed: number, hasBucket: boolean): number {
   const random = new SeededRandom(seed ^ 0xbac0)
   return random.chance(hasBucket ? 0.3 : 0.03) ? random.pick([1, 1, 2])! : 0
@@ -21,7 +21,7 @@ export function drawRestores(seed: number, hasBucket: boolean): number {
  * Backs up all nodes, lets the cluster write more records, and then restores the backup, which discards those records.
  * Workloads and checkers never see the discarded history. To them, the period looks like a full cluster outage. It is a
  * violation if a discarded record appears later. Objects that were uploaded during the period stay in the bucket.
- * Objects that were deleted are put back.
+ * Objects that were deleted are restored.
  */
 export async function restoreBackup(cluster: SimCluster, restores: number): Promise<void> {
   const { nodes, network, bucket, watch } = cluster

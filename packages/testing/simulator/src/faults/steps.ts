@@ -3,7 +3,7 @@ import type { BucketStep } from '../world/sim-bucket.ts'
 
 type Step = QueueStep | BucketStep
 
-/** Holds faults that fire the next time that a queue client or a bucket call reaches a given step. */
+/** Holds faults until a queue client or a bucket call next reaches a given step, and then triggers them. */
 export class Steps {
   readonly #waiting = new Map<Step, (nodeId: number) => void>()
 

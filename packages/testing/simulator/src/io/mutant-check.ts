@@ -6,7 +6,7 @@ import { type Mutant, MutantError } from '../mutants/mutant.ts'
 import { plant } from '../mutants/plant.ts'
 import { compiledCode, root } from './compiled-code.ts'
 
-/** Reports each mutant that cannot be planted, or that would fail immediately regardless of the tests. */
+/** Reports each mutant that cannot be applied, or that would fail immediately regardless of the tests. */
 export function mutantProblems(mutants: readonly Mutant[]): string[] {
   const files = compiledCode()
   const problems: string[] = []
@@ -30,7 +30,7 @@ export function mutantProblems(mutants: readonly Mutant[]): string[] {
   }
 }
 
-/** Finds planted code that cannot be loaded, or that refers to a name that no longer exists. */
+/** Finds mutated code that cannot be loaded, or that refers to a name that no longer exists. */
 function brokenCode(directory: string): string[] {
   const config = join(directory, 'oxlint.json')
   const rules = { 'no-undef': 'error' }

@@ -2,7 +2,7 @@ import type { DrawOptions } from '../run/draw.ts'
 
 /** A worker's task, passed as JSON in its first argument. */
 export interface MutantTask {
-  /** The mutant to plant, or undefined to run the unmodified code. */
+  /** The mutant to apply, or undefined to run the unmodified code. */
   readonly mutant: string | undefined
   readonly forced: DrawOptions
   readonly firstSeed: number

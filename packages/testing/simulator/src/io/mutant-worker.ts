@@ -42,7 +42,7 @@ function failed(invariant: string, message: string): MutantProgress {
   return { type: 'failed', seed, invariant, message }
 }
 
-/** The worker exits after reporting a failure. */
+/** The worker exits after it has reported a failure. */
 function notify(progress: MutantProgress): void {
   const last = progress.type === 'failed' || progress.type === 'unusable'
   process.send?.(progress, () => {

@@ -20,7 +20,7 @@ interface JestReport {
 
 /** Tests a mutant. Runs one test file of the affected package against the mutated build. */
 export class SuiteRunner {
-  /** Whether each test file passes without a mutant. A file that always fails cannot catch a mutant. */
+  /** Whether each test file passes without a mutant. A file that always fails cannot detect a mutant. */
   readonly #passesClean = new Map<string, Promise<boolean>>()
 
   async try(mutant: Mutant, suite: string): Promise<MutantResult> {

@@ -20,7 +20,7 @@ import { shareGroupMutants } from './share-groups.ts'
 import { tierMutants } from './tier.ts'
 import { transactionMutants } from './transactions.ts'
 
-/** Every planted bug, starting with the lowest layer. Includes the bugs that the simulator does not catch. */
+/** All injected bugs, starting with the lowest layer. Includes the bugs that the simulator does not catch. */
 export const allMutants: readonly Mutant[] = [
   ...raftElectionMutants,
   ...raftReplicationMutants,

@@ -1,5 +1,5 @@
 /**
- * A bug that is planted to test whether the simulator finds it. It is a small change to the compiled code. A dedicated
+ * A bug that is injected to test whether the simulator finds it. It is a small change to the compiled code. A dedicated
  * process applies the change as it loads the code, so the production code knows nothing about mutants.
  */
 export interface Mutant {
@@ -7,7 +7,7 @@ export interface Mutant {
   readonly name: string
   /** The name of the function, method, constant or field to change. It can be in any file of any package. */
   readonly in: string
-  /** The compiled code to replace. It still matches if identifiers are renamed later (see plant.ts). */
+  /** The compiled code to replace. The pattern still matches if identifiers are renamed later (see plant.ts). */
   readonly find: string
   readonly replace: string
   readonly breaks: string
@@ -25,13 +25,13 @@ export interface Mutant {
 
 /** Describes a bug that must be caught by a test file instead of by the simulator. */
 interface Outside {
-  /** The test file that must fail when the bug is planted. The path is relative to the project root. */
+  /** The test file that must fail when the bug is injected. The path is relative to the project root. */
   readonly suite: string
   /** One sentence that explains why the simulator rarely finds the bug. */
   readonly why: string
 }
 
-/** Thrown if a mutant cannot be planted because its target code has changed. */
+/** Thrown if a mutant cannot be applied because the code that it modifies has changed. */
 export class MutantError extends Error {
   override readonly name = 'MutantError'
 }

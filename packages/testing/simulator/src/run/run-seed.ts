@@ -39,7 +39,7 @@ const limitsMs = { boot: 60_000, topics: 30_000, heal: 90_000, idle: 30_000, che
 /** The scrubber starts ten seconds after startup. It finishes quickly, because the logs in a run are small. */
 const SCRUB_MS = 15_000
 
-/** How long clients keep starting new work while the cluster heals. */
+/** How long clients keep starting new work while the cluster recovers from the faults. */
 const WORK_MS = 2_000
 
 /** Runs one seed from startup to the final checks. Never rejects, because failures are returned in the report. */
@@ -145,7 +145,7 @@ class Run {
 
     cluster.note('healing')
     this.injector.heal()
-    // With a clock that is a year behind, no scheduled job would ever become due.
+    // If a clock stayed a year behind, no scheduled job would ever become due.
     if (this.#draw.queues !== undefined) for (const node of cluster.nodes) node.setClock(0)
     await cluster.run(WORK_MS, () => this.#cluster.isSettled())
     await cluster.run(300)
@@ -173,7 +173,7 @@ class Run {
     await this.#await(() => cluster.watch.atEnd(), 'check of checkers')
   }
 
-  /** L3: every replica rejoins the ISR under load. A replica violates L1 if it has not rejoined after the load ends. */
+  /** L3: every replica rejoins the ISR under load. If one is still out of sync after the load ends, L1 is violated. */
   async #healUnderLoad(): Promise<void> {
     const cluster = this.#cluster
     const writing = this.#workloads.filter((workload) => workload.stopAllButProducers !== undefined)

@@ -128,7 +128,7 @@ export class TopicsWorkload implements Workload {
     this.#client.close()
   }
 
-  /** Other checks report a broker that does not respond at all. */
+  /** A broker that does not respond at all is reported by other checks. */
   #checkBroker(nodeId: number): Promise<void> {
     let attemptsLeft = ATTEMPTS_MAX
     let silencesLeft = SILENCES_MAX

@@ -2,7 +2,7 @@ import type { SeededRandom } from './random.ts'
 import type { SimProcess } from './sim-process.ts'
 import type { WorldTime } from './world-time.ts'
 
-/** How a run's network behaves in the absence of faults. */
+/** The behavior of the simulated network when there are no faults. */
 export interface NetworkProfile {
   /** The range of one-way latencies. Most values are near the low end. */
   readonly delayMs: { readonly least: number; readonly most: number }
@@ -23,7 +23,7 @@ interface Route {
   distanceMs: number
 }
 
-/** A connection between two hosts. It breaks if one side hears nothing from the other for too long. */
+/** A connection between two hosts. It breaks if one side receives nothing from the other for too long. */
 export interface Conversation {
   readonly hosts: readonly [number, number]
   /** Breaks the connection. Each side notices independently. */
@@ -41,7 +41,7 @@ export class SimNetwork {
   readonly time: WorldTime
   readonly random: SeededRandom
   readonly #routes = new Map<number, Route>()
-  /** Stale DNS entries. Maps a connecting host and a node's name to the host that the connection actually reaches. */
+  /** Stale DNS entries. The key is a connecting host and its target node. The value is the host that it reaches. */
   readonly staleNames = new Map<`${number}>${number}`, number>()
   readonly #pipes = new Set<Pipe>()
   readonly #conversations = new Set<Conversation>()
@@ -105,7 +105,7 @@ export class SimNetwork {
     this.#route(from, to).extraDelayMs = extraDelayMs
   }
 
-  /** Breaks each open connection that matches `concerned` when its keepalive times out, if `still()` returns true. */
+  /** When the keepalive of a connection that matches `concerned` times out, breaks it if `still()` returns true. */
   afterKeepalive(concerned: (conversation: Conversation) => boolean, still = (): boolean => true): void {
     const present = [...this.#conversations].filter(concerned)
     for (const conversation of present) {

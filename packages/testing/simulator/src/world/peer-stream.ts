@@ -16,7 +16,7 @@ interface EndOptions {
   readonly outgoing: Codec
   readonly incoming: Codec
   readonly windowBytes: number
-  /** Splits a message into parts that are lost, duplicated or delayed separately. The receiver must tolerate that. */
+  /** Splits a message into parts that can each be lost, duplicated or delayed. The receiver must tolerate this. */
   readonly scatter?: (message: unknown, deliver: (part: unknown, extraDelayMs: number | undefined) => void) => void
 }
 

@@ -195,7 +195,7 @@ export class PeerWorld {
       return
     }
     for (const message of batch) {
-      // Snapshot chunks rely on their connection to keep them in order.
+      // Snapshot chunks stay in order only because their connection preserves the order.
       if (message.type === 'snapshotChunk') {
         deliver([message], undefined)
         continue

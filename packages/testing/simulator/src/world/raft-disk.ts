@@ -19,9 +19,9 @@ const nothing: Content = { hardState: undefined, snapshot: undefined, entries: [
 const EARLIER_MAX = 8
 
 /**
- * Models the metadata log as a database with one sequential write-ahead file, like LevelDB. The synced data and a
- * prefix of the unsynced data survive a power failure. Damage at the tail rolls the database back to an earlier,
- * consistent state. Only a marker that is stored next to the log reveals that loss.
+ * Models the metadata log as a database with one sequential write-ahead file, like LevelDB. After a power failure, the
+ * disk has the synced data and a prefix of the unsynced data. Damage at the tail rolls the database back to an earlier,
+ * consistent state. That loss can be detected only through a marker that is stored next to the log.
  */
 export class RaftDisk {
   #content = nothing

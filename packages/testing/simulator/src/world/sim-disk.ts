@@ -30,7 +30,7 @@ export function workingDisk(): DiskFaults {
 
 const opening: ReadonlySet<FileOperation['kind']> = new Set(['open', 'replace'])
 
-/** Some disks report that they are full only when a file is synced. */
+/** Some disks do not report that they are full until a file is synced. */
 function isWriting(kind: FileOperation['kind'], path: string): boolean {
   return kind === 'write' || kind === 'replace' || kind === 'folder' || (kind === 'sync' && path.endsWith(LOG_SUFFIX))
 }
@@ -121,7 +121,7 @@ export class SimDisk {
     if (process.dead) await new Promise(() => {})
   }
 
-  /** Whether the disk has had a fault that allows the process to exit. */
+  /** Whether the disk has had a fault that justifies an exit of the process. */
   get hasFailed(): boolean {
     return this.failures + this.shortages > 0
   }
@@ -131,7 +131,7 @@ export class SimDisk {
     this.shortages = 0
   }
 
-  /** Runs before each file operation. It may delay the operation or make it fail. */
+  /** Runs before each file operation, and may delay the operation or make it fail. */
   before(process: SimProcess, { kind, path }: FileOperation): Promise<void> | undefined {
     const { full, noDescriptors, errors, slowMs, spareFails } = this.faults
     if (spareFails && path.startsWith(spareDir)) throw this.#failed('EIO', path)

@@ -48,9 +48,9 @@ export class SimNode implements ObservedNode {
   lostDir = false
   /** Whether the supervisor may restart the process. False while the machine has no power. */
   supervised = true
-  /** Edits the node's server.properties lines on each start. */
+  /** Called on each start to edit the lines of the node's server.properties. */
   editConfig = (lines: string[]): string[] => lines
-  /** The minimum and maximum offset that the node's wall clock has had, in whole milliseconds. */
+  /** The minimum and maximum clock skew that the node has had, in whole milliseconds. */
   readonly clockRange: { leastMs: number; mostMs: number }
 
   constructor(id: number, environment: NodeEnvironment, random: SeededRandom) {

@@ -11,7 +11,7 @@ export interface ClockError {
 
 export const perfectClock = (): ClockError => ({ rate: 1, wallOffsetMs: 0 })
 
-/** A process that runs in zero simulated time. A frozen process's events are held. A dead process never runs. */
+/** A process whose code takes no simulated time. If it is frozen, its events wait. If it is dead, they never run. */
 export class SimProcess implements Clock, Scheduler, EventOwner {
   readonly name: string
   readonly host: number

@@ -2,7 +2,7 @@ import { Violation } from '../types.ts'
 import { EventQueue, type SimEvent } from './event-queue.ts'
 import type { PlannedEvent, WorldTime } from './world-time.ts'
 
-/** If more than this many events run at one instant, the simulation is assumed to be in an infinite loop. */
+/** If more events than this run at one instant, the simulation is assumed to be in an infinite loop. */
 const EVENTS_PER_MOMENT_MAX = 20_000
 /** After this many events, control returns to Node so that it can report unhandled rejections. */
 const EVENTS_PER_BURST = 200

@@ -1,5 +1,5 @@
 // Calls every version of every advertised API against a fully populated cluster. If a field is set in one version, it
-// must be set in all versions that have it. No version may cause an error.
+// must be set in all versions that have the field. No version may cause an error.
 import { ErrorCode } from '@gregor/protocol'
 import { beforeAll, describe, expect, test } from '@jest/globals'
 import { apiSchemas } from '../../../../shared/protocol/src/generator/schemas.ts'

@@ -451,7 +451,7 @@ export const questions: Readonly<Record<string, Question>> = {
   },
   DescribeShareGroupOffsets: {
     ask: () => ({ groups: [{ groupId: 'workers', topics: null }] }),
-    // No leader has read the state.
+    // No leader has read the share state yet.
     empty: ['groups.topics.partitions.leaderEpoch']
   },
   AlterShareGroupOffsets: {

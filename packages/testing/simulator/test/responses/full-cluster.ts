@@ -48,7 +48,7 @@ interface Link {
 /** A partition with a non-zero index. */
 const partition = 1
 const startMsMax = 60_000
-/** The partition's first leader is the broker that dies, so the partition gets a second leader. */
+/** The broker that dies is the partition's first leader, so a second leader is elected. */
 const assignments = [
   [1, 2, 3],
   [3, 1, 2],
@@ -58,7 +58,10 @@ const firstRecordMs = 1_700_000_000_000
 /** A timestamp before the second leader's first record. */
 export const laterRecordMs = firstRecordMs + 1500
 
-/** A cluster of three brokers, one of them dead. It has topics, transactions in every state, and all group types. */
+/**
+ * A cluster of three brokers, one of which is dead. It has topics, transactions in every state, and groups of every
+ * type.
+ */
 export class FullCluster {
   readonly links = new Map<number, Link>()
   topicId: string = ZERO_TOPIC_ID
@@ -205,7 +208,7 @@ export class FullCluster {
     return producer
   }
 
-  /** A new transactional producer with an open transaction that includes a group's offsets. */
+  /** Creates a transactional producer with an open transaction that includes a group's offsets. */
   async offsetsTransaction(transactionalId: string, groupId: string): Promise<Producer> {
     const producer = await this.producer(transactionalId)
     await this.#until(`${transactionalId} may commit offsets`, async () => {

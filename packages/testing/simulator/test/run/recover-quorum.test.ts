@@ -51,7 +51,10 @@ async function createOn(stage: Stage, name: string, brokerIds: number[]): Promis
 
 const stateOf = (stage: Stage, topic: string) => stage.node(2).controller.image.topicByName(topic)!.partitions[0]!
 
-/** Node 1 dies. The other nodes then accept records, a topic and a partition that node 1 never learns about. */
+/**
+ * Node 1 dies. The other nodes then accept records and create a topic and a partition. Node 1 never learns about these
+ * changes.
+ */
 async function survivorBehind(): Promise<Stage> {
   const stage = await Stage.start({ 'min.insync.replicas': 2, 'auto.leader.rebalance.enable': 'false' }, 3)
   await createOn(stage, 'orders', [1, 2, 3])

@@ -4,8 +4,7 @@ import type { SimNode } from '../../src/world/sim-node.ts'
 import { Stage } from '../support/stage.ts'
 
 /**
- * The maximum extra time that a full restart may take compared with the first start. Both are timed until a record is
- * acknowledged.
+ * How much longer a full restart may take than the first start. Each measurement ends when a record is acknowledged.
  */
 const laterMsMax = 300
 

@@ -140,7 +140,7 @@ const intervals: Setting[] = [
 test.each(intervals)(
   'index.interval.bytes, log.index.interval.bytes: the index gets one entry per interval (%s: %s=%s)',
   async (...place) => {
-    // It takes only a few entries to fill this index and roll the segment.
+    // A few entries are enough to fill this index, which causes the segment to roll.
     const stage = await stageWith(place, { 'log.index.size.max.bytes': '60' })
     for (let record = 0; record < 9; record++) await stage.produce('t')
     expect(await stage.segmentCount('t')).toBeGreaterThan(1)

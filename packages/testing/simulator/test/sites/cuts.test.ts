@@ -26,7 +26,7 @@ describe('a broken link between leader and follower (the controller can reach bo
       cuts[kind]!(sites, [leader!], [follower!])
       await sites.stage.pass(cutMs)
       expect(writer.longestPauseMs(nowMs)).toBeLessThan(3_000)
-      // The follower left the ISR once and did not rejoin between the cuts.
+      // The follower left the ISR once and did not rejoin it between the network outages.
       expect(sites.partition).toMatchObject({ leader, partitionEpoch: partition.partitionEpoch + 1 })
       await sites.heal()
     }

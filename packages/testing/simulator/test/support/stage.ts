@@ -44,7 +44,7 @@ export class Stage {
     this.#client = new Client(this.cluster.clientWorld('client'), { name: 'client', topics: [] })
   }
 
-  /** A different `seed` produces different ids. `objects` are the initial contents of the bucket. */
+  /** Different values of `seed` produce different ids. `objects` are the initial contents of the bucket. */
   static async start(
     settings: Readonly<Record<string, string | number>> = {},
     nodeCount = 1,

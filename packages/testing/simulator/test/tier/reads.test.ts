@@ -101,7 +101,7 @@ describe('a fetch', () => {
     const stage = await startTiered()
     await stage.createTopic('t', { ...shortLocally, 'local.retention.ms': '3000', 'file.delete.delay.ms': '0' })
     await fill(stage, 't', [0, 0])
-    // Restart the node. Otherwise the process would use its memory to serve the records that it wrote.
+    // Restart the node. Otherwise the process would serve its own writes from memory.
     stage.cluster.node(1).kill()
     stage.cluster.node(1).boot()
     await stage.until(() => stage.cluster.isSettled())
@@ -204,7 +204,7 @@ test('a share group reads tiered records and copies one of them to the dead-lett
   }
   expect(taken).toEqual([0, 1, 2, 3, 4])
 
-  // Evict the record from the cache, and make the bucket unreachable at first.
+  // Evict the record from the cache, and make the bucket temporarily unreachable.
   await stage.configure('', { 'remote.log.index.file.cache.total.size.bytes': '1' })
   await fetch(stage, { t: 2 })
   stage.cluster.bucket.trouble.set('away', 1)

@@ -14,14 +14,14 @@ import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 import { Stage } from '../support/stage.ts'
 
 /**
- * All simulated nodes run the current version. Alternative feature definitions make them behave like the other
- * versions.
+ * All simulated nodes run the current version. To make a node behave like another version, the test gives it different
+ * feature definitions.
  */
 const versions = {
   current: { ...coordinatorVersion },
   // Kafka's placement, without a feature level in the metadata.
   kafka: { ...coordinatorVersion, firstLevel: 1 },
-  // Uses masked hashes. No broker advertises that it can relocate state.
+  // This version uses masked hashes. Its brokers do not advertise that they can relocate state.
   second: { ...coordinatorVersion, name: 'unknown.version' }
 }
 afterEach(() => {
@@ -31,8 +31,8 @@ afterEach(() => {
 
 const SEEDS = Number(process.env['RELOCATION_SEEDS'] ?? 1)
 /**
- * As with 50 partitions, the keys of most of these 6 partitions are swapped with those of another partition. Two
- * partitions keep their keys.
+ * As with 50 partitions, most of these 6 partitions swap their keys with another partition. Two partitions keep their
+ * keys.
  */
 const settings = {
   'offsets.topic.num.partitions': 6,

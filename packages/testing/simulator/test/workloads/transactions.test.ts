@@ -226,7 +226,7 @@ describe('the read_committed check (T6)', () => {
 })
 
 describe('the copy check (T8)', () => {
-  /** Creates one transaction per list. Each transaction copies the listed offsets from a three-record input. */
+  /** Creates one transaction per list. Each transaction copies the listed offsets from an input of three records. */
   const judge = (copies: readonly (readonly number[])[], committedOffset: number): void => {
     const scenario = new Scenario()
     const transaction = scenario.begin()

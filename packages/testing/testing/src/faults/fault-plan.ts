@@ -7,7 +7,7 @@ const apiNames = API_KEYS.map(({ name }) => name)
 const errorNames = Object.keys(ErrorCode).filter((name) => name !== 'NONE')
 
 export class FaultPlan {
-  /** Faults in the order in which they trigger. Brokers consult this list on every request. */
+  /** The faults, in the order in which they are triggered. Brokers consult this list on every request. */
   readonly faults: PlannedFault[] = []
   readonly #brokerCount: number
 

@@ -14,15 +14,13 @@ export interface FaultScope {
   readonly times?: number
 }
 
-/** An injected fault. */
 export interface Fault {
-  /** A human-readable description of the fault. */
   readonly description: string
   /** The number of requests that the fault has affected so far. */
   readonly struck: number
   /** The number of further requests that the fault will affect. */
   readonly left: number
-  /** Stops the fault from affecting further requests. */
+  /** Cancels the fault, so that it affects no further requests. */
   cancel(): void
 }
 

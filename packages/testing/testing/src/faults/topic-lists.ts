@@ -23,7 +23,7 @@ export const inRequests: Partial<Record<ApiName, TopicList>> = {
   DescribeProducers: { topics: 'topics', partitions: 'partitionIndexes' }
 }
 
-/** These requests may cover topics without naming them, such as all topics or those in a fetch session. */
+/** These requests may apply to topics without naming them, for example to all topics or those in a fetch session. */
 export const inResponses: Partial<Record<ApiName, TopicList>> = {
   Fetch: { topics: 'responses', partitions: 'partitions' },
   Metadata: { topics: 'topics' }

@@ -22,7 +22,7 @@ export interface DrainOptions {
 
 const POLL_INTERVAL_MS = 2000
 const SAMPLES_MAX = 30
-/** Asks less often why replicas are stuck, because each request makes the controller compute a plan. */
+/** The command asks less often why replicas are stuck, because each request makes the controller compute a plan. */
 const REASONS_INTERVAL_MS = 30_000
 /** If all remaining replicas are stuck for this long, an operator has to intervene. */
 const STUCK_TIMEOUT_MS = 30_000

@@ -15,7 +15,7 @@ import { startOffsets } from './start-offsets.ts'
 import { ConsumeProgress } from './consume-progress.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
 
-/** If no records arrive, this is the longest that a pending commit is delayed. */
+/** The maximum delay of a pending commit if no records arrive. */
 const POLL_MS = 200
 
 export interface ConsumeOptions extends Omit<PrintOptions, 'terminal'> {
@@ -38,7 +38,7 @@ export async function consume(session: TerminalSession, topic: string, options: 
   const start = await startOffsets(session, partitions, from, isolation)
   const ends = options.follow === true ? undefined : await endOffsets(session.cluster, partitions, isolation)
   const endOffsetOf = new Map(ends?.map((end) => [partitionText(end), end.offset]))
-  // Partitions that are added later are read only if the command is following the topic.
+  // The command reads newly added partitions only if it is following the topic.
   const endOf = (place: TopicPartition): number =>
     ends === undefined ? Infinity : (endOffsetOf.get(partitionText(place)) ?? 0)
   // With --count, prefetched records may never be needed.

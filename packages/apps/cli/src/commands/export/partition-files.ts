@@ -11,7 +11,7 @@ const OVERHEAD_BYTES = 200
 export interface Destination {
   readonly fileSystem: FileSystem
   readonly folder: string
-  /** Only one row group is in memory at a time. Files are closed between row groups, once they reach `fileBytes`. */
+  /** Only one row group is in memory at a time. A file that reaches `fileBytes` is closed after that row group. */
   readonly limits?: { readonly rowGroupBytes: number; readonly fileBytes: number }
 }
 

@@ -51,7 +51,7 @@ export async function mirrorProgress(sides: Sides, inventory: Inventory): Promis
   const { kafka, gregor } = sides
   const { copies } = inventory
   const originals = inventory.topics.flatMap(({ name, partitions }) => partitionsOf(name, partitions))
-  // Read the positions before the end offsets. A record that arrives in between then counts as not copied.
+  // Read the positions before reading the end offsets. A record that arrives in between then counts as not copied.
   const positions = await mirrorPositions(gregor, copies.get(positionsTopic) ?? 0)
   const starts = await offsetMap(kafka, originals, 'earliest')
   const ends = await offsetMap(kafka, originals, 'latest')
@@ -61,7 +61,7 @@ export async function mirrorProgress(sides: Sides, inventory: Inventory): Promis
     for (const partition of partitionsOf(name, partitions)) {
       const key = partitionText(partition)
       const [start, end, position] = [starts.get(key)!, ends.get(key)!, positions.get(key) ?? 0]
-      // A position past the end belongs to a deleted topic with the same name.
+      // If the position is past the end offset, it belongs to a deleted topic that had the same name.
       const offset = position > end ? start : Math.max(start, position)
       if (offset < end && !(await isNothingLeft(kafka, { ...partition, offset }, end))) behind += end - offset
     }

@@ -53,7 +53,7 @@ export class RedriveProgress {
     for (const end of ends) this.#checkpoints.set(partitionText(end), end)
   }
 
-  /** Removes the checkpoints. Call this once every sent job is marked as redriven, including jobs from earlier runs. */
+  /** Removes the checkpoints. Call this once all jobs that this run or earlier runs sent are marked as redriven. */
   async finish(): Promise<void> {
     const cleared = Array.from(this.#checkpoints.values(), (at) => ({ ...at, offset: NO_OFFSET }))
     if (cleared.length > 0) await this.#deadLetters.save(cleared)

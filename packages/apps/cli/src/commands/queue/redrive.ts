@@ -33,7 +33,7 @@ export interface RedriveOptions {
   readonly execute?: boolean
 }
 
-/** A dead letter and, if it is skipped, the reason. `sentBefore` means that an interrupted run already sent it. */
+/** A dead letter and the reason for skipping it, if any. `sentBefore` means that an interrupted run has sent it. */
 interface Planned {
   readonly letter: DeadLetter
   /** Undefined if the dead letter contains no copy of the job and the original record has been deleted. */
@@ -110,8 +110,8 @@ class Redrive {
       if (this.totals.shown.length === 0) await this.#deadLetters.checkMarking()
       await this.#send(chunk)
       add(this.totals, chunk)
-      // If the dead letter of a rejected job cannot be requeued, stop marking dead letters. Otherwise that dead letter
-      // would be skipped. From then on, only the checkpoints show what was sent.
+      // If the dead letter of a rejected job cannot be requeued, stop marking dead letters as resent. Otherwise that
+      // dead letter would be skipped. From then on, only the checkpoints show what was sent.
       isMarking &&= await this.#requeueRejected(chunk)
       if (isMarking) await this.#deadLetters.markRedriven(chunk.map(({ letter }) => letter))
     }
@@ -120,7 +120,7 @@ class Redrive {
   }
 
   async *#plan(jobsMax: number): AsyncGenerator<Planned> {
-    // A broker that fails while writing a dead letter may write it twice.
+    // If a broker fails while writing a dead letter, the dead letter may be written twice.
     const seen = new Set<string>()
     for await (const letter of this.#deadLetters.letters({ withRedriven: false })) {
       const job = jobOf(letter, await this.#sources.at(letter.source))

@@ -94,7 +94,7 @@ export class Worker {
         continue
       }
       const deliveries = await take({ recordsMax, waitMs: Math.min(IDLE_CHECK_MS, untilIdle), signal })
-      // Run the jobs even after a stop signal, because acquiring them has already used a delivery attempt.
+      // Run the jobs even after a stop signal, because acquiring them has already used up a delivery attempt.
       for (const delivery of deliveries) this.#start(delivery)
       if (this.#running.size === 0 && (await this.#isFinished())) return
     }

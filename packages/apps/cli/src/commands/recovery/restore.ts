@@ -7,7 +7,7 @@ import type { Report } from '../../report.ts'
 
 type RestoreOptions = Omit<InputOf<typeof restoreCluster>, 'topics'>
 
-/** Print a notice after this delay. */
+/** A notice is printed after this delay. */
 const NOTICE_AFTER_MS = 3000
 
 export async function restore(session: Session, topics: readonly string[], options: RestoreOptions): Promise<Report> {

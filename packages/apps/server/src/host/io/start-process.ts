@@ -10,7 +10,7 @@ export interface HostProcess extends BrokerProcess {
   readonly ready: Promise<void>
   /** Forwards a request to the broker's admin server. Resolves with undefined if the process has exited. */
   ask(url: string): Promise<AdminResponse | undefined>
-  /** Hands over an HTTP connection whose `first` bytes were already read. Returns false if the broker is not ready. */
+  /** Hands over an HTTP connection. `first` holds the bytes already read. Returns false if the broker is not ready. */
   handOver(socket: Socket, first: Buffer): boolean
 }
 

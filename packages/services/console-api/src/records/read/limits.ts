@@ -10,18 +10,18 @@ interface ThrottlePolicy {
 
 /** The burst allowance is large enough to load one page without throttling. */
 const alone: ThrottlePolicy = { share: 1 / 5, burstMs: 150, sliceBytes: SLICE_BYTES }
-/** While producers are active, slices must be read rarely enough that the p99 produce latency is not affected. */
+/** While producers are active, slices are read less often, so that the p99 produce latency is not affected. */
 const withProducers: ThrottlePolicy = { ...alone, share: 1 / 30 }
-/** A search runs for a long time, so it may not burst. It uses small slices, which barely affect latency. */
+/** A search runs for a long time, so bursts are not allowed. It uses short time slices, which barely affect latency. */
 const searchWithProducers: ThrottlePolicy = { ...withProducers, burstMs: 0, sliceBytes: SLICE_BYTES / 4 }
-/** If reading a slice takes longer than this, the time is assumed to be spent on waiting rather than on work. */
+/** If reading a slice takes longer than this, the time is assumed to have been spent waiting rather than working. */
 const SLICE_MS_MAX = 50
 
 export interface Worked {
   readonly startMs: number
   readonly endMs: number
   readonly recordsIn: number
-  /** True if the reader has a filter. A reader without one stops after one page. */
+  /** True if the reader has a filter. A reader without a filter stops after one page. */
   readonly isSearch: boolean
 }
 

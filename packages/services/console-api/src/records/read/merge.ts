@@ -53,7 +53,7 @@ export class Merge {
     return this.#reachedMs
   }
 
-  /** The spans that have not been returned yet, including the held-back rows. */
+  /** The offset ranges that have not been returned yet, including those of the rows that are being held back. */
   get rest(): Span[] {
     return Array.from(this.#lanes.values(), ({ unread, waiting: [next] }) => {
       if (next === undefined) return unread
@@ -83,7 +83,7 @@ export class Merge {
     return this.#take(hasMore)
   }
 
-  /** Returns the held-back rows when a scan stops early. */
+  /** Returns the rows that were held back. Call this when a scan stops early. */
   flush(): RecordRow[] {
     return this.#take(({ waiting }) => waiting.length > 0)
   }

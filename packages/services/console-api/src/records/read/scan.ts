@@ -7,9 +7,9 @@ import { offsetsIn, rangeText, type Span } from './range.ts'
 export interface ScanPlan {
   readonly range: readonly Span[]
   readonly order: ScanOrder
-  /** The "Show" limit, which counts rows after filtering. */
+  /** The limit from the "Show" field. It applies to the rows that pass the filter. */
   readonly rowsMax: number
-  /** The "Look through" limit, which counts bytes before filtering. */
+  /** The limit from the "Look through" field. It applies to the bytes that are read, before filtering. */
   readonly bytesMax: number
 }
 

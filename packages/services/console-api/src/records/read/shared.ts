@@ -7,7 +7,7 @@ export class Shared {
   readonly worker = new RecordProcess()
   readonly throttle = new Throttle()
   readonly slots = new ScanSlots()
-  /** Limits the slices in memory per principal, so that a user who is throttled by a quota does not block others. */
+  /** Limits the slices that each principal holds in memory, so that a user at a quota limit cannot block others. */
   readonly slices = new KeyedSemaphore<string>(4)
 }
 

@@ -25,7 +25,7 @@ export interface Slice {
 }
 
 const FIRST_STEP = 64
-/** When reading backwards, aim to fill only this fraction of a fetch, because record sizes vary. */
+/** When reading backwards, the reader aims to fill only this fraction of a fetch, because record sizes vary. */
 const FILL = 0.8
 const GROWTH_MAX = 8
 
@@ -47,7 +47,7 @@ export class Slicer {
     return sliceOf(fetched, { ...span, to: Math.min(span.to, fetched.nextOffset) })
   }
 
-  /** Logs can only be read forwards, so this steps back by an estimate, and shortens the step if it overshoots. */
+  /** Logs can only be read forwards, so step back by an estimated distance. If the step is too long, shorten it. */
   async #last(span: Span, bytesMax: number): Promise<Slice> {
     const { partition, to } = span
     for (let step = (this.#stepsPerByte.get(partition) ?? FIRST_STEP / bytesMax) * bytesMax; ;) {

@@ -5,7 +5,7 @@ import { Scan, type Sift } from './scan.ts'
 const ROWS_MAX = 50
 const BYTES_MAX = 4 << 20
 
-/** Follows the end of partitions. During a burst, returns only the newest records and the range that was skipped. */
+/** Follows the ends of partitions. During a write burst, it returns only the newest records and the skipped range. */
 export class Tail {
   readonly #positions: Map<number, number>
   readonly #sift: Sift

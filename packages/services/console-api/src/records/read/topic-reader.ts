@@ -23,7 +23,7 @@ const SCHEMAS_MAX = 500
 const BATCH_BYTES_MAX = 128 << 20
 const unthrottled: Pacing = { delayMs: 0, sliceBytes: SLICE_BYTES }
 
-/** Reads a topic for one request. It fetches slices, has the worker decode them, and pauses between slices. */
+/** Reads a topic for one request. It fetches slices, sends them to the worker for decoding, and pauses in between. */
 export class TopicReader {
   readonly #request: HttpRequest
   readonly #topic: string

@@ -11,7 +11,7 @@ export type Side = 'key' | 'value'
 export interface Decoded extends Pick<Datum, 'schemaId' | 'note'> {
   readonly format: Exclude<DatumFormat, 'JSON'>
   readonly data: Buffer
-  /** Empty for hex. Hex text is generated on demand, and only as much as is needed. */
+  /** Empty for the hex format. Hex text is generated on demand, and only for the part that is needed. */
   readonly text: string
   readonly message?: string | undefined
   /** The base64 payload. Set only if `text` would encode to different bytes. */
@@ -67,7 +67,7 @@ export function datumOf(decoded: Decoded, lengthMax: number, { indent = false } 
 /** Truncates without splitting a surrogate pair. */
 export const cut = (text: string, lengthMax: number): string => text.slice(0, lengthMax).replace(/[\ud800-\udbff]$/, '')
 
-/** Longer text is classified as JSON by its brackets alone, because parsing it would use too much memory. */
+/** For longer text, only the brackets determine whether it is JSON, because parsing would use too much memory. */
 const PARSED_LENGTH_MAX = 1 << 20
 
 function isJson(text: string): boolean {

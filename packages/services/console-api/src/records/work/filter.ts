@@ -79,7 +79,7 @@ function fieldTest(path: string, value: string): Test {
   return {
     header: (key, datum) => key === path && isText(datum, wanted),
     datum({ text }) {
-      // Most records can be ruled out without parsing. If there is a backslash, an escape could hide the value.
+      // Most records can be ruled out without parsing, unless they contain an escape that could hide the value.
       if (isScalar && !text.includes(wanted) && !text.includes('\\')) return false
       const parsed = parseJson(text)
       return parsed.ok && hasField(parsed.value, names.split('.'), fits)

@@ -37,7 +37,7 @@ function draftOf(record: KafkaRecord, decode: Decode): RecordDraft | null {
   if (record.headers.length > HEADERS_MAX || recordBytes(record) > VALUE_LENGTH) return null
   const sides = { key: datumDraft(decode(record, 'key')), value: datumDraft(decode(record, 'value')) }
   if (sides.key.text.length + sides.value.text.length > VALUE_LENGTH) return null
-  // The form writes the schema id as a prefix. If the schema header were kept, consumers would read the prefix as data.
+  // The form adds the schema id as a prefix. If the schema header stayed too, consumers would read the prefix as data.
   const replaced: string[] = (['key', 'value'] as const)
     .filter((side) => sides[side].encoding === 'schema')
     .map((side) => schemaHeaders[side])

@@ -9,11 +9,11 @@ import type { Matches } from './filter.ts'
 /** A row shows at most ROW_LENGTH characters of its key and value combined. */
 const KEY_LENGTH = 80
 const ROW_LENGTH = 300
-/** Processing stops after the current batch once the decompressed size of a slice exceeds this many bytes. */
+/** If the decompressed size of a slice exceeds this many bytes, processing stops after the current batch. */
 const openedBytesMax = 8 * SLICE_BYTES
-/** Records are buffered so that their order can be reversed. This limits the number buffered from one batch. */
+/** The maximum number of records to buffer from one batch. They are buffered so that their order can be reversed. */
 const HELD_MAX = 50_000
-/** The header limit for one record. A header takes two bytes in the log, but about a hundred in memory. */
+/** The maximum number of headers per record. A header takes two bytes in the log, but about a hundred in memory. */
 const HEADERS_MAX = 10_000
 
 export interface SiftOptions {

@@ -34,7 +34,7 @@ export interface Task {
 
 export interface Done {
   readonly result: Result<JobResults[Job['kind']], string>
-  /** Schemas that the worker lacks. With them, it could produce a better result. */
+  /** The schemas that the worker does not have, but needs in order to produce a better result. */
   readonly wanted: readonly SchemaTag[]
 }
 
@@ -70,8 +70,8 @@ function runJob(task: Task, schemas: SchemaDecoder): Done['result'] {
 }
 
 /**
- * Returns a decoder whose output encodes back to the same bytes. The normal decoder does not guarantee that: forced
- * text decoding is lossy, and an unwrapped union may match a different branch.
+ * Returns a decoder whose output can be encoded back into the same bytes. The normal decoder does not guarantee this,
+ * because decoding arbitrary bytes as text is lossy, and an unwrapped union may match a different branch.
  */
 function exactDecoder({ key, value }: Task['readAs'], schemas: SchemaDecoder): Decode {
   const exact = (readAs: ReadAs): ReadAs => (readAs === 'text' ? 'auto' : readAs)

@@ -36,7 +36,7 @@ export async function givePassword(name: string, { replace = false } = {}): Prom
   // Lets the calling dialog close and restore the focus first.
   after(0, () => {
     render(<PasswordOnce {...response} onClose={close} />, place)
-    // A second press of Enter then copies the password instead of closing the dialog.
+    // If the user presses Enter again, the password is then copied and the dialog stays open.
     place.querySelector<HTMLElement>('.command button')?.focus()
   })
 }

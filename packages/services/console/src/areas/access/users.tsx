@@ -87,7 +87,7 @@ function Permissions({ access, name }: { readonly access: AccessResponse; readon
 
 interface DeletedUser {
   readonly name: string
-  /** The ACLs to offer for deletion. Empty if users delete themselves, because a deleted user cannot delete ACLs. */
+  /** The ACLs that the dialog offers to delete. Empty if users delete themselves: a deleted user cannot delete ACLs. */
   readonly acls: readonly AclEntry[]
 }
 
@@ -114,7 +114,7 @@ function DeleteUser({ name, acls }: DeletedUser) {
   )
 }
 
-/** Deletes the user before the ACLs, and an undo restores the ACLs first. This way, Deny rules always apply. */
+/** Deletes the user before deleting the ACLs. An undo restores the ACLs first. This way, Deny rules always apply. */
 async function deleteUser({ name, acls }: DeletedUser): Promise<void> {
   async function undo(): Promise<void> {
     await addAcls(acls)

@@ -99,7 +99,7 @@ export function PartitionStory(props: PartitionDeliveries & { readonly label?: s
   )
 }
 
-/** The broker writes times in UTC. This shows them in the console's time zone, with one-second precision. */
+/** Shows the times in a text in the console's time zone, with one-second precision. The broker writes them in UTC. */
 function WithTimes({ text }: { readonly text: string }) {
   const local = (iso: string): string => timeText(Date.parse(iso)).replace(/\.\d+$/, '')
   return <Sentence value={text.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, local)} />

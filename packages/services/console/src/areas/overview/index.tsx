@@ -48,7 +48,7 @@ function Overview() {
   )
 }
 
-/** The verdict is green only if every check completed and the result is fresh. */
+/** The status is green only if every check completed and the result is recent. */
 function verdictOf({ problems, checks }: OverviewResponse, isStale: boolean): [Tone, string] {
   if (problems.length > 0) {
     const tone = problems.some(({ severity }) => severity === 'critical') ? 'bad' : 'warn'

@@ -6,7 +6,7 @@ declare const RUNBOOKS: readonly [name: string, markdown: string][]
 
 const runbooks = new Map(RUNBOOKS)
 
-/** Markdown libraries produce HTML, which the content security policy rejects. Runbooks use only this subset. */
+/** Renders the Markdown subset that runbooks use. A library would produce HTML, which the CSP rejects. */
 export function Runbook({ name }: { readonly name: string }) {
   const text = runbooks.get(name)
   if (text === undefined) return <p>There is no such runbook.</p>

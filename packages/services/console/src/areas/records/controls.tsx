@@ -32,7 +32,7 @@ function useDraft(text: string, kind = ''): Signal<string> {
   return draft
 }
 
-/** A dropdown choice takes effect immediately. Typed text takes effect on Enter. */
+/** A selection in a dropdown takes effect immediately. Typed text takes effect when the user presses Enter. */
 export function Controls({ topic, view }: { readonly topic: TopicSummary; readonly view: View }) {
   const { from } = view
   const search = useDraft(view.search)

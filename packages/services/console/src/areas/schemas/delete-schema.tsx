@@ -8,7 +8,7 @@ interface DeleteSchemaProps {
   readonly version?: number
   /** A permanent deletion is possible only after a soft deletion. */
   readonly permanent: boolean
-  /** True if no other version remains. */
+  /** True if the subject has no other version left. */
   readonly isAll: boolean
 }
 

@@ -8,9 +8,9 @@ import { eventually } from './eventually.ts'
 const REMOVED_FILES_MAX = 16
 
 /**
- * L1: after healing, all brokers are unfenced and have the same metadata. Every partition has a leader and a full ISR.
- * P17: no reassignment is still running, and former replicas have deleted their logs. L2: nothing has leaked. No file
- * is open twice or left open needlessly, and no bytes are waiting to be written.
+ * L1: after all faults have ended, all brokers are unfenced and have the same metadata. Every partition has a leader
+ * and a full ISR. P17: no reassignment is still running, and former replicas have deleted their logs. L2: nothing has
+ * leaked. No file is open twice or left open needlessly, and no bytes are waiting to be written.
  */
 export class AllHealed implements Checker {
   readonly #cluster: ObservedCluster

@@ -23,7 +23,7 @@ interface ReadLog {
   readonly records: Buffer
 }
 
-/** P10: after healing, all replicas of a partition are byte-for-byte identical over the range that they all have. */
+/** P10: after all faults have ended, a partition's replicas have identical bytes in their common offset range. */
 export class EqualLogs implements Checker {
   readonly #cluster: ObservedCluster
 

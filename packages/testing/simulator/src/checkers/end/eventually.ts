@@ -1,6 +1,6 @@
 import { type ObservedCluster, Violation } from '../../types.ts'
 
-/** The cluster may need time to settle after healing, for example to rebalance after a member has left. */
+/** After the faults end, the cluster may need time to settle, for example to rebalance after a member has left. */
 const POLL_INTERVAL_MS = 250
 const POLLS_MAX = 40
 

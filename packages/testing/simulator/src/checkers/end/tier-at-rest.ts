@@ -8,7 +8,7 @@ import { eventually } from './eventually.ts'
 /** A re-elected leader may learn its new epoch up to this long after the first node has learned it. */
 const HANDOVER_MS = 500
 
-/** O4: after healing, the bucket has every closed segment from the log start onward. O5: it has no older segment. */
+/** O4: after the faults end, the bucket has every closed segment from the log start onward. O5: it has no older one. */
 export class TierAtRest implements Checker {
   readonly #cluster: ObservedCluster
   /** Maps the key of each existing object to the upload that created it. */
@@ -60,7 +60,7 @@ export class TierAtRest implements Checker {
       throw new Violation('O5', `${name} starts at ${log.logStartOffset}, but the bucket still has ${left.key}`)
   }
 
-  /** A leader finds unknown objects only by listing the bucket after 15 minutes. No run lasts that long. */
+  /** A leader finds unknown objects only when it lists the bucket, after 15 minutes. No run lasts that long. */
   #isKnown(objectKey: string, partitionKey: string, leaderId: number): boolean {
     const { nodeId, sentMs, arrivedMs, isLate } = this.#arrivals.get(objectKey)!
     const sinceMs = this.#leaderships.get(partitionKey)?.sinceMs ?? 0

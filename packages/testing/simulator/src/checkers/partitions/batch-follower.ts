@@ -17,8 +17,8 @@ import type { Batch, HostedLog, LogPosition } from './history.ts'
 import type { PartitionRule } from './rule.ts'
 
 /**
- * Tracks every replica's batches for the BatchIdentity rules, as they are appended, truncated and committed. Compacted
- * topics are excluded, because a follower may receive different batches than the leader originally had.
+ * Tracks batches as each replica appends, truncates and commits them, in order to check the BatchIdentity rules.
+ * Compacted topics are excluded, because a follower may receive different batches than the leader originally had.
  */
 export class BatchFollower implements PartitionRule {
   readonly #identity: BatchIdentity
@@ -30,7 +30,7 @@ export class BatchFollower implements PartitionRule {
   opened(hosted: HostedLog): void {
     const { copy, log } = hosted
     if (isCompacted(log.config)) copy.batches = undefined
-    // Data loss in a crash does not count as a truncation. Other rules check which data may be lost in a crash.
+    // Data that is lost in a crash does not count as truncated. Other rules check which data a crash may destroy.
     cut(hosted)
     if (endOf(hosted) !== hosted.logEnd) copy.batches = undefined
     this.#commit(hosted, 0)

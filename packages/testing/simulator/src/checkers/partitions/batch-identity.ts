@@ -9,8 +9,8 @@ interface Known extends Batch {
 }
 
 /**
- * Tracks which batches exist and which are committed. P10: an offset and leader epoch identify the same batch on all
- * nodes, forever. P11: a committed batch is never truncated. P13: the batch committed at an offset never changes.
+ * Tracks which batches exist and which are committed. P10: an offset and a leader epoch always identify the same batch
+ * on all nodes. P11: a committed batch is never truncated. P13: the committed batch at an offset never changes.
  */
 export class BatchIdentity {
   readonly #known = new WeakMap<PartitionHistory, Map<number, Known>>()
@@ -31,7 +31,7 @@ export class BatchIdentity {
     const { history } = hosted
     if (!history.strict || batch.baseOffset < history.logStart) return
     if (history.committed.get(batch.baseOffset) !== batch.epoch) return
-    // A follower restarts its log at the end of the tiered data if it needs records that are no longer on its leader.
+    // If a follower needs records that are no longer on its leader, it restarts its log after the tiered data.
     const mayLead = [...history.state.isr, ...history.state.elr].some((broker) => broker === hosted.node.id)
     if (history.uploaded.has(batch.baseOffset) && hosted.logEnd === hosted.logStart && !mayLead) return
     const gone = `the batch at ${batch.baseOffset} of epoch ${batch.epoch}, which is committed`

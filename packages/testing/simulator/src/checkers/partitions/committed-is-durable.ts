@@ -33,7 +33,7 @@ export class CommittedIsDurable implements PartitionRule {
       throw new Violation('P5', `${whereOf(hosted)}: the high watermark moved to ${highWatermark} ${members}`)
     }
     if (!history.strict) return
-    // A leader keeps relying on a removed replica's flushed data until the leader learns of the removal.
+    // A leader keeps relying on the data that a removed replica has flushed, until the leader learns of the removal.
     const isStale = leaderEpoch < history.state.leaderEpoch
     const mayBeGone = (member: number): boolean => isStale && mayHaveBeenRecreated(this.#cluster.node(member), history)
     const holders = led.maximalIsr.filter((member) => !mayBeGone(member))

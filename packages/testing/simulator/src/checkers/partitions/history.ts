@@ -13,7 +13,7 @@ export interface Batch {
   readonly transaction?: { readonly producerId: number; readonly ends: boolean } | undefined
 }
 
-/** What is known about one node's replica on one disk. It survives process restarts. */
+/** The known state of one node's replica on one disk. This state survives process restarts. */
 export interface Copy {
   /** Identifies the disk by the number of times that the node's disk had been wiped before. */
   readonly wipes: number
@@ -54,7 +54,7 @@ export interface PartitionHistory {
   readonly uploaded: Map<number, Batch>
   /** Nodes that were once removed from the replica set. If such a node is added again, its log starts empty. */
   readonly left: Set<number>
-  /** True if the topic never allowed unclean elections or acks before a flush, so committed records must survive. */
+  /** True if committed records must survive, because the topic never allowed unclean elections or unflushed acks. */
   strict: boolean
 }
 
@@ -74,7 +74,7 @@ export interface HostedLog {
   leaderEpoch: number
   /** The log end offset at the start of the leader epoch. */
   epochStart: number
-  /** Whether the replica is leader and has established its high watermark. */
+  /** Whether the replica is the leader and has established its high watermark. */
   serves: boolean
   /** True if the node's metadata changed during this event. The leader may then have acted on an older view. */
   learned: boolean
@@ -93,7 +93,7 @@ export function mayHaveBeenRecreated(
   return (damaged || lostDir || left.has(id)) && ![...state.isr, ...state.elr].some((broker) => broker === id)
 }
 
-/** Returns the exposure with the highest end offset among the leaders before `leaderEpoch`. */
+/** Considers the leaders before `leaderEpoch`, and returns the entry of the one that exposed the highest end offset. */
 export function exposedBefore({ exposures }: PartitionHistory, leaderEpoch: number): Exposure | undefined {
   let most: Exposure | undefined
   for (const exposure of exposures.values()) {

@@ -9,7 +9,7 @@ export interface PartitionRule {
   moved?(hosted: HostedLog, before: LogPosition): void
   /** Called when the node becomes leader, in `hosted.leaderEpoch`. */
   leads?(hosted: HostedLog): void
-  /** Called the first time that a new state of the partition appears in the metadata log. */
+  /** Called when a new state of the partition first appears in the metadata log. */
   changed?(history: PartitionHistory): void
   stored?(history: PartitionHistory, object: TierObject, records: Buffer): void
   deleted?(history: PartitionHistory, object: TierObject): void

@@ -4,7 +4,7 @@ import type { Member, QuorumRule } from './rule.ts'
 
 /**
  * R7: an entry that a member has acknowledged is on that member's disk. A leader advances the commit index only to an
- * entry from its own term that is on a majority of disks (Raft §5.4.2).
+ * entry from its own term, and only if that entry is on a majority of disks (Raft §5.4.2).
  *
  * An acknowledgement may carry an older term than the one on disk. The entry may then have been overwritten by a later
  * leader's entry in the same disk write. This is equivalent to sending the acknowledgement earlier, because the member
@@ -39,7 +39,7 @@ export class CommitOnMajority implements QuorumRule {
     if (led && sameMembers(now.confState, before.confState)) this.#checkCommit(member, now)
   }
 
-  /** A leader announces a commit before the checker can observe the commit, so the entry's term is checked here. */
+  /** A leader announces a commit before the checker can observe that commit, so the entry's term is checked here. */
   #checkAnnounced({ node, log }: Member, { commit, term }: { readonly commit: number; readonly term: number }): void {
     const isNew = commit > Math.max(this.#reported, this.#committed)
     this.#reported = Math.max(this.#reported, commit)
@@ -63,7 +63,7 @@ export class CommitOnMajority implements QuorumRule {
     }
   }
 
-  /** A voter that has lost its disk may have acknowledged the entry before it lost the disk. */
+  /** A voter may have acknowledged the entry and then lost its disk. */
   #holds(voter: number, index: number, term: number): boolean {
     const member = this.#members.get(voter)
     return member !== undefined && (member.wipes > 0 || member.log.term(index) === term)

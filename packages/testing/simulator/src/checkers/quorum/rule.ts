@@ -8,7 +8,7 @@ export interface Member {
   readonly node: ObservedNode
   /** The log on the member's disk. It is replaced after a wipe. */
   readonly log: StoredLog
-  /** Identifies the log by the number of logs that the node has lost before, with or without losing its disk. */
+  /** Identifies the log by counting the logs that the node has lost, whether or not it also lost its disk. */
   readonly wipes: number
   readonly incarnation: number
   /** The status when this process was last observed, or undefined if it has not been observed yet. */

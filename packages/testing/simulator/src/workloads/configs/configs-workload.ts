@@ -3,7 +3,7 @@ import type { Workload, WorkloadShape } from '../../types.ts'
 import type { WorldOf } from '../world-of.ts'
 import { ConfigWriter } from './config-writer.ts'
 
-/** Topic configs for which any value is harmless during a run. Each writer uses one of them. */
+/** Topic configs that can have any value without affecting a run. Each writer uses one of them. */
 const keys = ['delete.retention.ms', 'min.compaction.lag.ms', 'file.delete.delay.ms', 'segment.jitter.ms']
 
 /** Creates writers that keep the metadata log busy. Each writer tracks which values are valid at the end of the run. */

@@ -36,7 +36,7 @@ export class ConsumerGroupHistory {
     return this.#commits.get(partition)!
   }
 
-  /** C1: a joining member's epoch is at least the highest epoch seen before its request, and higher if it is new. */
+  /** C1: a joining member's epoch is at least the highest one seen before its request. A new member's is higher. */
   joined(who: string, options: { readonly epoch: number; readonly before: number; readonly isNew: boolean }): void {
     const { epoch, before, isNew } = options
     if (epoch > before || (epoch === before && !isNew)) return this.hasEpoch(epoch)

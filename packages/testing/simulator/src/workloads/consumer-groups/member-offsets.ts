@@ -70,7 +70,7 @@ export async function commitAs(
   return errorCode
 }
 
-/** Fetches and verifies a committed offset, by default as a non-member. `isFinal` is set after healing. */
+/** Fetches and verifies a committed offset, by default as a non-member. `isFinal` is set after the faults end. */
 export async function readAs(
   { process, coordinator, history }: OffsetsContext,
   options: { readonly identity?: MemberIdentity; readonly partition: string; readonly isFinal?: boolean }

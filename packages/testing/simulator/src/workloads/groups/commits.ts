@@ -18,8 +18,8 @@ export interface CommitSnapshot {
 }
 
 /**
- * One group's commits for one partition. Each commit has a unique offset. Commits take effect in generation order, and
- * in send order within a generation. A commit that got no response may still take effect until its generation ends.
+ * One group's commits for one partition. Each commit has a unique offset. Commits take effect in order of generation,
+ * and then in order of sending. A commit that got no response may still take effect until its generation ends.
  */
 export class Commits {
   readonly #name: string
@@ -51,19 +51,19 @@ export class Commits {
 
   /**
    * Checks an offset that the coordinator returned (-1 means none), and returns whether it was stale. A deposed
-   * coordinator may return a stale offset, but never one older than its own last acknowledged commit. Once an offset
-   * has been read, it counts as acknowledged, because clients must never see a commit that can still be lost.
+   * coordinator may return a stale offset, but never one that is older than the last commit that it acknowledged. Once
+   * an offset has been read, it counts as acknowledged, because clients must never see a commit that can still be lost.
    */
   read(snapshot: CommitSnapshot, offset: number): 'current' | 'stale' {
     if (!this.#mayBe(offset, snapshot.there)) throw this.#regress(offset, snapshot.there)
     if (!this.#mayBe(offset, snapshot.anywhere)) return 'stale'
     const attempt = this.#attempts[offset - 1]
-    // A delayed commit can overwrite a newer one. Reading that commit must not rewind the acknowledged position.
+    // A delayed commit can overwrite a newer one. If it is read back, the acknowledged position must not decrease.
     if (attempt !== undefined && !this.#isBeforeLast(attempt)) this.acknowledged(attempt, snapshot.nodeId)
     return 'current'
   }
 
-  /** Checks the offset that is read after the cluster has healed. */
+  /** Checks the offset that is read after the cluster has recovered from all faults. */
   readFinally(offset: number): void {
     if (!this.#mayBe(offset, this.#last)) throw this.#regress(offset, this.#last)
   }

@@ -34,7 +34,7 @@ export class GroupMember {
   readonly #client: GroupClient
   readonly #joinVersion: number
   #memberId = ''
-  /** The member id of this static member's previous process. It is set once the current process has taken over. */
+  /** The member id of this static member's previous process. Set once the current process has replaced that process. */
   #zombieId = ''
   #generation = -1
   #owned: readonly string[] = []

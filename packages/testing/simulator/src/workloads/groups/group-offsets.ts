@@ -71,7 +71,7 @@ const REJECTIONS: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
 ])
 
-/** Fetches and verifies a partition's committed offset. `isFinal` means that the cluster has healed. */
+/** Fetches and verifies a partition's committed offset. `isFinal` means that all faults have ended. */
 export function readOffset(
   { client, history, partition, isFinal = false }: OffsetsContext & { readonly isFinal?: boolean },
   done: (errorCode: number | undefined) => void

@@ -1,6 +1,6 @@
 /** Tracks the DeleteRecords requests for one partition. */
 export class Deletions {
-  /** A client has asked to delete the records below this offset, so they may be gone. */
+  /** A client has requested the deletion of the records below this offset, so they may no longer exist. */
   asked = 0
   /** A deletion up to this offset was acknowledged, so the records below it are gone. */
   done = 0

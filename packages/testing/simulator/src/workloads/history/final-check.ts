@@ -85,8 +85,8 @@ function hasUnanswered(history: PartitionHistory, { producer, number }: Send): b
 }
 
 /**
- * T1: an idempotent producer's batches appear in the order they were created. The exception is an abandoned batch,
- * which may still be in flight when the producer continues with a new id. A new id does not fence the old one.
+ * T1: an idempotent producer's batches appear in the order in which they were created. The exception is an abandoned
+ * batch, which may still be in flight when the producer continues with a new id. A new id does not fence the old id.
  */
 function checkOrder(history: PartitionHistory, batches: readonly ServedBatch[]): void {
   const last = new Map<string, number>()

@@ -45,7 +45,7 @@ export class OffsetClaims {
     return this.#shortfalls.length
   }
 
-  /** Records a send that was acknowledged with acks=all on its only attempt, and thus in the epoch of its append. */
+  /** Records a batch that was acknowledged with acks=all without a retry, and so in the epoch that appended it. */
   acknowledged(send: Send, end: number): void {
     this.#acked.push({ send, end })
     this.#ackedEnd = Math.max(this.#ackedEnd, end)

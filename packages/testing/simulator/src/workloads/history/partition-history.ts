@@ -25,7 +25,7 @@ export class PartitionHistory {
   readonly name: string
   readonly #sends = new Sends()
   readonly #served = new Map<number, ServedBatch>()
-  /** Maps each offset permanently to the send that was consumed or acknowledged (acks=all) at that offset. */
+  /** Maps each offset to the batch that was consumed or acknowledged (acks=all) there. An entry never changes. */
   readonly #owners = new Map<number, Send>()
   /** Maps the last offset of each served batch to its base offset. */
   readonly #bases = new Map<number, number>()
@@ -154,14 +154,14 @@ export class PartitionHistory {
   }
 
   /**
-   * Returns the offsets of a send, except those that may have been deleted. A replica that restarted its log after
-   * those offsets has no state for the producer, so it appends an unacknowledged batch again on a retry.
+   * Returns the offsets of a batch, except those that may have been deleted. A replica that restarted its log after
+   * those offsets has no state for the producer. It therefore appends an unacknowledged batch again on a retry.
    */
   #offsetsLeft({ places, recordCount }: Send): readonly number[] {
     return places.filter((place) => place + recordCount > this.deletions.most)
   }
 
-  /** Checks that a send is in the log at most once per possible append, or only once if the send is idempotent. */
+  /** Checks that the log has at most one copy of a batch per possible append, or one in total if it is idempotent. */
   #checkPlaces(send: Send, event: string): void {
     const { kind, possible } = send
     const places = this.#offsetsLeft(send)
@@ -171,7 +171,7 @@ export class PartitionHistory {
     if (places.length > possible) throw this.#violation('duplicate', message)
   }
 
-  /** Checks that a send is at its acknowledged offset, provided that the send is idempotent or had only one attempt. */
+  /** Checks that a batch is at its acknowledged offset, provided that the batch is idempotent or was sent only once. */
   #checkAckedOffset(send: Send): void {
     const { kind, attempts, ackedAt } = send
     if (ackedAt === undefined || (kind !== 'idempotent' && attempts > 1)) return

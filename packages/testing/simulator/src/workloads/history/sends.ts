@@ -39,7 +39,7 @@ export class Sends {
     return send
   }
 
-  /** Finds the send that has these bytes. Ignores the base offset, epoch and compression, which the leader sets. */
+  /** Finds the sent batch with these bytes. Ignores what the leader sets: the base offset, epoch and compression. */
   find(batch: Buffer): Send | undefined {
     const plain = unpacked(batch)
     return this.#byCrc.get(crcOf(plain))?.find(({ bytes }) => sameExceptOffset(bytes, plain))
@@ -49,7 +49,7 @@ export class Sends {
 const uncompressed = { codec: CompressionCodec.NONE, level: undefined }
 const UNPACKED_BYTES_MAX = 1 << 20
 
-/** Restores a batch to its original form by decompressing it. Simulated producers never compress. */
+/** Restores a batch to its original form by decompressing it. Simulated producers never compress their batches. */
 function unpacked(batch: Buffer): Buffer {
   if (compressionOf(attributesOf(batch)) === CompressionCodec.NONE) return batch
   const plain = prepareBatch(

@@ -13,7 +13,7 @@ import { TailReader } from './tail-reader.ts'
 /** The number of client hosts. Each host can be cut off from the brokers independently. */
 const HOSTS = 2
 
-/** Creates producers, consumers, an offset querier and sometimes a record deleter. The topics must already exist. */
+/** Creates producers, consumers, and clients that query offsets or sometimes delete records. The topics must exist. */
 export function createLogWorkload(
   worldOf: WorldOf,
   shape: WorkloadShape,

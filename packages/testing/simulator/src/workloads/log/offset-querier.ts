@@ -13,7 +13,7 @@ import { PeriodicClient } from './periodic-client.ts'
 const LATEST = -1
 const EARLIEST = -2
 const MAX_TIMESTAMP = -3
-/** Most queries ask for the latest offset, because that query is the most likely to reveal a bug. */
+/** Most queries ask for the latest offset, because that kind of query is the most likely to reveal a bug. */
 const QUERIES: readonly number[] = [LATEST, LATEST, LATEST, EARLIEST, MAX_TIMESTAMP]
 
 export class OffsetQuerier extends PeriodicClient {

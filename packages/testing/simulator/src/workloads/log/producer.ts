@@ -30,7 +30,7 @@ interface RequestBatch {
   readonly batch: QueuedBatch
 }
 
-/** In one of N cases, the producer gets a new id, as it would after a restart. Otherwise it bumps its epoch. */
+/** With a probability of 1/N, the producer gets a new id, as it would after a restart. Otherwise it bumps its epoch. */
 const NEW_ID_ONE_IN = 3
 const RECORDS_MAX = 5
 const BROKER_TIMEOUT_MS = 1500
@@ -38,7 +38,7 @@ const BROKER_TIMEOUT_MS = 1500
 /**
  * Models a real producer. Batches are ordered per partition, and several can be in flight. Each batch is resent
  * unchanged until it is acknowledged or times out. After abandoning a batch, an idempotent producer cannot know which
- * sequence the leader expects. It therefore waits for all other batches and continues with a new epoch or id.
+ * sequence number the leader expects. It therefore waits for all other batches and continues with a new epoch or id.
  */
 export class Producer {
   readonly client: Client
@@ -101,7 +101,7 @@ export class Producer {
   #mayMake(queue: BatchQueue): boolean {
     if (queue.batches.length >= IN_FLIGHT_MAX) return false
     if (this.#options.kind !== 'idempotent') return true
-    // A leader remembers only the last five batches, so stay within five batches of the oldest unacknowledged one.
+    // A leader remembers only the last five batches, so stay within five batches of the oldest unacknowledged batch.
     const oldest = queue.batches[0]?.send.number ?? queue.made
     return this.#identity !== undefined && !this.#draining && queue.made - oldest < IN_FLIGHT_MAX
   }
@@ -160,7 +160,7 @@ export class Producer {
     return this.client.view.leadership(history.topic, history.index)?.leaderId ?? -1
   }
 
-  /** Returns the batches that can join the request: the pending batches of other partitions with the same leader. */
+  /** Returns the pending batches of other partitions with the same leader. They can be added to the request. */
   #companions(queue: BatchQueue, leader: number): RequestBatch[] {
     return this.#queues.flatMap((other) => {
       if (other === queue || other.pausing || this.#leaderOf(other) !== leader) return []

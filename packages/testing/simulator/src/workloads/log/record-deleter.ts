@@ -17,8 +17,8 @@ export class RecordDeleter extends PeriodicClient {
   readonly counts = { deletions: 0, deleted: 0 }
 
   /**
-   * After healing, repeats every requested deletion in case a replica missed one. Rejects with a Violation unless the
-   * leader confirms the new start offset for all replicas.
+   * Call this after the faults have ended. Repeats every requested deletion, in case a replica missed one. Rejects with
+   * a Violation unless the leader confirms the new start offset for all replicas.
    */
   async settle(): Promise<void> {
     for (const partition of this.history.partitions) {

@@ -16,7 +16,7 @@ export interface LogWorkloadSettings {
   readonly deliveryTimeoutMs: number
 }
 
-/** Draws the default settings. The load is high enough that every fault affects clients, yet runs stay cheap. */
+/** Picks random default settings. The load is high enough for every fault to affect clients, but runs stay fast. */
 export function drawLogSettings(random: Random): LogWorkloadSettings {
   const pick = (values: readonly number[]): number => values[random.int(values.length)]!
   return {

@@ -67,7 +67,7 @@ export class TailReader {
     this.#running = false
   }
 
-  /** Sends a fetch to every broker that has partitions to read and no fetch in flight. */
+  /** Sends a fetch to every broker that has partitions to read, unless a fetch to that broker is already in flight. */
   #pump(): void {
     if (!this.#running) return
     for (const loop of this.#loops) if (!loop.busy) this.#fetch(loop)

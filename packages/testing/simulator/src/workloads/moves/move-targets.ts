@@ -1,7 +1,7 @@
 /** Tracks the replica sets that a partition may end up with, based on the requests and responses. */
 export class MoveTargets {
   readonly #initial: readonly number[]
-  /** Every replica set that was ever a target. A cancellation restores one of them. */
+  /** Every replica set that has ever been the target of a reassignment. A cancellation restores one of these sets. */
   readonly #ever: Set<string>
   #possible: ReadonlySet<string>
   /** Requests with an unknown outcome. They may still take effect, even after later requests. */
@@ -20,12 +20,12 @@ export class MoveTargets {
     return this.#initial.length
   }
 
-  /** The rollback target, as kafka-reassign-partitions would have saved it before the last request. */
+  /** The replicas to roll back to. kafka-reassign-partitions would have saved them before the last request. */
   get last(): readonly number[] {
     return this.#last
   }
 
-  /** Records accepted requests that were concurrent and may take effect in any order. Null means a cancellation. */
+  /** Records that concurrent requests were accepted. They may take effect in any order. Null means a cancellation. */
   accepted(requests: readonly (readonly number[] | null)[]): void {
     const targets = requests.filter((replicas) => replicas !== null)
     for (const replicas of targets) this.#note(replicas)

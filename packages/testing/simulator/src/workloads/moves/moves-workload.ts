@@ -42,7 +42,7 @@ interface MoveOutcome extends ReassignmentRequest {
 }
 
 const PARTITIONS_MAX = 3
-/** In one of N cases, a second request is sent for partitions that are still being reassigned. */
+/** With a probability of 1/N, a second request is sent for partitions that are still being reassigned. */
 const REDIRECT_ONE_IN = 2
 const REDIRECT_MS_MAX = 25
 /** The number of cancellations per ten requests. Initial and follow-up requests have different rates. */

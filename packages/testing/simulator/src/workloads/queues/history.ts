@@ -16,7 +16,7 @@ export interface LogRecord extends KafkaRecord {
 export interface Acknowledgement {
   readonly verdict: Verdict
   readonly sentMs: number
-  /** 'refused' means that the request had no effect. After any other error or no response, it may have taken effect. */
+  /** 'refused' means that the request had no effect. After another error or a lost response, the effect is unknown. */
   outcome: 'unknown' | 'confirmed' | 'refused'
   /** When the response arrived, or Infinity if there was none. */
   respondedMs: number
@@ -42,7 +42,7 @@ export interface Delivery {
   readonly acknowledgements: Acknowledgement[]
 }
 
-/** A group's activity in a partition since the group was created or its offsets were last reset. */
+/** A group's activity in a partition, counted from the group's creation or from its last offset reset. */
 export interface Round {
   /** This field is undefined in the first round, in which `share.auto.offset.reset` determines the start offset. */
   readonly resetTo: number | undefined

@@ -7,7 +7,7 @@ import { TransactionalClient } from './transactional-client.ts'
 
 const ATTEMPTS_MAX = 5
 
-/** L1: after healing, a new process can take over a transactional id and commit. */
+/** L1: after the faults have ended, a new process can take over a transactional id and commit. */
 export async function commitOnce(
   process: ClientProcess,
   history: TransactionHistory,

@@ -4,7 +4,7 @@ import type { TransactionHistory } from './transaction-history.ts'
 import type { TransactionalClientOptions } from './producer-state.ts'
 import { TransactionalClient } from './transactional-client.ts'
 
-/** The code that one process runs with its slot's transactional id. */
+/** The code that one process runs. The process uses the transactional id of its slot. */
 export type Life = (client: TransactionalClient, slot: ProducerSlot) => Promise<void>
 
 export interface ProducerSlotOptions extends TransactionalClientOptions {
@@ -14,15 +14,15 @@ export interface ProducerSlotOptions extends TransactionalClientOptions {
   readonly life: Life
 }
 
-/** The percentage of transactions in which the process is killed or a second process starts with the same id. */
+/** The percentage of transactions in which the process is killed, or another one is started with the same id. */
 const KILLED_OF_100 = 8
 const RIVAL_OF_100 = 6
 const KILL_MS_MAX = 800
 const RESTART_MS_MAX = 1500
-/** When the workload stops, one in N processes is killed. The coordinator must then end that process's transaction. */
+/** When the workload stops, 1/N of the processes are killed. The coordinator must then end their transactions. */
 const ABANDON_ONE_IN = 3
 
-/** A transactional id that a series of processes use. Sometimes two processes both believe that they own it. */
+/** A transactional id that is used by a series of processes. Sometimes two of them both believe that they own it. */
 export class ProducerSlot {
   readonly options: ProducerSlotOptions
   readonly #world: ClientWorld
@@ -54,7 +54,7 @@ export class ProducerSlot {
     for (const process of this.#living) if (this.#world.random.int(ABANDON_ONE_IN) === 0) this.#kill(process)
   }
 
-  /** Called before a transaction starts. It may schedule the process's death or the start of a competing process. */
+  /** Called before a transaction starts. It may arrange for the process to die or for a competing one to start. */
   endanger(process: ClientProcess): void {
     const { random, scheduler } = this.#world
     const outcome = random.int(100)

@@ -7,7 +7,7 @@ import type { ProducerState, Step } from './producer-state.ts'
 import { describeTransaction, type ProducerIdentity, type Transaction, type TransactionalSend } from './transaction.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
-/** Record values. No two batches in a run have the same values. */
+/** Record values. Each batch in a run has different values. */
 export type NewValues = readonly string[]
 
 const BROKER_TIMEOUT_MS = 1500

@@ -10,7 +10,7 @@ export class TransactionHistory {
   /** The latest producer id and epoch that InitProducerId returned, by transactional id. */
   readonly #newest = new Map<string, ProducerIdentity>()
 
-  /** For each transactional id, counts all InitProducerId requests and those with an unknown outcome. */
+  /** Counts the InitProducerId requests of each transactional id, and how many of them have an unknown outcome. */
   readonly #takeovers = new Map<string, { asked: number; unanswered: number }>()
 
   constructor({ topics }: WorkloadShape) {
@@ -81,7 +81,7 @@ export class TransactionHistory {
     if (newest === undefined || isOlder(newest, identity)) this.#newest.set(transactionalId, identity)
   }
 
-  /** Returns the latest known producer id and epoch. All older ones are fenced from now on. */
+  /** Returns the latest known producer id and epoch. All older ids and epochs are fenced from now on. */
   newest(transactionalId: string): ProducerIdentity | undefined {
     return this.#newest.get(transactionalId)
   }

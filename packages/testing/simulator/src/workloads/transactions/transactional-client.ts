@@ -113,8 +113,8 @@ export class TransactionalClient implements ProducerState {
         if (implicit) this.#proceed(response)
         return 'done'
       }
-      // After a transaction timeout, an old-protocol producer is fenced. A KIP-890 producer instead gets an error
-      // saying that the transaction had a different outcome.
+      // After a transaction timeout, a producer that uses the old protocol is fenced. A KIP-890 producer instead gets
+      // an error that says that the transaction had a different outcome.
       if (implicit && errorCode === ErrorCode.PRODUCER_FENCED) this.history.fenced(transaction, this.#takeover)
       const rejection = rejections.get(errorCode ?? -1)
       if (rejection !== undefined) {
@@ -136,7 +136,7 @@ export class TransactionalClient implements ProducerState {
   }
 }
 
-/** Errors that definitely end a transaction, unless an earlier request has already ended it. */
+/** After these errors, a transaction has definitely failed, unless an earlier request has already ended it. */
 const rejections: ReadonlyMap<number, Step> = new Map<number, Step>([
   [ErrorCode.PRODUCER_FENCED, 'fenced'],
   // The transaction timed out. The coordinator aborted it and bumped the epoch, as the producer's EndTxn would have.

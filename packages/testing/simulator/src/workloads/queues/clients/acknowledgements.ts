@@ -35,7 +35,7 @@ export class SentAcknowledgements {
     return [...this.#decisions.keys()]
   }
 
-  /** Adjacent offsets form one batch. A batch lists one type per offset, or a single type if all types are equal. */
+  /** Adjacent offsets form one batch. A batch lists one type per offset, or just one if all offsets have that type. */
   batchesOf(partition: number): AcknowledgementBatch[] {
     const runs: { firstOffset: number; lastOffset: number; types: number[] }[] = []
     for (const { delivery, verdict } of this.#decisions.get(partition) ?? []) {

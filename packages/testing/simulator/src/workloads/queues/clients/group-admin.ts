@@ -25,7 +25,7 @@ export class GroupAdmin {
     this.#coordinator = new CoordinatorLink(process, { kind: CoordinatorKind.group, key: group.groupId })
   }
 
-  /** Sets the group's configs and waits until all brokers have them. The first join determines the start offset. */
+  /** Sets the group's configs and waits until all brokers have them. The first member sets the start offset. */
   async configure(): Promise<void> {
     const process = this.#process
     const resource = { resourceType: ConfigResourceType.group, resourceName: this.#group.groupId }

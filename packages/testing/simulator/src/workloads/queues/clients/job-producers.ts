@@ -9,7 +9,7 @@ import { write } from '../../transactions/writer.ts'
 import { queueShape, type QueueSettings, queueTopics } from '../settings.ts'
 
 const RECORDS_MAX = 6
-/** One in N batches, chosen at random, has more records than a group can lock. */
+/** With a probability of 1/N, a batch has more records than a group can lock. */
 const BURST_ONE_IN = 150
 const BURST_RECORDS = 120
 const DELAY_MS_MAX = 2000
@@ -73,7 +73,7 @@ export class JobProducers {
     await (errorCode === ErrorCode.NONE ? process.sleep(1 + random.int(2 * intervalMs)) : process.backOff())
   }
 
-  /** Most jobs have a key, and some have a delivery or expiry time. A few become due only after they have expired. */
+  /** Most jobs have a key. Some have a delivery time or an expiry time. A few expire before they become due. */
   #drawLabels(): Pick<NewRecord, 'key' | 'headers'> {
     const { random, clock } = this.#process.world
     const inMs = (delayMs: number) => Buffer.from(String(clock.wallMs() + delayMs))

@@ -16,7 +16,7 @@ import { checkCode } from '../../history/codes.ts'
 import type { LogRecord } from '../history.ts'
 import { DECOMPRESSED_BYTES_MAX } from './share-session.ts'
 
-/** A copy of every record that one partition has ever contained. A plain consumer reads the records. */
+/** A copy of every record that one partition has ever contained. An ordinary consumer builds the copy. */
 export class LogCopy {
   /** Records by offset, excluding transaction markers. */
   readonly records = new Map<number, LogRecord>()

@@ -50,7 +50,7 @@ export class ShareSession {
     this.#options = options
   }
 
-  /** Fetches from these partitions and piggybacks the acknowledgements. A request that renews a lock gets no data. */
+  /** Fetches from these partitions and sends the acknowledgements too. A request that renews a lock gets no data. */
   async fetch(wanted: readonly number[], decisions: readonly Decision[]): Promise<Held[]> {
     const { nodeId, fetchSettings, histories, onStep } = this.#options
     const requestedMs = this.#nowMs
@@ -113,7 +113,7 @@ export class ShareSession {
     return new SentAcknowledgements(decisions, this.#nowMs)
   }
 
-  /** Lists a partition only if it is being added or removed, or if it has acknowledgements. */
+  /** The request lists a partition only if the partition is being added or removed, or has acknowledgements. */
   #fetchMessage(wanted: readonly number[], sent: SentAcknowledgements) {
     const { exact, maxRecords, maxBytes, maxWaitMs } = this.#options.fetchSettings
     const before = this.#partitions

@@ -37,7 +37,7 @@ const CUTS_OF_100 = 1
 const CUT_MS_MAX = 20
 const WORK_MS_MAX = 60
 
-/** One process in a share group. It has a session on each broker that leads any of its partitions. */
+/** One process in a share group. It has a session on every broker that leads one of the worker's partitions. */
 export class Worker {
   readonly #process: ClientProcess
   readonly #options: WorkerOptions
@@ -65,7 +65,6 @@ export class Worker {
     this.#options.onFinished()
   }
 
-  /** Closes the sessions, leaves the group and exits. */
   leave(): void {
     this.#leaving = true
   }
@@ -111,7 +110,7 @@ export class Worker {
     this.#serving.delete(nodeId)
   }
 
-  /** Processes the held records. A record leaves `held` once the worker has chosen its outcome or has forgotten it. */
+  /** Processes the records in `held`. Removes each one once the worker has chosen its outcome or abandoned it. */
   async #work(session: ShareSession, held: Map<string, Held>): Promise<Decision[]> {
     const { activeMember, group, counts } = this.#options
     const fault = activeMember ? this.#drawFault() : undefined
@@ -137,7 +136,7 @@ export class Worker {
     return decisions
   }
 
-  /** Releases a record that only other workers received. The release must have no effect, so it is not recorded. */
+  /** Releases a record that only other workers received. This must have no effect, so it is not recorded. */
   async #releaseForeignRecord(session: ShareSession, partition: number): Promise<void> {
     const { name, histories } = this.#options
     const { deliveries } = histories[partition]!.round

@@ -9,14 +9,14 @@ export interface Evidence {
   readonly records: ReadonlyMap<number, LogRecord>
   /** The records of the dead-letter topic, by partition. */
   readonly deadLetters: readonly (readonly LogRecord[])[]
-  /** The range of clock offsets of each node, by node id. */
+  /** Maps each node id to the range of that node's clock offset. */
   readonly clocks: ReadonlyMap<number, ClockRange>
 }
 
 /** A broker's clock may run slightly fast, so only this fraction of a duration is guaranteed. */
 export const CERTAIN_SHARE = 0.9
 
-/** Groups deliveries by offset. Each group is in the order in which the leaders made the deliveries. */
+/** Groups deliveries by offset. The deliveries of each offset are in the order in which the leaders made them. */
 export function byRecord(deliveries: readonly Delivery[]): Map<number, Delivery[]> {
   const inOrder = deliveries.toSorted((one, other) => one.leaderEpoch - other.leaderEpoch || one.count - other.count)
   return groupBy(inOrder, ({ offset }) => offset)
@@ -42,7 +42,7 @@ export function certainDeliveries(evidence: Evidence, { resetTo, mayRestart, del
   )
 }
 
-/** Locks no longer exist below the log start offset, so the leader confirms every acknowledgement there. */
+/** There are no locks below the log start offset, so the leader confirms every acknowledgement of such an offset. */
 export function mayBeDeleted({ records }: Evidence, { offset }: { readonly offset: number }, atMs: number): boolean {
   const { deletedSinceMs } = records.get(offset)!
   return deletedSinceMs < Infinity && deletedSinceMs <= atMs
@@ -64,7 +64,7 @@ export function timeHeader(
   return text === undefined ? undefined : Number(text)
 }
 
-/** Returns the time until which the worker definitely held the lock, assuming that the leader behaves correctly. */
+/** Returns the latest time at which the worker definitely held the lock, assuming that the leader behaves correctly. */
 export function heldUntilMs(evidence: Evidence, delivery: Delivery): number {
   const { fetch, acknowledgements } = delivery
   const lockMs = evidence.history.group.lockMs * CERTAIN_SHARE
